@@ -1,8 +1,15 @@
-# Node runs the TypeScript sources as they are: nothing is compiled, so the image holds what the repository shows.
+# What is built: the same `dist` that `npm install` gives people.
+FROM node:24-slim AS build
+WORKDIR /app
+COPY package.json package-lock.json .npmrc build.js ./
+RUN npm ci --ignore-scripts --no-audit --no-fund
+COPY src src
+RUN node build.js
+
 FROM node:24-slim AS packages
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
-RUN npm ci --omit=dev --no-audit --no-fund
+RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund
 
 FROM node:24-slim
 ENV NODE_ENV=production
@@ -13,24 +20,31 @@ COPY --from=packages /app/node_modules node_modules
 COPY package.json LICENSE ./
 COPY runbooks runbooks
 COPY alerts alerts
-COPY src src
-# The store's default place; mount a volume here. 1000 is the image's user `node`, by number so that Kubernetes can see it is not root.
-RUN mkdir -p /var/lib/sealwatch /etc/sealwatch && chown 1000:1000 /var/lib/sealwatch
+COPY --from=build /app/dist dist
+# The store's default place; mount a volume here. 1000 is the image's user `node`, by number so that Kubernetes can see it is not root. OpenShift runs
+# the image as a user of its own choice, in group 0.
+RUN mkdir -p /var/lib/sealwatch /etc/sealwatch && chown 1000:0 /var/lib/sealwatch && chmod 770 /var/lib/sealwatch
 # `sealwatch` in a terminal in the container: Node follows the link to the file beside its modules.
-RUN chmod 755 src/main.ts && ln -s /app/src/main.ts /usr/local/bin/sealwatch
+RUN chmod 755 dist/sealwatch.cjs && ln -s /app/dist/sealwatch.cjs /usr/local/bin/sealwatch
 VOLUME /var/lib/sealwatch
 # Young objects in small pages: about 30 MB less memory, and no slower.
 ENV NODE_OPTIONS="--max-semi-space-size=2"
+# What its compiler and its helpers allocate goes back to the system: about 6 MB less, with the C library of this image.
+ENV MALLOC_ARENA_MAX=2
+ENV MALLOC_TRIM_THRESHOLD_=131072
 # Name lookups take one of these threads each; the default is four, of which a dead name server holds two for seconds.
 ENV UV_THREADPOOL_SIZE=16
-# What Node compiled is kept in the image, so that the first start is as quick as the second. Another user id does without it.
+# What Node compiled is kept in the image, so that the first start is as quick as the second. Node keeps one for each user id: others do without it.
 ENV NODE_COMPILE_CACHE=/app/.compile-cache
-RUN mkdir .compile-cache && chown 1000:1000 .compile-cache
-USER 1000:1000
-RUN node src/main.ts --help > /dev/null && node --input-type=module -e "await import('/app/src/cli/settings.ts'); await import('/app/src/cli/subcommands/serve.ts')"
+RUN mkdir .compile-cache && chown 1000:0 .compile-cache
+USER 1000:0
+# Serves for some seconds; `timeout` says 124 when that is what ended it.
+RUN echo '{ listen: "127.0.0.1:9410", store: { path: /tmp/warm.db }, clusters: [{ name: warm, nodes: [{ name: up, address: "http://127.0.0.1:1" }] }] }' > /tmp/warm.yaml && \
+  { timeout 8 node dist/main.js serve --config /tmp/warm.yaml; test $? -eq 124; } && rm /tmp/warm.*
 EXPOSE 9410
 # The configuration must say `listen: 0.0.0.0:9410`; the default listens inside the container only.
-HEALTHCHECK --interval=30s --timeout=5s --start-period=30s \
-  CMD ["node", "-e", "fetch('http://127.0.0.1:9410/-/healthy').then((answer) => process.exit(answer.ok ? 0 : 1), () => process.exit(1))"]
-ENTRYPOINT ["node", "src/main.ts"]
+HEALTHCHECK --interval=30s --timeout=10s --start-period=30s CMD ["node", "/app/dist/healthcheck.js"]
+# Relative paths of the configuration, such as the default `store.path`, lead into the volume.
+WORKDIR /var/lib/sealwatch
+ENTRYPOINT ["node", "/app/dist/main.js"]
 CMD ["serve", "--config", "/etc/sealwatch/config.yaml"]

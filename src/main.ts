@@ -1,18 +1,24 @@
 #!/usr/bin/env node
 import { enableCompileCache } from "node:module";
+import { join } from "node:path";
+import { mapCrashes } from "./package/map-crashes.ts";
+import { packageRoot } from "./package/files.ts";
 
-// Before anything else is loaded: from the second start on, types need not be stripped and nothing is compiled again.
-enableCompileCache();
-const { main } = await import("./cli/main.ts");
-const { createTerminal } = await import("./cli/io.ts");
+// Before anything else is loaded: from the second start on, nothing is compiled again. In the package's own folder, with which it goes.
+enableCompileCache(join(packageRoot, "node_modules", ".cache", "sealwatch"));
+mapCrashes();
+const { main } = await import("./index.ts");
 
 const interrupted = new AbortController();
-process.once("SIGINT", () => interrupted.abort());
-// The one place where the environment comes in; it is handed on as an argument.
-const code = await main(process.argv.slice(2), {
-  io: createTerminal(),
-  env: process.env,
-  signal: interrupted.signal,
-});
+/*
+ * A signal ends the program by `exit`, so that what must not outlive it is removed and ended there. The first Ctrl-C asks it to end in order, and a
+ * subcommand that listens to a signal itself (`serve`) ends in its own way.
+ */
+for (const [signal, number] of Object.entries({ SIGHUP: 1, SIGINT: 2, SIGTERM: 15 }))
+  process.on(signal, () => {
+    if (signal === "SIGINT" && !interrupted.signal.aborted) interrupted.abort();
+    else if (process.listenerCount(signal) === 1) process.exit(128 + number);
+  });
+const code = await main(process.argv.slice(2), { signal: interrupted.signal });
 // Explicitly: socket-mode leaves a 30 s timer behind when a socket breaks while it closes.
 process.exit(code);

@@ -5,11 +5,12 @@ import { fileURLToPath } from "node:url";
 import type { Chart } from "../lib/chart.ts";
 import { FailureError, type FailureReason } from "../lib/failure.ts";
 import { redact } from "../lib/redact.ts";
+import { programFile } from "../package/files.ts";
 
 /** A process of its own takes less than a second, a few on a busy machine. */
 const TIMEOUT_MS = 30_000;
 const FLAGS = ["--max-old-space-size=128", "--max-semi-space-size=2", "--disable-warning=ExperimentalWarning"];
-const PROGRAM = fileURLToPath(new URL("draw-process.ts", import.meta.url));
+const PROGRAM = fileURLToPath(programFile("chart/draw-process.ts"));
 
 /** What a test changes. */
 export type DrawOptions = { readonly timeoutMs?: number };
@@ -21,7 +22,9 @@ export type DrawOptions = { readonly timeoutMs?: number };
 export async function drawChart(chart: Chart, { timeoutMs = TIMEOUT_MS }: DrawOptions = {}): Promise<Uint8Array> {
   // Nothing of our environment goes along: there are secrets in it.
   const child = spawn(process.execPath, [...FLAGS, PROGRAM], { env: {}, stdio: "pipe" });
-  const timer = setTimeout(() => child.kill("SIGKILL"), timeoutMs);
+  const kill = (): void => void child.kill("SIGKILL");
+  const timer = setTimeout(kill, timeoutMs);
+  process.on("exit", kill);
   try {
     feed(child, chart);
     const [png, words, code] = await Promise.all([buffer(child.stdout), text(child.stderr), exitOf(child)]);
@@ -30,6 +33,7 @@ export async function drawChart(chart: Chart, { timeoutMs = TIMEOUT_MS }: DrawOp
     throw failure("server-error", errorLine(words) ?? `the process ended with ${code ?? "a signal"}`);
   } finally {
     clearTimeout(timer);
+    process.off("exit", kill);
   }
 }
 

@@ -1,8 +1,7 @@
-import { createRequire } from "node:module";
 import type { Chart } from "../lib/chart.ts";
+import { dependencyFile } from "../package/files.ts";
 import { drawSvg } from "./draw-svg.ts";
 
-const require = createRequire(import.meta.url);
 /** Noise compresses badly; at half the size it is as noisy to look at. */
 const MOST_BYTES = 300_000;
 
@@ -29,8 +28,5 @@ async function toPng(svg: string, zoom: number): Promise<Uint8Array> {
 }
 
 function fonts(): string[] {
-  return [
-    require.resolve("dejavu-fonts-ttf/ttf/DejaVuSans.ttf"),
-    require.resolve("dejavu-fonts-ttf/ttf/DejaVuSans-Bold.ttf"),
-  ];
+  return ["DejaVuSans.ttf", "DejaVuSans-Bold.ttf"].map((file) => dependencyFile(`dejavu-fonts-ttf/ttf/${file}`));
 }

@@ -40,6 +40,7 @@ export async function runProcess({ argv, directory, timeoutMs, timers, signal }:
   const tail = createOutputTail();
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (piece: Buffer) => tail.push(piece));
   const end = endGroup(child, timers);
+  process.on("exit", end.now);
   let timedOut = false;
   const cancel = timers.after(timeoutMs, () => {
     timedOut = true;
@@ -54,11 +55,17 @@ export async function runProcess({ argv, directory, timeoutMs, timers, signal }:
   } finally {
     cancel();
     end.finish();
+    process.off("exit", end.now);
     signal.removeEventListener("abort", end.begin);
   }
 }
 
-type GroupEnd = { readonly begin: () => void; readonly finish: () => void };
+type GroupEnd = {
+  readonly begin: () => void;
+  readonly finish: () => void;
+  /** Kills the group at once: nobody will be there to do it later. */
+  readonly now: () => void;
+};
 
 /** What the process started is in its group, and outlives it: the group is killed even when the process itself has ended. */
 function endGroup(child: ChildProcess, timers: Timers): GroupEnd {
@@ -78,6 +85,7 @@ function endGroup(child: ChildProcess, timers: Timers): GroupEnd {
     child.stderr?.destroy();
   };
   return {
+    now: kill,
     begin: () => {
       if (cancel !== undefined) return;
       send("SIGTERM");

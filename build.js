@@ -1,0 +1,118 @@
+/*
+ * Builds `dist/` from `src/`: what an installed package and the image run. `prepare` calls it, so that a git URL can be installed too.
+ * JavaScript, because it must run on every Node that sealwatch supports. Why it is done so stands in CONTRIBUTING.md.
+ */
+import { execFile } from "node:child_process";
+import { cp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { createRequire } from "node:module";
+import { dirname, extname, join, sep } from "node:path";
+import { promisify } from "node:util";
+import { build } from "esbuild";
+
+const root = import.meta.dirname;
+const dist = join(root, "dist");
+const files = (await readdir(join(root, "src"), { recursive: true, withFileTypes: true }))
+  .filter((entry) => entry.isFile())
+  .map((entry) => join(entry.parentPath, entry.name));
+const sources = files.filter((file) => extname(file) === ".ts");
+
+/**
+ * Packages that become part of the program, each for what it costs a start to find and read its files one by one. What speaks to the network (express,
+ * undici) stays apart: a mended version must reach people by `npm update`. So do native packages and those that are loaded only when they are configured.
+ */
+const JOINED = ["@marcbachmann/cel-js", "@noble/hashes", "commander", "node-vault", "pino", "yaml", "zod"];
+
+/** What these packages load at once and the program never uses, by the end of the file's path, with what stands there instead. */
+const NEVER_USED = {
+  // node-vault sends through src/vault/http-transport.ts, and is given what takes the place of the other two.
+  "/axios/dist/node/axios.cjs": "module.exports = {};",
+  "/node-vault/src/commands.js": "module.exports = {};",
+  "/tv4/tv4.js": "module.exports = {};",
+  // Errors of schemas are told in English.
+  "/zod/v4/locales/index.js": 'export { default as en } from "./en.js";',
+};
+
+/** Leaves out `NEVER_USED`. A package that moved such a file is an error: its new version must be looked at. */
+const leaveOut = {
+  name: "leave-out",
+  setup({ onLoad, onEnd }) {
+    const met = new Set();
+    const paths = Object.keys(NEVER_USED);
+    // esbuild knows no flags.
+    onLoad({ filter: new RegExp("node_modules") }, ({ path }) => {
+      const end = paths.find((each) => path.replaceAll(sep, "/").endsWith(each));
+      if (end === undefined) return undefined;
+      met.add(end);
+      return { contents: NEVER_USED[end], loader: "default", resolveDir: dirname(path) };
+    });
+    onEnd(() => {
+      const missing = paths.filter((path) => !met.has(path));
+      return { errors: missing.map((path) => ({ text: `build.js replaces ${path}, which no package has any more` })) };
+    });
+  },
+};
+
+/** The scripts of threads and processes: the program starts them by their path. */
+async function startedByPath() {
+  const texts = await Promise.all(sources.map((file) => readFile(file, "utf8")));
+  return texts.flatMap((text) => [...text.matchAll(/programFile\("([^"]+[.]ts)"\)/gu)].map(([, path]) => path));
+}
+
+async function compile() {
+  const { dependencies } = JSON.parse(await readFile(join(root, "package.json"), "utf8"));
+  const entries = ["main.ts", "index.ts", "healthcheck.ts", ...(await startedByPath())];
+  const { metafile } = await build({
+    absWorkingDir: root,
+    entryPoints: entries.map((path) => join("src", path)),
+    outbase: "src",
+    outdir: "dist",
+    chunkNames: "chunks/[name]-[hash]",
+    bundle: true,
+    splitting: true,
+    external: Object.keys(dependencies).filter((name) => !JOINED.includes(name)),
+    plugins: [leaveOut],
+    // Joined packages in CommonJS ask for Node's own modules by it.
+    banner: { js: 'const require = process.getBuiltinModule("module").createRequire(import.meta.url);' },
+    legalComments: "none",
+    metafile: true,
+    format: "esm",
+    platform: "node",
+    target: "node22.19",
+    sourcemap: "linked",
+    sourcesContent: false,
+    logLevel: "warning",
+  });
+  await nameJoined(Object.keys(metafile.inputs));
+}
+
+/** Writes the version and the licence of every package that became part of the program, for those who audit it. */
+async function nameJoined(inputs) {
+  const folders = inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/u.exec(path)?.[0] ?? []);
+  const texts = [...new Set(folders)]
+    .sort((left, right) => left.localeCompare(right))
+    .map(async (folder) => {
+      const { name, version, license } = JSON.parse(await readFile(join(root, folder, "package.json"), "utf8"));
+      const file = (await readdir(join(root, folder))).find((each) => /^licen[cs]e/iu.test(each));
+      const text = file === undefined ? "" : await readFile(join(root, folder, file), "utf8");
+      const terms = [license].flat().map((each) => each?.type ?? each);
+      return `${name} ${version} (${terms.join(" or ")})\n\n${text.trim()}\n`;
+    });
+  await writeFile(join(dist, "PACKAGES.txt"), (await Promise.all(texts)).join(`\n${"-".repeat(80)}\n\n`));
+}
+
+/** What the program reads at run time (SQL, pages) lies where it lies in `src`. */
+async function copyFiles() {
+  const read = files.filter((file) => extname(file) !== ".ts");
+  await Promise.all(read.map((file) => cp(file, join(dist, file.slice(join(root, "src").length)))));
+}
+
+/** The declaration of the one module that other programs may import; it stands for itself, so that nothing else need be read. */
+async function declare() {
+  const tsc = join(createRequire(import.meta.url).resolve("@typescript/native/package.json"), "../bin/tsc");
+  const options = ["--declaration", "--emitDeclarationOnly", "--noCheck", "--noResolve", "--ignoreConfig"];
+  const target = ["--module", "nodenext", "--target", "es2022", "--types", "", "--outDir", dist];
+  await promisify(execFile)(process.execPath, [tsc, ...options, ...target, join(root, "src/index.ts")]);
+}
+
+await rm(dist, { recursive: true, force: true });
+await Promise.all([compile(), copyFiles(), declare()]);

@@ -1,0 +1,214 @@
+/*
+ * Installs sealwatch as people do, outside the checkout, and runs it on the Nodes that it supports: the packed tarball, and the git URL of this checkout's last
+ * commit; then runs the image. The results are in .cache/ci/results/package.txt too, where .ci/report.js counts them.
+ */
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { access, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { createServer, type AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { promisify } from "node:util";
+import { runImage } from "./image.ts";
+
+const run = promisify(execFile);
+const root = join(import.meta.dirname, "..", "..");
+const RESULTS = join(root, ".cache", "ci", "results", "package.txt");
+const work = await mkdtemp(join(tmpdir(), "sealwatch-package-"));
+const home = join(work, "home");
+const temporary = join(work, "tmp");
+const results: string[] = [];
+
+async function check(name: string, task: () => Promise<void>): Promise<void> {
+  const startedAt = performance.now();
+  const failure: unknown = await task().then(
+    () => undefined,
+    (error: unknown) => error ?? "failed",
+  );
+  const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
+  process.stdout.write(`${failure === undefined ? "passed" : "FAILED"} ${seconds.padStart(7)} s  ${name}\n`);
+  const { stdout = "", stderr = "", message = String(failure) } = (failure ?? {}) as Partial<Record<string, string>>;
+  const why = `${message}\n${stderr}`.trimEnd().split("\n").at(-1);
+  results.push(failure === undefined ? `passed ${name}` : `failed ${name}: ${why}`);
+  if (failure === undefined) return;
+  process.stdout.write(`${[message, stdout, stderr].join("\n").slice(-3000)}\n`);
+}
+
+function expect(holds: boolean, what: string): void {
+  if (!holds) throw new Error(what);
+}
+
+/** The program of one Node version: the checkout's own, or one that is installed once into .cache. */
+async function nodeOf(version: string): Promise<string> {
+  if (process.versions.node.startsWith(`${version}.`)) return process.execPath;
+  const folder = join(root, ".cache", "node", version);
+  const file = join(folder, "node_modules", ".bin", "node");
+  const isThere = await access(file).then(
+    () => true,
+    () => false,
+  );
+  if (isThere) return file;
+  await mkdir(folder, { recursive: true });
+  await writeFile(join(folder, "package.json"), JSON.stringify({ private: true, allowScripts: { node: true } }));
+  await run("npm", ["install", "--no-audit", "--no-fund", `node@${version}`], { cwd: folder });
+  return file;
+}
+
+/** An empty project with sealwatch in it. */
+async function install(name: string, what: string): Promise<string> {
+  const folder = join(work, name);
+  await mkdir(folder);
+  await writeFile(join(folder, "package.json"), JSON.stringify({ private: true }));
+  await run("npm", ["install", "--no-audit", "--no-fund", what], { cwd: folder });
+  return folder;
+}
+
+type Installed = { readonly folder: string; readonly node: string };
+
+const environment = (node: string): NodeJS.ProcessEnv => ({
+  PATH: [dirname(node), process.env["PATH"]].join(delimiter),
+  HOME: home,
+  TMPDIR: temporary,
+});
+
+async function sealwatch({ folder, node }: Installed, ...args: readonly string[]): Promise<string> {
+  const program = join(folder, "node_modules", ".bin", "sealwatch");
+  const { stdout, stderr } = await run(program, args, { cwd: folder, env: environment(node), timeout: 180_000 });
+  expect(!/warning/iu.test(stderr), `it warns: ${stderr}`);
+  return stdout;
+}
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  server.close();
+  await once(server, "close");
+  return port;
+}
+
+/** Serves a cluster of which no node answers, is scraped, and ends in order. */
+async function serve({ folder, node }: Installed): Promise<void> {
+  const port = await freePort();
+  const config = {
+    listen: `127.0.0.1:${port}`,
+    store: { path: join(folder, "sealwatch.db") },
+    clusters: [{ name: "prod", nodes: [{ name: "vault-0", address: "http://127.0.0.1:1" }] }],
+  };
+  await writeFile(join(folder, "sealwatch.json"), JSON.stringify(config));
+  const program = join(folder, "node_modules", ".bin", "sealwatch");
+  const child = spawn(program, ["serve", "--config", "sealwatch.json"], {
+    cwd: folder,
+    env: environment(node),
+    stdio: ["ignore", "ignore", "pipe"],
+  });
+  let said = "";
+  child.stderr.setEncoding("utf8").on("data", (text: string) => (said += text));
+  const ended = once(child, "exit");
+  try {
+    const page = await untilScraped(`http://127.0.0.1:${port}/metrics`, () => child.exitCode === null);
+    expect(page.includes('sealwatch_node_up{vault_cluster="prod",vault_node="vault-0"} 0'), `no such node: ${page}`);
+  } finally {
+    child.kill("SIGTERM");
+  }
+  const [code] = (await ended) as [number | null];
+  expect(code === 0 && !/warning/iu.test(said), `exit code ${code}: ${said}`);
+  for (const file of await readdir(folder)) if (file.startsWith("sealwatch.")) await rm(join(folder, file));
+}
+
+async function untilScraped(url: string, isAlive: () => boolean): Promise<string> {
+  for (let tries = 0; tries < 600 && isAlive(); tries++) {
+    const answer = await fetch(url).catch(() => undefined);
+    if (answer?.status === 200) return await answer.text();
+    await pause(100);
+  }
+  throw new Error(`nothing answers at ${url}`);
+}
+
+/** What is left of a program that ran and was uninstalled: nothing. */
+async function uninstall(folder: string): Promise<void> {
+  await run("npm", ["uninstall", "--no-audit", "--no-fund", "sealwatch"], { cwd: folder });
+  const left = [...(await readdir(home)), ...(await readdir(temporary)), ...(await readdir(folder))];
+  const project = new Set(["package.json", "package-lock.json", "node_modules"]);
+  const unknown = left.filter((name) => !project.has(name));
+  expect(unknown.length === 0, `left behind: ${unknown.join(" ")}`);
+  // npm leaves empty folders of scopes, and its own list.
+  const inside = await readdir(join(folder, "node_modules"), { recursive: true, withFileTypes: true });
+  const files = inside.filter((entry) => entry.isFile() && entry.name !== ".package-lock.json");
+  expect(files.length === 0, `files left behind: ${files.map(({ name }) => name).join(" ")}`);
+}
+
+async function verifyUnit(): Promise<void> {
+  const text = await readFile(join(root, "docs", "operating.md"), "utf8");
+  const unit = /^```ini\n(?<unit>[\s\S]*?)^```$/mu.exec(text)?.groups?.["unit"] ?? "";
+  const file = join(work, "sealwatch.service");
+  await writeFile(file, unit.replace("/usr/bin/node", process.execPath));
+  const { stdout, stderr } = await run("systemd-analyze", ["verify", file]);
+  expect(`${stdout}${stderr}` === "", `${stdout}${stderr}`);
+}
+
+try {
+  await Promise.all([mkdir(home), mkdir(temporary), mkdir(dirname(RESULTS), { recursive: true })]);
+  const { version } = JSON.parse(await readFile(join(root, "package.json"), "utf8")) as { version: string };
+  await run("npm", ["pack", "--silent", "--pack-destination", work], { cwd: root });
+
+  let folder = "";
+  await check("npm install of the tarball", async () => {
+    folder = await install("tarball", join(work, `sealwatch-${version}.tgz`));
+  });
+  for (const line of ["22.19", "22", "24", "26"])
+    await check(
+      `Node ${line}: --version, serve, runbook lint and test${line === "22.19" ? ", demo --tour" : ""}`,
+      async () => {
+        const installed = { folder, node: await nodeOf(line) };
+        expect((await sealwatch(installed, "--version")).trim() === version, "another version");
+        await serve(installed);
+        const runbooks = join(folder, "node_modules", "sealwatch", "runbooks");
+        await sealwatch(installed, "runbook", "lint", runbooks);
+        await sealwatch(installed, "runbook", "test", join(runbooks, "stale-backup.test.yaml"));
+        if (line === "22.19") await sealwatch(installed, "demo", "--tour");
+      },
+    );
+  await check("an older Node is told what is needed, in one line", async () => {
+    const installed = { folder, node: await nodeOf("20") };
+    const told = await sealwatch(installed, "--version").catch((error: { stderr: string }) => error.stderr);
+    expect(/^sealwatch: this is Node 20[.]\S+, and sealwatch needs 22[.]19 .*\n$/u.test(told), told);
+  });
+  await check("npm uninstall leaves nothing behind", async () => await uninstall(folder));
+  await check("npm install of the git URL: --version", async () => {
+    const { stdout } = await run("git", [
+      "-C",
+      root,
+      "rev-parse",
+      "--path-format=absolute",
+      "--git-common-dir",
+      "HEAD",
+    ]);
+    const [repository = "", commit = ""] = stdout.trim().split("\n");
+    const cloned = await install("git", `git+file://${repository}#${commit}`);
+    expect(
+      (await sealwatch({ folder: cloned, node: process.execPath }, "--version")).trim() === version,
+      "another version",
+    );
+  });
+  await check(
+    "the image: its own user and another of group 0, nothing but the volume writable, in the clear and with TLS",
+    async () => {
+      process.stdout.write(await runImage(root, work));
+    },
+  );
+  const hasSystemd = await access("/usr/bin/systemd-analyze").then(
+    () => true,
+    () => false,
+  );
+  if (hasSystemd) await check("the systemd unit of docs/operating.md", verifyUnit);
+  else process.stdout.write("left out: the systemd unit of docs/operating.md, because there is no systemd-analyze\n");
+} finally {
+  await rm(work, { recursive: true, force: true });
+}
+
+await writeFile(RESULTS, `${results.join("\n")}\n`);
+const failed = results.filter((line) => line.startsWith("failed")).length;
+process.stdout.write(`package: ${results.length - failed} passed, ${failed} failed\n`);
+process.exitCode = failed === 0 ? 0 : 1;

@@ -1,0 +1,71 @@
+import { execFile } from "node:child_process";
+import { readdir, readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { beforeAll, describe, expect, it } from "@jest/globals";
+import { mapStack } from "../../src/package/map-crashes.ts";
+import { packageRoot } from "../../src/package/files.ts";
+
+const run = promisify(execFile);
+
+describe("the package that people install", () => {
+  let packed: readonly string[] = [];
+
+  beforeAll(async () => {
+    await run(process.execPath, ["build.js"], { cwd: packageRoot });
+    const { stdout } = await run("npm", ["pack", "--dry-run", "--ignore-scripts", "--json"], { cwd: packageRoot });
+    const [{ files }] = JSON.parse(stdout) as [{ files: readonly { path: string }[] }];
+    packed = files.map(({ path }) => path);
+  });
+
+  it("holds no sources and no tests but those that `sealwatch runbook test` plays", () => {
+    const surplus = packed.filter((path) => /(?<![.]d)[.]ts$|(?:^|\/)test\/|[.]test[.]/u.test(path));
+    expect(surplus.filter((path) => !/^runbooks\/[\w-]+[.]test[.]yaml$/u.test(path))).toEqual([]);
+  });
+
+  it("holds everything that is read or started by its path", async () => {
+    const files = await readdir(join(packageRoot, "src"), { recursive: true, withFileTypes: true });
+    const read = files
+      .filter((entry) => entry.isFile() && !entry.name.endsWith(".ts"))
+      .map(({ parentPath, name }) => join(parentPath, name).replace(join(packageRoot, "src"), "dist"));
+    const started = ["dist/chart/draw-process.js", "dist/http/bcrypt-thread.js", "dist/healthcheck.js"];
+    const shipped = ["runbooks", "alerts"].map(async (folder) =>
+      (await readdir(join(packageRoot, folder))).map((name) => `${folder}/${name}`),
+    );
+    const beside = (await Promise.all(shipped)).flat().filter((path) => !/^alerts\/.*[.]test[.]yaml$/u.test(path));
+    expect(packed).toEqual(expect.arrayContaining([...read, ...started, ...beside]));
+  });
+
+  it("holds what package.json offers to programs, and the command", async () => {
+    const { exports, bin } = JSON.parse(await readFile(join(packageRoot, "package.json"), "utf8")) as {
+      exports: Readonly<Record<string, string | Readonly<Record<string, string>>>>;
+      bin: Readonly<Record<string, string>>;
+    };
+    const offered = [exports, bin].flatMap((part) => Object.values(part)).flatMap((to) => Object.values([to].flat()));
+    const paths = offered.flatMap((to) => (typeof to === "string" ? [to] : Object.values(to)));
+    expect(paths.length).toBeGreaterThan(5);
+    expect(packed).toEqual(expect.arrayContaining(paths.map((path) => path.replace("./", ""))));
+  });
+
+  it("names version and licence of each package that became part of the program", async () => {
+    expect(packed).toContain("dist/PACKAGES.txt");
+    const named = await readFile(join(packageRoot, "dist/PACKAGES.txt"), "utf8");
+    for (const name of ["commander", "yaml", "zod"]) {
+      const { version, license } = JSON.parse(
+        await readFile(join(packageRoot, "node_modules", name, "package.json"), "utf8"),
+      ) as { version: string; license: string };
+      expect(named).toContain(`${name} ${version} (${license})\n`);
+    }
+  });
+
+  it("has source maps, by which a crash names the line of the source", async () => {
+    const built = join(packageRoot, "dist", "index.js");
+    const lines = (await readFile(built, "utf8")).split("\n");
+    const line = lines.findIndex((text) => text.startsWith("async function main("));
+    const stack = `Error: planted\n    at main (file://${built}:${line + 1}:1)\n    at node:internal/main:1:1`;
+    const source = (await readFile(join(packageRoot, "src", "index.ts"), "utf8")).split("\n");
+    const at = source.findIndex((text) => text.startsWith("export async function main("));
+    expect(mapStack(stack)).toContain(`src/index.ts:${at + 1}:`);
+    expect(mapStack(stack)).toContain("at node:internal/main:1:1");
+  });
+});
