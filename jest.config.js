@@ -1,13 +1,24 @@
-/** Jest strips the types itself (since 30.5); no transform, no source maps, positions are exact. */
+import { availableParallelism } from "node:os";
+import { THOROUGH } from "./test/support/suites.ts";
+
+/** Node loads the modules and strips their types; Jest does the rest. */
 export default {
-  testEnvironment: "node",
+  testEnvironment: "<rootDir>/test/support/jest/environment.js",
+  runtime: "<rootDir>/test/support/jest/runtime.js",
+  runner: "<rootDir>/test/support/jest/runner.js",
   transform: {},
-  extensionsToTreatAsEsm: [".ts"],
   testMatch: ["<rootDir>/test/**/*.test.ts"],
   modulePathIgnorePatterns: ["<rootDir>/.cache/"],
   globalSetup: "<rootDir>/test/support/global-setup.ts",
-  testTimeout: 30_000,
-  testSequencer: "<rootDir>/test/support/slow-first.js",
-  // Jest's ESM mode keeps every module of every file alive (jestjs/jest#14605).
+  // Only ends what hangs, on a busy machine too: a test that waits has its own, shorter deadline with a better message.
+  testTimeout: 120_000,
+  testSequencer: "<rootDir>/test/support/jest/sequencer.js",
+  // Some tests wait for servers and processes; those with real servers mostly do.
+  maxWorkers: Math.ceil(availableParallelism() * (THOROUGH ? 2 : 1.5)),
+  // Of `it.concurrent`: each of these starts the whole program in one process, and its calls must be answered within two seconds.
+  maxConcurrency: 2,
+  // On a busy machine a worker needs a moment to go; one that stays has leaked something, and Jest says so.
+  workerGracefulExitTimeout: 10_000,
+  // Each test file leaves its own modules behind.
   workerIdleMemoryLimit: "1GB",
 };

@@ -1,24 +1,37 @@
-import { glob, readFile } from "node:fs/promises";
-import { relative } from "node:path";
+import { glob } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
+import type { Config } from "@jest/types";
 import { TOOLS, findBinary, readVersion } from "./binaries.ts";
 import type { Tool } from "./binaries.ts";
 import { extractKubernetesTools } from "./kubernetes-tools.ts";
+import { chooseFiles, nameOf, needsOf } from "./suites.ts";
 
-const TESTS = fileURLToPath(new URL("../", import.meta.url));
-const NEEDS = /describeWith\(\s*\[(?<tools>[^\]]*)\]/gu;
+const FILES = fileURLToPath(new URL("../**/*.test.ts", import.meta.url));
 
 type Row = { readonly tool: Tool; readonly version: string | undefined; readonly leftOut: readonly string[] };
 
-/** Says once, before any test, which real programs are there; with SEALWATCH_REQUIRE=all it fails when one is not. */
+/** Says once, before any test, which real programs are there and what is left out; with SEALWATCH_REQUIRE=all it fails when one is not that this run's files need. */
 // oxlint-disable-next-line import/no-default-export -- Jest takes a global set-up only as a default export.
-export default async function globalSetup(): Promise<void> {
-  await extractKubernetesTools();
-  const suites = await findSuites();
-  const rows = await Promise.all((Object.keys(TOOLS) as Tool[]).map((tool) => examine(tool, suites)));
-  console.log(`\n${renderTable(rows)}\n`);
+export default async function globalSetup(
+  config: Config.GlobalConfig,
+  { testPathIgnorePatterns }: Config.ProjectConfig,
+): Promise<void> {
+  const ignored = testPathIgnorePatterns.map((pattern) => new RegExp(pattern, "u"));
+  const found = await Array.fromAsync(glob(FILES));
+  const files = found.filter((file) => !ignored.some((pattern) => pattern.test(file)));
+  const chosen = files.filter(chooseFiles(config));
+  const suites = findSuites(chosen);
+  const required = process.env["SEALWATCH_REQUIRE"] === "all";
+  const tools = (Object.keys(TOOLS) as Tool[]).filter((tool) => suites.has(tool));
+  if (tools.includes("helm") || tools.includes("kubectl")) await extractKubernetesTools();
+  const rows = await Promise.all(tools.map((tool) => examine(tool, suites)));
+  if (rows.length > 0) console.log(`\n${renderTable(rows)}`);
+  if (!config.testPathPatterns.isSet() && chosen.length < files.length)
+    console.log(
+      `\n${files.length - chosen.length} test files with real servers are left out: npm run test:all has them`,
+    );
   const missing = rows.filter(({ version }) => version === undefined).map(({ tool }) => tool);
-  if (process.env["SEALWATCH_REQUIRE"] === "all" && missing.length > 0) throw new Error(describeMissing(missing));
+  if (required && missing.length > 0) throw new Error(describeMissing(missing));
 }
 
 /** What to do about missing programs, one a line. */
@@ -39,18 +52,15 @@ export function renderTable(rows: readonly Row[]): string {
   return cells.map(([a = "", b = "", c = ""]) => `${a.padEnd(first)}  ${b.padEnd(second)}  ${c}`.trimEnd()).join("\n");
 }
 
-async function examine(tool: Tool, suites: ReadonlyMap<string, ReadonlySet<string>>): Promise<Row> {
+async function examine(tool: Tool, suites: ReadonlyMap<Tool, readonly string[]>): Promise<Row> {
   const version = findBinary(tool) === undefined ? undefined : await readVersion(tool);
-  return { tool, version, leftOut: [...(suites.get(tool) ?? [])].sort() };
+  return { tool, version, leftOut: suites.get(tool) ?? [] };
 }
 
-/** Which test files have suites that need a program, read from their `describeWith([...]` lines. */
-async function findSuites(): Promise<ReadonlyMap<string, ReadonlySet<string>>> {
-  const suites = new Map<string, Set<string>>();
-  for await (const file of glob(`${TESTS}**/*.test.ts`)) {
-    for (const { groups } of (await readFile(file, "utf8")).matchAll(NEEDS))
-      for (const [, tool = ""] of (groups?.["tools"] ?? "").matchAll(/"(?<tool>[^"]+)"/gu))
-        suites.set(tool, (suites.get(tool) ?? new Set()).add(relative(TESTS, file)));
-  }
+/** Which of the test files have suites that need a program. */
+function findSuites(files: readonly string[]): ReadonlyMap<Tool, readonly string[]> {
+  const suites = new Map<Tool, string[]>();
+  for (const file of [...files].sort())
+    for (const tool of needsOf(file)) suites.set(tool, [...(suites.get(tool) ?? []), nameOf(file)]);
   return suites;
 }

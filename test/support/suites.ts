@@ -1,0 +1,40 @@
+import { readFileSync } from "node:fs";
+import { relative } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { Config } from "@jest/types";
+import type { Tool } from "./binaries.ts";
+
+const TESTS = fileURLToPath(new URL("../", import.meta.url));
+const NEEDS = /describeWith\(\s*\[(?<tools>[^\]]*)\]/gu;
+
+/** `npm run test:all`: every test file, and every random life, crash and death that `npm test` only samples. */
+export const THOROUGH = process.env["SEALWATCH_TESTS"] === "all";
+
+/** These answer and are gone. What needs any other program starts a server, and most of the time waits for it. */
+const QUICK: readonly Tool[] = ["promtool", "amtool", "openssl", "helm", "kubectl"];
+
+/** The real servers of `npm test`: what they say is what the simulations are held to. */
+const CONTRACTS = new Set(["vault/openbao.contract.test.ts", "store/postgres/contract.test.ts"]);
+
+/** Of the same plays over two transports `npm test` has those over Socket Mode, which most people use. */
+const ONLY_IN_ALL = new Set(["acceptance/slack-plays-http.test.ts"]);
+
+/** The programs that the suites of a test file need, read from their `describeWith([...]` lines. */
+export function needsOf(file: string): ReadonlySet<Tool> {
+  const lists = [...readFileSync(file, "utf8").matchAll(NEEDS)].map(({ groups }) => groups?.["tools"] ?? "");
+  return new Set([...lists.join(",").matchAll(/"(?<tool>[^"]+)"/gu)].map(([, tool]) => tool as Tool));
+}
+
+/** The path of a test file as the table shows it. */
+export const nameOf = (file: string): string => relative(TESTS, file);
+
+/** Says of each test file whether this run has it: those that the command line names, or all, or those that need no server. */
+export function chooseFiles({ testPathPatterns, rootDir }: Config.GlobalConfig): (file: string) => boolean {
+  const named = testPathPatterns.toExecutor({ rootDir });
+  if (THOROUGH || testPathPatterns.isSet()) return (file) => named.isMatch(file);
+  return (file) => {
+    const name = nameOf(file);
+    if (CONTRACTS.has(name)) return true;
+    return !ONLY_IN_ALL.has(name) && [...needsOf(file)].every((tool) => QUICK.includes(tool));
+  };
+}
