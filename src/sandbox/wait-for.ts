@@ -3,7 +3,7 @@ import { FailureError } from "../lib/failure.ts";
 
 /** Limits of one wait. */
 export type WaitOptions = {
-  /** Default 30 000. */
+  /** Default 60 000: on a busy machine a server may need half of that to start. */
   readonly timeoutMs?: number;
   /** Pause between two probes; default 25. */
   readonly everyMs?: number;
@@ -20,7 +20,7 @@ export async function waitFor<T>(
   probe: () => Promise<T | undefined>,
   options: WaitOptions = {},
 ): Promise<T> {
-  const { timeoutMs = 30_000, everyMs = 25, signal } = options;
+  const { timeoutMs = 60_000, everyMs = 25, signal } = options;
   const deadline = performance.now() + timeoutMs;
   let lastError: unknown;
   do {

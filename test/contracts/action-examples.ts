@@ -7,6 +7,7 @@ export const TARGET = "vault-2";
 const EXAMPLES: Readonly<Record<string, Values>> = {
   "backup.age": {},
   "backup.snapshot": { name: "before-upgrade.snap" },
+  "cluster.problems": { node: TARGET },
   "exec.run": { name: "restart-vault", node: TARGET },
   "http.probe": { target: "website" },
   "investigation.list": { list: "leaked-ci" },

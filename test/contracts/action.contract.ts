@@ -201,7 +201,12 @@ export async function settle(promise: Promise<unknown>): Promise<unknown> {
 }
 
 async function callsInEveryWorld(asks: readonly Ask[]): Promise<readonly FakeCall[]> {
-  const fakes = WORLDS.map(({ states }) => createFakeCluster(states));
+  const autoUnsealed = (["vault", "openbao"] as const).map((product) => {
+    const fake = createFakeCluster(["active", "standby", "standby"]);
+    for (const { name } of fake.cluster.nodes) fake.node(name).recoverySeal = true;
+    return Object.assign(fake, { product });
+  });
+  const fakes = [...autoUnsealed, ...WORLDS.map(({ states }) => createFakeCluster(states))];
   for (const fake of fakes) for (const { ask } of asks) await settle(ask(contextOf(fake)));
   return fakes.flatMap(({ calls }) => calls);
 }

@@ -184,7 +184,9 @@ function faults(create: () => Collector): void {
   it("does nothing with a cluster without nodes but says so", async () => {
     const { failure } = await run(create(), fakeCluster({ nodes: [] }));
 
-    expect(failure?.reason).toBe(needsToken ? "no-leader" : undefined);
+    // The problems say themselves what is unknown.
+    const says = needsToken && create().name !== "problems";
+    expect(failure?.reason).toBe(says ? "no-leader" : undefined);
   });
 
   it("ends when its signal does", async () => {

@@ -40,6 +40,13 @@ function appendContract(store: () => RunStore): void {
     ]);
   });
 
+  it("gives the events from a sequence on", async () => {
+    await store().append("R1", 0, [said("one"), said("two"), said("three")], summary());
+    const all = await store().read("R1");
+    expect(await store().read("R1", 2)).toEqual(all.slice(1));
+    expect(await store().read("R1", 4)).toEqual([]);
+  });
+
   it("reads nothing of a run that there is not", async () => {
     expect(await store().read("R1")).toEqual([]);
   });

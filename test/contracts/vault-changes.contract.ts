@@ -10,13 +10,15 @@ import { sysAudit } from "../../src/vault/endpoints/sys-audit.ts";
 import { sysKeyStatus } from "../../src/vault/endpoints/sys-key-status.ts";
 import { rateLimitQuota, rateLimitQuotas } from "../../src/vault/endpoints/sys-quotas.ts";
 import { tokenByAccessor } from "../../src/vault/endpoints/token-by-accessor.ts";
+import { PRODUCTS, outcomeOf } from "./products.ts";
 import type { SystemContractOptions } from "./vault-system.contract.ts";
 
 const QUOTA = { rate: 7.5, intervalSeconds: 10, path: "" };
 const LOOKS_AT_ITSELF: readonly PolicyRule[] = [{ path: "auth/token/lookup-self", capabilities: ["read"] }];
 
 /** What the changing calls of a node do, and what their answers do not prove. */
-export function changesContract({ server, open }: SystemContractOptions): void {
+export function changesContract({ product, server, open }: SystemContractOptions): void {
+  const facts = PRODUCTS[product];
   const active = async (): Promise<VaultNode> => await open().activeNode();
 
   describe("changes", () => {
@@ -68,17 +70,17 @@ export function changesContract({ server, open }: SystemContractOptions): void {
       await expect(node.revokePrefix("auth/../../seal")).rejects.toMatchObject({ reason: "refused" });
     });
 
-    it("leave alone an audit device that the configuration file declares; one that is not there is answered well", async () => {
+    it("take an audit device away unless the configuration file declares it; one that is not there is answered well", async () => {
       const node = await active();
-      const devices = await node.read(sysAudit);
-      expect((await node.read(declaredAuditDevices)).toSorted()).toEqual(devices.map(({ path }) => path).toSorted());
-      const refused = node.disableAuditDevice("file-a/");
-      await expect(refused).rejects.toMatchObject({
-        reason: "refused",
-        message: expect.stringContaining("configuration-managed"),
-      });
+      const declared = await node.read(declaredAuditDevices);
+      expect(declared.toSorted()).toEqual(facts.declaredAudit);
+
+      const outcome = await outcomeOf(node.disableAuditDevice("file-a/"));
       await node.disableAuditDevice("nowhere");
-      expect(await node.read(sysAudit)).toHaveLength(devices.length);
+
+      expect(outcome).toBe(facts.disablingAudit);
+      const left = (await node.read(sysAudit)).map(({ path }) => path);
+      expect(left.toSorted()).toEqual(declared.includes("file-a/") ? ["file-a/", "file-b/"] : ["file-b/"]);
     });
 
     it("give the whole storage, whole", async () => {
@@ -95,12 +97,17 @@ export function changesContract({ server, open }: SystemContractOptions): void {
       await waitFor("another leader", async () => ((await active()).name === former.name ? undefined : true));
     });
 
-    it("seal the node that is called, and a sealed one again", async () => {
+    it("seal the node that is called, where the product seals standbys, and a sealed one again", async () => {
       const node = await active();
-      const standby = open().nodes.find(({ name }) => name !== node.name);
-      await standby?.seal();
-      expect(await standby?.sealStatus()).toMatchObject({ sealed: true });
-      await standby?.seal();
+      const [standby] = open().nodes.filter(({ name }) => name !== node.name) as [VaultNode];
+
+      const outcome = await outcomeOf(standby.seal());
+
+      expect(outcome).toBe(facts.sealingStandby);
+      expect(await standby.sealStatus()).toMatchObject({ sealed: outcome === "done" });
+      await server().seal(standby.name);
+      await standby.seal();
+      expect(await standby.sealStatus()).toMatchObject({ sealed: true });
       expect(await node.sealStatus()).toMatchObject({ sealed: false });
     });
   });

@@ -1,62 +1,46 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Json } from "../../src/lib/json.ts";
+import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import type { Endpoint } from "../../src/vault/endpoint.ts";
-import {
-  generateRoot,
-  generateRootToken,
-  rekey,
-  rekeyRecoveryKey,
-  rotateRecovery,
-  rotateRoot,
-} from "../../src/vault/endpoints/key-ceremonies.ts";
 import { sysAudit } from "../../src/vault/endpoints/sys-audit.ts";
+import { sysHaStatus } from "../../src/vault/endpoints/sys-ha-status.ts";
 import { sysHostInfo } from "../../src/vault/endpoints/sys-host-info.ts";
 import { sysInFlightReq } from "../../src/vault/endpoints/sys-in-flight-req.ts";
 import { sysKeyStatus } from "../../src/vault/endpoints/sys-key-status.ts";
-import { licenseStatus } from "../../src/vault/endpoints/sys-license.ts";
 import { exemptPaths, rateLimitQuota, rateLimitQuotas } from "../../src/vault/endpoints/sys-quotas.ts";
-import { replicationStatus } from "../../src/vault/endpoints/sys-replication-status.ts";
-import { sealBackendStatus } from "../../src/vault/endpoints/sys-seal-backend-status.ts";
 import { tokenLookupSelf } from "../../src/vault/endpoints/token-lookup-self.ts";
 import { createVaultTransport } from "../../src/vault/http-transport.ts";
 import type { VaultRequest } from "../../src/vault/transport.ts";
+import { IDLE, PATHS_APART, PRODUCTS, nonceOf, outcomeOf } from "./products.ts";
+import type { Guarded } from "./products.ts";
 import type { ContractCluster } from "./vault.contract.ts";
 
 /** The cluster under contract, and our view of it with another token than root's. */
 export type SystemContractOptions = {
+  readonly product: ServerProduct;
   readonly server: () => ContractCluster;
   readonly open: (options?: { readonly token: string }) => VaultCluster;
 };
 
-const IDLE = { started: false, progress: 0, required: 2 };
-const NOT_ON_OPENBAO: readonly { readonly endpoint: Endpoint<unknown>; readonly reason: string }[] = [
-  { endpoint: generateRoot, reason: "refused" },
-  { endpoint: rekey, reason: "refused" },
-  { endpoint: rekeyRecoveryKey, reason: "not-found" },
-  { endpoint: rotateRecovery, reason: "refused" },
-  { endpoint: sealBackendStatus, reason: "denied" },
-  { endpoint: replicationStatus, reason: "not-found" },
-  { endpoint: licenseStatus, reason: "not-found" },
-];
-const GUARDED: readonly { readonly endpoint: Endpoint<unknown>; readonly line: string }[] = [
+const GUARDED: readonly Guarded[] = [
   { endpoint: sysAudit, line: `path "sys/audit" { capabilities = ["read", "sudo"] }` },
   { endpoint: sysHostInfo, line: `path "sys/host-info" { capabilities = ["read"] }` },
+  { endpoint: sysHaStatus, line: `path "sys/ha-status" { capabilities = ["read"] }` },
   { endpoint: sysKeyStatus, line: `path "sys/key-status" { capabilities = ["read"] }` },
-  { endpoint: generateRootToken, line: `path "sys/generate-root-token/attempt" { capabilities = ["read"] }` },
-  { endpoint: rotateRoot, line: `path "sys/rotate/root/init" { capabilities = ["read"] }` },
   { endpoint: rateLimitQuotas, line: `path "sys/quotas/rate-limit/" { capabilities = ["list"] }` },
   { endpoint: sysInFlightReq, line: `path "sys/in-flight-req" { capabilities = ["read"] }` },
   { endpoint: exemptPaths, line: `path "sys/quotas/config" { capabilities = ["read"] }` },
 ];
 
 /** What audit, keyring, key ceremonies, quotas and our own token must answer, with a Shamir seal. */
-export function systemContract({ server, open }: SystemContractOptions): void {
-  const change = async (method: VaultRequest["method"], path: string, body?: Json): Promise<void> => {
+export function systemContract({ product, server, open }: SystemContractOptions): void {
+  const facts = PRODUCTS[product];
+  const change = async (method: VaultRequest["method"], path: string, body?: Json): Promise<unknown> => {
     const active = await open().activeNode();
     await using transport = changing(server(), active.name);
-    await transport.request({ method, path, token: "operate", ...(body === undefined ? {} : { body }) });
+    return (await transport.request({ method, path, token: "operate", ...(body === undefined ? {} : { body }) })).body;
   };
   const read = async <T>(endpoint: Endpoint<T>): Promise<T> => await (await open().activeNode()).read(endpoint);
 
@@ -70,15 +54,32 @@ export function systemContract({ server, open }: SystemContractOptions): void {
       ]);
     });
 
-    it("tell how each machine is, on standbys too", async () => {
-      for (const node of open().nodes) {
-        const { cpu, disks, memory } = await node.read(sysHostInfo);
-        expect(cpu?.idleSeconds).toBeGreaterThan(0);
-        expect(cpu?.totalSeconds).toBeGreaterThan((cpu?.idleSeconds ?? 0) + (cpu?.ioWaitSeconds ?? 0));
-        expect(disks.map(({ path }) => path)).toEqual(expect.arrayContaining([expect.stringMatching(/^\//u)]));
-        for (const { usedPercent } of disks) expect(usedPercent).toBeLessThanOrEqual(100);
-        expect(memory?.totalBytes).toBeGreaterThan(memory?.availableBytes ?? Infinity);
-      }
+    it("tell where the nodes want to be reached by the others, which is where raft has them", async () => {
+      const active = await open().activeNode();
+      const { servers } = await active.raftConfiguration();
+
+      // A standby is listed with its first heartbeat.
+      const told = await read(sysHaStatus);
+
+      expect(told.map(({ apiAddress }) => apiAddress)).toContain(active.address);
+      expect(servers.map(({ address }) => `https://${address}`)).toEqual(
+        expect.arrayContaining(told.map(({ clusterAddress }) => clusterAddress)),
+      );
+    });
+
+    it("tell how the active node's machine is, and a standby's where it tells", async () => {
+      const cluster = open();
+      const active = await cluster.activeNode();
+
+      const { cpu, disks, memory } = await active.read(sysHostInfo);
+
+      expect(cpu?.idleSeconds).toBeGreaterThan(0);
+      expect(cpu?.totalSeconds).toBeGreaterThan((cpu?.idleSeconds ?? 0) + (cpu?.ioWaitSeconds ?? 0));
+      expect(disks.map(({ path }) => path)).toEqual(expect.arrayContaining([expect.stringMatching(/^\//u)]));
+      for (const { usedPercent } of disks) expect(usedPercent).toBeLessThanOrEqual(100);
+      expect(memory?.totalBytes).toBeGreaterThan(memory?.availableBytes ?? Infinity);
+      for (const standby of cluster.nodes.filter(({ name }) => name !== active.name))
+        expect(await outcomeOf(standby.read(sysHostInfo))).toEqual(facts.hostInfoOnStandby);
     });
 
     it("count the keys of storage", async () => {
@@ -94,32 +95,35 @@ export function systemContract({ server, open }: SystemContractOptions): void {
     });
 
     it("tell of a root token that is being generated, and not of its secrets", async () => {
-      expect(await read(generateRootToken)).toEqual(IDLE);
+      expect(await read(facts.rootToken)).toEqual(IDLE);
 
-      await change("PUT", "sys/generate-root-token/attempt");
+      await change("PUT", facts.rootToken.path);
 
-      expect(await read(generateRootToken)).toEqual({ ...IDLE, started: true });
-      await change("DELETE", "sys/generate-root-token/attempt");
-      expect(await read(generateRootToken)).toEqual(IDLE);
+      expect(await read(facts.rootToken)).toEqual({ ...IDLE, started: true });
+      await change("DELETE", facts.rootToken.path);
+      expect(await read(facts.rootToken)).toEqual(IDLE);
     });
 
-    it("tell of new key shares that are being made, on the active node alone", async () => {
-      expect(await read(rotateRoot)).toEqual(IDLE);
+    it("tell of new key shares that are being made", async () => {
+      expect(await read(facts.newShares)).toEqual(IDLE);
 
-      await change("PUT", "sys/rotate/root/init", { secret_shares: 5, secret_threshold: 3 });
+      const begun = await change("PUT", facts.newShares.path, { secret_shares: 5, secret_threshold: 3 });
 
-      expect(await read(rotateRoot)).toEqual({ ...IDLE, started: true });
+      expect(await read(facts.newShares)).toEqual({ ...IDLE, started: true });
       const cluster = open();
       const active = await cluster.activeNode();
       const standby = cluster.nodes.find(({ name }) => name !== active.name);
-      expect(await standby?.read(rotateRoot)).toEqual(IDLE);
-      await change("DELETE", "sys/rotate/root/init");
-      expect(await read(rotateRoot)).toEqual(IDLE);
+      expect(await standby?.read(facts.newShares)).toEqual({ ...IDLE, started: facts.newSharesOnStandby });
+      await change("DELETE", facts.newShares.path, { nonce: nonceOf(begun) });
+      expect(await read(facts.newShares)).toEqual(IDLE);
     });
 
-    it.each(NOT_ON_OPENBAO)("lack $endpoint.path: $reason", async ({ endpoint, reason }) => {
-      await expect(read(endpoint)).rejects.toMatchObject({ reason });
-    });
+    it.each(PATHS_APART.map((row) => ({ endpoint: row.endpoint, outcome: row[product] })))(
+      "answer at $endpoint.path what this product does: $outcome",
+      async ({ endpoint, outcome }) => {
+        expect(await outcomeOf(read(endpoint))).toEqual(outcome);
+      },
+    );
 
     it("list the rate-limit quotas, none at first", async () => {
       expect(await read(rateLimitQuotas)).toEqual([]);
@@ -149,24 +153,18 @@ export function systemContract({ server, open }: SystemContractOptions): void {
       expect(Math.abs((own?.startedAtSeconds ?? 0) - Date.now() / 1000)).toBeLessThan(60);
     });
 
-    it("tell how the machine of a node does, a standby its own", async () => {
-      for (const node of open().nodes) {
-        const { cpu, disks, memory } = await node.read(sysHostInfo);
-        expect(cpu?.totalSeconds).toBeGreaterThan(cpu?.idleSeconds ?? Infinity);
-        expect(disks.length).toBeGreaterThan(0);
-        expect(memory?.totalBytes).toBeGreaterThan(memory?.availableBytes ?? Infinity);
-      }
-    });
+    it.each([...GUARDED, ...facts.guardedCeremonies])(
+      "keep $endpoint.path from a token without its policy",
+      async ({ endpoint, line }) => {
+        const token = await server().createToken([{ path: "sys/metrics", capabilities: ["read"] }]);
+        const active = await open({ token }).activeNode();
 
-    it.each(GUARDED)("keep $endpoint.path from a token without its policy", async ({ endpoint, line }) => {
-      const token = await server().createToken([{ path: "sys/metrics", capabilities: ["read"] }]);
-      const active = await open({ token }).activeNode();
-
-      await expect(active.read(endpoint)).rejects.toMatchObject({
-        reason: "denied",
-        message: expect.stringContaining(`add: ${line} `),
-      });
-    });
+        await expect(active.read(endpoint)).rejects.toMatchObject({
+          reason: "denied",
+          message: expect.stringContaining(`add: ${line} `),
+        });
+      },
+    );
   });
 
   describe("our own token", () => {

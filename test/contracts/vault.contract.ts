@@ -2,6 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "@jest/glob
 import type { Agent, Dispatcher } from "undici";
 import { Secret } from "../../src/lib/secret.ts";
 import type { PolicyRule } from "../../src/lib/vault-policy.ts";
+import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import type { ClusterAddress, ClusterDependencies } from "../../src/vault/create-cluster.ts";
@@ -10,6 +11,7 @@ import { createDispatcher } from "../../src/vault/dispatcher.ts";
 import { readNodeTls } from "../../src/vault/node-tls.ts";
 import { sysMetrics } from "../../src/vault/endpoints/sys-metrics.ts";
 import { createVaultTransport } from "../../src/vault/http-transport.ts";
+import { PRODUCTS } from "./products.ts";
 import { changesContract } from "./vault-changes.contract.ts";
 import { leasesContract } from "./vault-leases.contract.ts";
 import { systemContract } from "./vault-system.contract.ts";
@@ -30,7 +32,8 @@ export type ContractCluster = AsyncDisposable & {
 };
 
 /** What `createVaultCluster` must do with any cluster that speaks Vault's API. Runs against the simulation and the real one. */
-export function vaultContract(start: () => Promise<ContractCluster>): void {
+export function vaultContract(product: ServerProduct, start: () => Promise<ContractCluster>): void {
+  const facts = PRODUCTS[product];
   let server: ContractCluster;
   const opened: VaultCluster[] = [];
 
@@ -104,14 +107,15 @@ export function vaultContract(start: () => Promise<ContractCluster>): void {
       const [standby] = others(cluster, await cluster.activeNode());
       await server.stop(nameOf(standby));
 
-      await expect(standby?.health()).rejects.toMatchObject({
+      // By connections of its own: one that was open before breaks instead.
+      await expect(open().node(nameOf(standby)).health()).rejects.toMatchObject({
         reason: "unreachable",
         message: `cannot read sys/health on ${nameOf(standby)}: nothing listens at ${standby?.address ?? ""} (connection refused); check that the server runs`,
       });
     });
 
     it("names the product without being told", async () => {
-      expect(await open().product()).toBe("openbao");
+      expect(await open().product()).toBe(product);
     });
   });
 
@@ -230,9 +234,10 @@ export function vaultContract(start: () => Promise<ContractCluster>): void {
     });
   });
 
-  systemContract({ server: () => server, open });
-  leasesContract({ server: () => server, open });
-  changesContract({ server: () => server, open });
+  const options = { product, server: () => server, open };
+  systemContract(options);
+  leasesContract(options);
+  changesContract(options);
 
   describe("removing a raft peer", () => {
     it("changes nothing when the id is unknown", async () => {
@@ -244,12 +249,12 @@ export function vaultContract(start: () => Promise<ContractCluster>): void {
       expect(await active.raftConfiguration()).toEqual(before);
     });
 
-    it("removes a stopped one for good", async () => {
+    it("removes a stopped one for good, and a living one, which says so where its product does", async () => {
       const own = await start();
       const cluster = openCluster(own, {});
       try {
         const active = await cluster.activeNode();
-        const [gone] = others(cluster, active);
+        const [gone, living] = others(cluster, active);
         await own.stop(nameOf(gone));
 
         await active.removeRaftPeer(gone?.raftNodeId ?? "");
@@ -257,6 +262,12 @@ export function vaultContract(start: () => Promise<ContractCluster>): void {
         const { servers } = await active.raftConfiguration();
         expect(servers.map(({ nodeId }) => nodeId)).not.toContain(gone?.raftNodeId);
         expect(servers).toHaveLength(2);
+
+        await active.removeRaftPeer(living?.raftNodeId ?? "");
+        await waitFor("what a removed node says", async () => {
+          expect(await living?.health()).toMatchObject(facts.removed);
+          return true;
+        });
       } finally {
         await cluster.close();
         await own[Symbol.asyncDispose]();
@@ -305,7 +316,10 @@ export function vaultContract(start: () => Promise<ContractCluster>): void {
         reason: "no-leader",
         message: expect.stringContaining(`${nameOf(last)}: standby, names ${former.address}`),
       });
-      expect(await last?.health()).toMatchObject({ statusCode: 429, sealed: false, standby: true });
+      await waitFor("a standby that misses its leader, where it tells", async () => {
+        expect(await last?.health()).toMatchObject({ ...facts.leaderless, sealed: false, standby: true });
+        return true;
+      });
       await expect(last?.removeRaftPeer("nobody")).rejects.toMatchObject({
         reason: "standby",
         message: expect.stringContaining(former.address),

@@ -1,13 +1,14 @@
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
 import { join } from "node:path";
+import type { AuditDevice } from "../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 /** Something that takes audit entries over a Unix socket, until it stops reading. */
 export type AuditCollector = AsyncDisposable & {
-  /** The device for the configuration of every node. */
-  readonly stanza: string;
+  /** The device that leads to it, for the options of a cluster. */
+  readonly device: AuditDevice;
   /** Stops reading: the server's writes block as soon as the kernel holds no more. */
   readonly stall: () => void;
   readonly goOn: () => void;
@@ -33,7 +34,11 @@ export async function startAuditCollector(): Promise<AuditCollector> {
   await once(server, "listening");
   return {
     // The server waits that long for a write before it gives the device up.
-    stanza: `audit "socket" "shipper" {\n  options {\n    address = "${path}"\n    socket_type = "unix"\n    write_timeout = "120s"\n  }\n}`,
+    device: {
+      name: "shipper",
+      type: "socket",
+      options: { address: path, socket_type: "unix", write_timeout: "120s" },
+    },
     stall: () => {
       stalled = true;
       for (const socket of sockets) socket.pause();

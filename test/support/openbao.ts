@@ -1,18 +1,22 @@
 import { startOpenBao } from "../../src/sandbox/openbao/start-openbao.ts";
-import type { OpenBaoCluster, OpenBaoOptions } from "../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster, OpenBaoOptions, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import type { PortRange } from "../../src/sandbox/openbao/free-ports.ts";
 import { requireBinary } from "./binaries.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 /** Options of a test's cluster: the program and the directory are found for it. */
-export type TestClusterOptions = Omit<OpenBaoOptions, "binary" | "directory"> & Partial<Pick<OpenBaoOptions, "binary">>;
+export type TestClusterOptions = Omit<OpenBaoOptions, "binary" | "directory"> &
+  Partial<Pick<OpenBaoOptions, "binary">> & {
+    /** Whose server runs, where no `binary` says it; default `openbao`. */
+    readonly product?: ServerProduct;
+  };
 
-/** Starts a real cluster in a temporary directory; `await using` (or the disposal) ends it and removes the directory. */
+/** Starts a real cluster, of OpenBao or of HashiCorp Vault, in a temporary directory; `await using` (or the disposal) ends it and removes the directory. */
 export async function openBaoForTest(options: TestClusterOptions): Promise<OpenBaoCluster> {
   const directory = await temporaryDirectory();
   try {
     const cluster = await startOpenBao({
-      binary: requireBinary("openbao"),
+      binary: requireBinary(options.product ?? "openbao"),
       ports: portsOfWorker(),
       ...options,
       directory: directory.path,
@@ -29,7 +33,7 @@ export async function openBaoForTest(options: TestClusterOptions): Promise<OpenB
 }
 
 /** Jest runs files beside each other, each worker in a process of its own: none looks for ports where another does. */
-function portsOfWorker(): PortRange {
+export function portsOfWorker(): PortRange {
   const worker = Number(process.env["JEST_WORKER_ID"] ?? "1");
   const from = 12_000 + ((worker - 1) % 8) * 2500;
   return { from, to: from + 2500 };

@@ -39,6 +39,8 @@ export type RunningPostgresql = AsyncDisposable & {
   readonly administratorOf: (database: string) => ClientConfig;
   /** Runs statements as the administrator and gives the rows of the last. */
   readonly execute: (database: string, sql: string) => Promise<readonly Record<string, unknown>[]>;
+  /** What the server has logged. */
+  readonly log: () => Promise<string>;
   /** Makes a standby a primary, and waits until it takes writes. */
   readonly promote: () => Promise<void>;
   /** Ends it and every process of it at once with SIGKILL, as a power cut does. */
@@ -51,6 +53,7 @@ export type RunningPostgresql = AsyncDisposable & {
 
 const ADMINISTRATOR = { user: "postgres", password: "the-administrator-of-tests" } as const;
 const FAST = { fsync: "off", full_page_writes: "off", synchronous_commit: "off" };
+const LOG = "postgresql.log";
 const run = promisify(execFile);
 
 /** Starts a server with an empty cluster of databases; disposal ends it and removes everything. */
@@ -155,6 +158,7 @@ function server(place: Place, as: Ids | undefined): Omit<RunningPostgresql, keyo
     caFile,
     administratorOf,
     execute,
+    log: async () => await readFile(join(directory, LOG), "utf8"),
     start,
     stop: async () => await postmaster?.kill("SIGINT"),
     promote: async () => {
@@ -189,12 +193,12 @@ async function startPostmaster({ directory, args }: Place, as: Ids | undefined):
   // A change of the user forgets that the process is to end with us, so it is said again.
   const change = ["--reuid", as?.uid, "--regid", as?.gid, "--clear-groups", "--pdeathsig", "KILL", "--"].map(String);
   const [command, all] = as === undefined ? [program[0] ?? "", program.slice(1)] : ["setpriv", [...change, ...program]];
-  const logFile = join(directory, "postgresql.log");
+  const logFile = join(directory, LOG);
   return await startOwnedProcess({ name: "postgresql", command, args: all, logFile, directory });
 }
 
 async function earlyEnd(directory: string, how: string): Promise<Error> {
-  const log = await readFile(join(directory, "postgresql.log"), "utf8").catch(() => "");
+  const log = await readFile(join(directory, LOG), "utf8").catch(() => "");
   return new Error(`cannot start PostgreSQL: it ended (${how}); its log:\n${log}`);
 }
 

@@ -1,4 +1,4 @@
-import type { App } from "../../src/app/app.ts";
+import type { WholeApp } from "../../src/app/app.ts";
 import type { LoadedRun } from "../../src/runner/ports.ts";
 import type { SlackStandIn } from "../../src/sandbox/slack/stand-in.ts";
 import type { StandInMessage } from "../../src/sandbox/slack/workspace.ts";
@@ -10,7 +10,7 @@ const PATIENCE_MS = 30_000;
 
 /** sealwatch, the stand-in for Slack, and what says as Alertmanager that an alert fires. */
 export type SlackWorld = {
-  readonly app: App;
+  readonly app: WholeApp;
   readonly slack: SlackStandIn;
   readonly alert: (status: "firing" | "resolved", labels: Readonly<Record<string, string>>) => Promise<void>;
 };
@@ -22,24 +22,36 @@ export type Beginning =
 
 /** Begins a run in Slack and gives its id. */
 export async function begin(world: SlackWorld, beginning: Beginning): Promise<string> {
-  const { slack, app } = world;
-  const hands = slack.as(PEOPLE[beginning.by ?? "alice"]);
-  const before = new Set((await app.core.runs.list({ limit: 100 })).map(({ run }) => run.id));
+  const { by = "alice" } = beginning;
   if ("alert" in beginning) {
     await world.alert("firing", { alertname: beginning.alert, ...beginning.labels });
-    const card = await slack.waitForMessage(
-      (message) =>
-        message.threadTs === undefined && holds(message, beginning.alert, `"action_id":"${ACTIONS.openRunbook}"`),
-      PATIENCE_MS,
-    );
-    await hands.click(card.ts, ACTIONS.openRunbook);
-  } else {
+    return await openRunbook(world, by, beginning.alert);
+  }
+  return await newRunOf(world, async () => {
     // Right after the start the bot may not be connected yet; Slack then says "dispatch_failed", and a person types again.
     await waitFor("the command taken", async () => {
-      const { outcome } = await hands.slash(COMMAND, beginning.command);
+      const { outcome } = await world.slack.as(PEOPLE[by]).slash(COMMAND, beginning.command);
       return outcome === "acked" ? true : undefined;
     });
-  }
+  });
+}
+
+/** Presses "Open runbook" on the alert's card that holds these texts, and gives the id of the run that begins. */
+export async function openRunbook(
+  world: Pick<SlackWorld, "app" | "slack">,
+  person: PersonName,
+  ...texts: readonly string[]
+): Promise<string> {
+  const card = await world.slack.waitForMessage(
+    (message) => message.threadTs === undefined && holds(message, ...texts, `"action_id":"${ACTIONS.openRunbook}"`),
+    PATIENCE_MS,
+  );
+  return await newRunOf(world, async () => await press(world, person, card, ACTIONS.openRunbook));
+}
+
+async function newRunOf({ app }: Pick<SlackWorld, "app">, deed: () => Promise<unknown>): Promise<string> {
+  const before = new Set((await app.core.runs.list({ limit: 100 })).map(({ run }) => run.id));
+  await deed();
   return await waitFor(
     "a new run",
     async () => (await app.core.runs.list({ limit: 100 })).find(({ run }) => !before.has(run.id))?.run.id,
@@ -50,7 +62,7 @@ export async function begin(world: SlackWorld, beginning: Beginning): Promise<st
 /** Presses "Done" under a manual step. */
 export async function confirmWork(world: SlackWorld, { run }: LoadedRun, person: PersonName): Promise<void> {
   const message = await asking(world, run.id, `manual:${stepOf(run)}:`);
-  await world.slack.as(PEOPLE[person]).click(message.ts, ACTIONS.manualDone);
+  await press(world, person, message, ACTIONS.manualDone);
 }
 
 /** Presses "Answer" under a question and gives the answer; gives "answered" or what the person was told. */
@@ -61,8 +73,7 @@ export async function answer(
   value: string,
 ): Promise<string> {
   const message = await asking(world, run.id, `asking:${stepOf(run)}:`);
-  const hands = world.slack.as(PEOPLE[person]);
-  await hands.click(message.ts, ACTIONS.answer);
+  await press(world, person, message, ACTIONS.answer);
   return await submit(world, person, VIEWS.answer, { [BLOCKS.answer]: value }, "answered");
 }
 
@@ -81,7 +92,7 @@ export async function approve(
     (candidate) => holds(candidate, `"action_id":"${action}"`, `${run.id}:${gate.id}`),
     PATIENCE_MS,
   );
-  await world.slack.as(PEOPLE[person]).click(message.ts, action);
+  await press(world, person, message, action);
   if (gate.phrase === undefined) return "approved";
   return await submit(world, person, VIEWS.confirmGate, { [BLOCKS.phrase]: phrase }, "approved");
 }
@@ -89,7 +100,7 @@ export async function approve(
 /** Presses "Try again" where a step failed. */
 export async function retry(world: SlackWorld, { run }: LoadedRun, person: PersonName): Promise<void> {
   const message = await asking(world, run.id, `stuck:${stepOf(run)}:`);
-  await world.slack.as(PEOPLE[person]).click(message.ts, ACTIONS.retry);
+  await press(world, person, message, ACTIONS.retry);
 }
 
 /** Presses "Skip", "Abort" or "It took effect" and gives the reason; gives the given word or what the person was told. */
@@ -108,7 +119,7 @@ export async function giveUp(
       holds(candidate, `"action_id":"${action}"`, run.id),
     PATIENCE_MS,
   );
-  await world.slack.as(PEOPLE[person]).click(message.ts, action);
+  await press(world, person, message, action);
   return await submit(world, person, VIEWS[how.what], { [BLOCKS.reason]: how.reason }, how.what);
 }
 
@@ -123,8 +134,23 @@ export async function reject(
     (candidate) => holds(candidate, `"action_id":"${ACTIONS.reject}"`, run.id),
     PATIENCE_MS,
   );
-  await world.slack.as(PEOPLE[person]).click(message.ts, ACTIONS.reject);
+  await press(world, person, message, ACTIONS.reject);
   return await submit(world, person, VIEWS.rejectGate, { [BLOCKS.reason]: reason }, "rejected");
+}
+
+/** Presses a button; again when Slack says that the app did not answer in time, unless the button is gone by then. */
+async function press(
+  { slack }: Pick<SlackWorld, "slack">,
+  person: PersonName,
+  { ts }: StandInMessage,
+  action: string,
+): Promise<void> {
+  for (let tries = 0; tries < 5; tries++) {
+    const { outcome } = await slack.as(PEOPLE[person]).click(ts, action);
+    const isThere = slack.messages().some((message) => message.ts === ts && holds(message, action));
+    if (outcome === "acked" || !isThere) return;
+  }
+  throw new Error(`cannot press "${action}": the app answered none of 5 clicks in time`);
 }
 
 async function submit(

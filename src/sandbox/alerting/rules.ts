@@ -16,13 +16,14 @@ export const demoRules: readonly DemoRule[] = [
   {
     alert: "VaultNodeSealed",
     runbook: "sealed-node",
-    summary: (labels) => `${labels["vault_node"]} of ${labels["vault_cluster"]} is sealed`,
+    summary: (labels) =>
+      `${labels["vault_node"]} of ${labels["vault_cluster"]} is sealed: it serves no request and cannot take over.`,
     firing: (samples) => labelsOf(samples, "sealwatch_node_sealed", (value) => value === 1),
   },
   {
     alert: "VaultQuorumAtRisk",
     runbook: "lost-peer",
-    summary: (labels) => `${labels["vault_cluster"]} stops if it loses one more voter`,
+    summary: (labels) => `${labels["vault_cluster"]} still serves, and stops if it loses one more voter.`,
     firing: (samples) => {
       const clusters = labelsOf(samples, "sealwatch_raft_margin", (value) => value <= 0).map(
         (labels) => labels["vault_cluster"],

@@ -31,10 +31,13 @@ export async function createApiClient(caFile: string): Promise<ApiClient> {
 async function send(request: ApiRequest, ca: string | undefined): Promise<OpenBaoAnswer> {
   const url = new URL(`/v1/${request.path}`, request.address);
   const text = request.body === undefined ? undefined : JSON.stringify(request.body);
-  const headers = request.token === undefined || request.token === "" ? {} : { "x-vault-token": request.token };
   const options = {
     method: request.method,
-    headers,
+    headers: {
+      ...(request.token === undefined || request.token === "" ? {} : { "x-vault-token": request.token }),
+      // Node sends no length with DELETE by itself, and Vault then sees no body.
+      ...(text === undefined ? {} : { "content-length": Buffer.byteLength(text) }),
+    },
     agent: false as const,
     signal: AbortSignal.timeout(request.timeoutMs ?? TIMEOUT_MS),
     ...(ca === undefined ? {} : { ca }),

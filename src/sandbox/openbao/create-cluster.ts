@@ -5,7 +5,7 @@ import { suggestion } from "../../lib/nearest.ts";
 import { waitFor } from "../wait-for.ts";
 import type { ApiClient } from "./api-client.ts";
 import { readLeader } from "./node-state.ts";
-import type { OpenBaoAnswer, OpenBaoCluster, OpenBaoNode } from "./openbao.ts";
+import type { OpenBaoAnswer, OpenBaoCluster, OpenBaoNode, ServerProduct } from "./openbao.ts";
 import type { ClusterKeys } from "./server-node.ts";
 
 const TokenAnswer = z.object({ auth: z.object({ client_token: z.string() }) });
@@ -13,6 +13,7 @@ const TokenAnswer = z.object({ auth: z.object({ client_token: z.string() }) });
 /** The parts of a cluster whose processes run. */
 export type ClusterParts = {
   readonly name: string;
+  readonly product: ServerProduct;
   readonly caFile: string;
   readonly api: ApiClient;
   readonly keys: ClusterKeys;
@@ -21,7 +22,7 @@ export type ClusterParts = {
 };
 
 /** Puts nodes, keys and client together to what callers hold. */
-export function createCluster({ name, caFile, api, keys, nodes, closeLinks }: ClusterParts): OpenBaoCluster {
+export function createCluster({ name, product, caFile, api, keys, nodes, closeLinks }: ClusterParts): OpenBaoCluster {
   const call: OpenBaoCluster["call"] = (node, method, path, ...[body, token = keys.rootToken]) =>
     api({ address: node.address, method, path, body, token });
   const activeNode = (): Promise<OpenBaoNode> =>
@@ -35,6 +36,7 @@ export function createCluster({ name, caFile, api, keys, nodes, closeLinks }: Cl
   };
   return {
     name,
+    product,
     nodes,
     caFile,
     get rootToken() {
@@ -81,7 +83,10 @@ type Call = (method: string, path: string, body: unknown) => Promise<OpenBaoAnsw
 /** Without the `default` policy too: a test that passes needs nothing more than what it was given. */
 async function createToken(call: Call, policyHcl: string): Promise<string> {
   const policy = `sandbox-${randomBytes(4).toString("hex")}`;
-  expectCode(await call("PUT", `sys/policies/acl/${policy}`, { policy: policyHcl }), "write a policy");
+  // OpenBao answers 400 in the first moments of a leader.
+  await waitFor("a leader that writes", async () =>
+    expectCode(await call("PUT", `sys/policies/acl/${policy}`, { policy: policyHcl }), "write a policy"),
+  );
   const options = { policies: [policy], no_default_policy: true, no_parent: true, period: "24h" };
   const answer = expectCode(await call("POST", "auth/token/create", options), "create a token");
   return TokenAnswer.parse(answer.body).auth.client_token;

@@ -4,8 +4,7 @@ import { FailureError } from "../../lib/failure.ts";
 import { waitFor } from "../wait-for.ts";
 import type { ApiClient } from "./api-client.ts";
 import { readAutopilot, readLeader } from "./node-state.ts";
-import type { OpenBaoAnswer, OpenBaoNode, OpenBaoSeal } from "./openbao.ts";
-import { AUDIT_DEVICES } from "./server-config.ts";
+import type { AuditDevice, OpenBaoAnswer, OpenBaoNode, OpenBaoSeal, ServerProduct } from "./openbao.ts";
 import type { ClusterKeys } from "./server-node.ts";
 
 const Initialized = z.object({
@@ -21,7 +20,8 @@ export type Initialization = {
   readonly api: ApiClient;
   readonly keys: ClusterKeys;
   readonly caFile: string;
-  readonly product: "openbao" | "vault";
+  readonly product: ServerProduct;
+  readonly audit: readonly AuditDevice[];
 };
 
 /** Initialises the first node, lets the others join, and waits until every node is unsealed, a voter, and one leads. */
@@ -63,11 +63,16 @@ async function joinRaft(node: OpenBaoNode, leader: OpenBaoNode, { api, caFile }:
 }
 
 /** Vault has no audit stanza. Standbys read the devices from storage. */
-async function enableAudit(node: OpenBaoNode, { api, keys }: Initialization): Promise<void> {
-  for (const { name, file } of AUDIT_DEVICES) {
-    const body = { type: "file", options: { file_path: file } };
+async function enableAudit(node: OpenBaoNode, { api, keys, audit }: Initialization): Promise<void> {
+  for (const { name, type, options } of audit) {
     const path = `sys/audit/${name}`;
-    const answer = await api({ address: node.address, method: "PUT", path, body, token: keys.rootToken });
+    const answer = await api({
+      address: node.address,
+      method: "PUT",
+      path,
+      body: { type, options },
+      token: keys.rootToken,
+    });
     if (answer.statusCode !== 204) throw refused(`enable the audit device ${name} on ${node.name}`, answer);
   }
 }

@@ -1,11 +1,21 @@
 import type { PortRange } from "./free-ports.ts";
 import type { RaftLink } from "./raft-link.ts";
 
-/** How the root key is protected. With `transit` another cluster is the KMS: stop it, or disable its key (`transit-key.ts`). */
+/** Whose server runs. */
+export type ServerProduct = "openbao" | "vault";
+
+/** How the root key is protected. `static` is OpenBao's alone. With `transit` another cluster is the KMS: stop it, or disable its key (`transit-key.ts`). */
 export type OpenBaoSeal =
   | { readonly type: "shamir"; readonly shares?: number; readonly threshold?: number }
   | { readonly type: "static" }
   | { readonly type: "transit"; readonly from: OpenBaoCluster };
+
+/** An audit device of every node. OpenBao reads it from its configuration, Vault takes it by the API when the cluster is initialised. */
+export type AuditDevice = {
+  readonly name: string;
+  readonly type: "file" | "socket";
+  readonly options: Readonly<Record<string, string>>;
+};
 
 /** What a cluster is made of. */
 export type OpenBaoOptions = {
@@ -28,7 +38,11 @@ export type OpenBaoOptions = {
   readonly links?: boolean;
   /** Where its ports are. A node that was killed needs its own again: two that run at a time should not look in the same place. */
   readonly ports?: PortRange;
-  /** HCL at the end of every node's configuration, for instance another audit device. */
+  /** Metrics need no token: without it Vault's standbys have none of their own. Default false. */
+  readonly openMetrics?: boolean;
+  /** More audit devices than the two files (`AUDIT_DEVICES`) that every cluster has. */
+  readonly audit?: readonly AuditDevice[];
+  /** HCL at the end of every node's configuration, for instance `raw_storage_endpoint = true`. */
   readonly extraConfig?: string;
 };
 
@@ -61,7 +75,7 @@ export type OpenBaoNode = {
   readonly useBinary: (binary: string) => void;
   /** Deletes the raft data of a process that does not run: the disk is lost. */
   readonly removeData: () => Promise<void>;
-  /** Seals this node (`PUT sys/seal`) and waits until it says so. */
+  /** Seals this node and waits until it says so: by `PUT sys/seal`, and a standby of Vault, which refuses that, by a restart. */
   readonly seal: () => Promise<void>;
   /** Waits until the node is unsealed: gives the cluster's shares; an auto-unsealed one does it by itself or is restarted. */
   readonly unseal: () => Promise<void>;
@@ -74,6 +88,7 @@ export type OpenBaoNode = {
 /** A cluster of real servers. Disposing of it is `stop()`, and closes the links. */
 export type OpenBaoCluster = AsyncDisposable & {
   readonly name: string;
+  readonly product: ServerProduct;
   readonly nodes: readonly OpenBaoNode[];
   /** PEM file of the certificate authority; empty without TLS. */
   readonly caFile: string;

@@ -44,7 +44,8 @@ function killAll(): void {
 /** Starts a program whose output goes to a file and whose life ends with ours. Throws reason `unreachable` when it cannot run. */
 export async function startOwnedProcess(options: ProcessOptions): Promise<OwnedProcess> {
   const child = spawnLogged(options);
-  if (living.size === 0) process.once("exit", killAll);
+  // First of all: other listeners remove the directories in which these processes write.
+  if (living.size === 0) process.prependOnceListener("exit", killAll);
   living.add(child);
   const ended = endOf(child);
   const running = (): boolean => living.has(child);

@@ -1,3 +1,5 @@
+import type { AuditDevice, ServerProduct } from "./openbao.ts";
+
 /** What one server's configuration file says. */
 export type ServerConfig = {
   readonly name: string;
@@ -13,8 +15,10 @@ export type ServerConfig = {
   readonly peers: readonly string[];
   /** The `seal` stanza, empty for Shamir. */
   readonly sealStanza: string;
-  /** OpenBao takes audit devices only from its configuration, Vault only through its API. */
-  readonly product: "openbao" | "vault";
+  /** Those of the cluster; only OpenBao's configuration has them. */
+  readonly audit: readonly AuditDevice[];
+  readonly product: ServerProduct;
+  readonly openMetrics: boolean;
   /** HCL that is added at the end. */
   readonly extraConfig: string;
 };
@@ -28,7 +32,10 @@ export function dataDirectory(directory: string): string {
  * The two audit devices, as name and file. OpenBao demands the same options on every node (a standby otherwise never gets
  * through its start), so the files are relative to the directory in which each server runs.
  */
-export const AUDIT_DEVICES = ["file-a", "file-b"].map((name) => ({ name, file: `audit-${name}.log` }));
+export const AUDIT_DEVICES = ["file-a", "file-b"].map((name) => {
+  const file = `audit-${name}.log`;
+  return { name, file, type: "file", options: { file_path: file } } as const;
+});
 
 /** Writes a server's configuration in HCL, for OpenBao and for Vault. */
 export function renderServerConfig(config: ServerConfig): string {
@@ -43,7 +50,7 @@ export function renderServerConfig(config: ServerConfig): string {
     storage(config),
     TELEMETRY,
     config.sealStanza,
-    ...(config.product === "openbao" ? AUDIT_DEVICES.map(audit) : []),
+    ...(config.product === "openbao" ? config.audit.map(audit) : []),
     config.extraConfig,
     "",
   ].join("\n");
@@ -59,7 +66,7 @@ const TELEMETRY = `telemetry {
   usage_gauge_period = "10m"
 }`;
 
-function listener({ port, clusterPort, tls }: ServerConfig): string {
+function listener({ port, clusterPort, tls, openMetrics }: ServerConfig): string {
   const security =
     tls === undefined
       ? "  tls_disable = true"
@@ -67,7 +74,7 @@ function listener({ port, clusterPort, tls }: ServerConfig): string {
   return `listener "tcp" {
   address = "127.0.0.1:${port}"
   cluster_address = "127.0.0.1:${clusterPort}"
-${security}
+${security}${openMetrics ? "\n  telemetry {\n    unauthenticated_metrics_access = true\n  }" : ""}
 }`;
 }
 
@@ -84,8 +91,9 @@ function storage({ name, directory, tls, peers }: ServerConfig): string {
 ${joins.join("")}}`;
 }
 
-function audit({ name, file }: { readonly name: string; readonly file: string }): string {
-  return `audit "file" ${quote(name)} {\n  options {\n    file_path = ${quote(file)}\n  }\n}`;
+function audit({ name, type, options }: AuditDevice): string {
+  const lines = Object.entries(options).map(([key, value]) => `    ${key} = ${quote(value)}\n`);
+  return `audit ${quote(type)} ${quote(name)} {\n  options {\n${lines.join("")}  }\n}`;
 }
 
 function quote(text: string): string {

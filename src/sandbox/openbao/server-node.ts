@@ -4,7 +4,7 @@ import { FailureError } from "../../lib/failure.ts";
 import { redact } from "../../lib/redact.ts";
 import { waitFor } from "../wait-for.ts";
 import type { ApiClient } from "./api-client.ts";
-import { readSealStatus } from "./node-state.ts";
+import { readLeader, readSealStatus } from "./node-state.ts";
 import type { OpenBaoNode } from "./openbao.ts";
 import type { RaftLink } from "./raft-link.ts";
 import { startOwnedProcess } from "./owned-process.ts";
@@ -34,8 +34,8 @@ export type NodeParts = {
 
 const LOG_TAIL_LINES = 15;
 
-/** A node that is still joining takes the shares and unseals later; asked again too soon it would unseal twice. */
-const SHARES_AGAIN_MS = 3000;
+/** A node that is still joining takes the shares and unseals later; asked again too soon it unseals twice, and then never steps down. */
+const SHARES_AGAIN_MS = 10_000;
 
 /** Where a node's configuration file is. */
 export function configFile(directory: string): string {
@@ -107,9 +107,16 @@ function createSealing(parts: NodeParts, life: Life): Pick<OpenBaoNode, "seal" |
     const { statusCode } = await api({ address, method: "PUT", path: "sys/unseal", body: { key } });
     if (statusCode !== 200) throw refused(`unseal ${name}`, `a key share was answered ${statusCode}`, "see its log()");
   };
+  /** Vault's standbys refuse the call: they are sealed by a restart, unless that unseals them. */
+  const restartSealed = async (): Promise<void> => {
+    if (keys.autoUnseal) throw refused(`seal ${name}`, "Vault seals its active node only", "stop it instead");
+    await mustRun(life, name).kill();
+    await life.start();
+  };
   const seal = async (): Promise<void> => {
     const { statusCode } = await api({ address, method: "PUT", path: "sys/seal", token: keys.rootToken });
-    if (statusCode !== 204) throw refused(`seal ${name}`, `sys/seal was answered ${statusCode}`, "see its log()");
+    if (statusCode === 500 && !(await readLeader(api, address)).isSelf) await restartSealed();
+    else if (statusCode !== 204) throw refused(`seal ${name}`, `sys/seal was answered ${statusCode}`, "see its log()");
     await waitFor(`${name} sealed`, async () => ((await readSealStatus(api, address)).sealed ? true : undefined));
     needsRestart = keys.autoUnseal;
   };

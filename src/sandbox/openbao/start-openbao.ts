@@ -8,8 +8,9 @@ import { createCertificateAuthority } from "./certificates.ts";
 import { createCluster } from "./create-cluster.ts";
 import { findFreePorts } from "./free-ports.ts";
 import { initialize } from "./initialize.ts";
-import type { OpenBaoCluster, OpenBaoOptions } from "./openbao.ts";
+import type { OpenBaoCluster, OpenBaoOptions, ServerProduct } from "./openbao.ts";
 import { prepareSeal } from "./seal-stanza.ts";
+import { AUDIT_DEVICES } from "./server-config.ts";
 import type { ClusterKeys } from "./server-node.ts";
 import { startNodes } from "./start-nodes.ts";
 
@@ -22,6 +23,7 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
     clusterName = "sandbox",
     tls = true,
     links = false,
+    openMetrics = false,
     extraConfig = "",
   } = options;
   await mkdir(directory, { recursive: true });
@@ -32,6 +34,7 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
   const names = Array.from({ length: options.nodes }, (_, index) => `${options.namePrefix ?? "vault"}-${index}`);
   const sealStanza = await prepareSeal(seal, directory, clusterName);
   const product = await productOf(binary);
+  const audit = [...AUDIT_DEVICES, ...(options.audit ?? [])];
   // When we do the joining, nodes that also look for each other would only lose 2 s per try (OpenBao's pause).
   const retryJoin = options.initialize === false;
   const shared = {
@@ -42,9 +45,11 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
     authority,
     sealStanza,
     product,
+    audit,
     api,
     keys,
     links,
+    openMetrics,
     extraConfig,
   };
   const { nodes, closeLinks, enableRetryJoin } = await startNodes({
@@ -52,10 +57,10 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
     retryJoin,
     findPorts: async (count) => await findFreePorts(count, options.ports),
   });
-  const cluster = createCluster({ name: clusterName, caFile, api, keys, nodes, closeLinks });
+  const cluster = createCluster({ name: clusterName, product, caFile, api, keys, nodes, closeLinks });
   try {
     if (!retryJoin) {
-      await initialize({ nodes, seal, api, keys, caFile, product });
+      await initialize({ nodes, seal, api, keys, caFile, product, audit });
       await enableRetryJoin();
     }
   } catch (error) {
@@ -66,7 +71,7 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
 }
 
 /** OpenBao's `version` begins with "OpenBao v", Vault's with "Vault v". */
-async function productOf(binary: string): Promise<"openbao" | "vault"> {
+async function productOf(binary: string): Promise<ServerProduct> {
   try {
     return (await promisify(execFile)(binary, ["version"])).stdout.startsWith("OpenBao") ? "openbao" : "vault";
   } catch (error) {

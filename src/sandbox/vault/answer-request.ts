@@ -11,9 +11,12 @@ export function answerRequest(method: string, requested: string, asked: RouteCon
   const context = { ...asked, path };
   const { state, node } = context;
   const verb = method === "POST" ? "PUT" : method;
-  const route = ROUTES.find((each) => fits(each, path) && each.method === verb);
-  const tokenFree = ROUTES.some((each) => fits(each, path) && each.needs === undefined);
-  if (tokenFree) return route?.answer(context) ?? { statusCode: 405 };
+  const hasPath = state.settings.storage === "raft" || !path.startsWith("sys/storage/raft/");
+  const { product } = state.settings;
+  const routes = ROUTES.filter((each) => fits(each, path) && (each.product ?? product) === product);
+  const route = hasPath ? routes.find((each) => each.method === verb) : undefined;
+  if (route === undefined && routes.some((each) => each.needs === undefined)) return { statusCode: 405 };
+  if (route !== undefined && route.onStandby === undefined) return route.answer(context);
   const refusal = refuse(path, route, context);
   if (refusal !== undefined) return refusal;
   if (route === undefined) return path.startsWith("sys/") ? ANSWERS.unsupported : noHandler(path);
@@ -35,6 +38,7 @@ function refuse(
 ): SimulatedAnswer | undefined {
   // A sealed node takes `sys/seal` from anyone: there is nothing left to do.
   if (node.sealed) return route?.path === "sys/seal" ? NO_CONTENT : ANSWERS.sealed;
+  if (route !== undefined && route.needs === undefined) return undefined;
   if (access.capabilities(token, path) === undefined) return ANSWERS.badToken;
   return access.allows(token, path, route?.needs ?? ["read"]) ? undefined : ANSWERS.denied;
 }
@@ -47,7 +51,7 @@ function answerOnStandby(route: Route, context: RouteContext): SimulatedAnswer {
     (!vault && (route.onStandby === "read" || route.onStandby === "redirected-by-vault"));
   if (local) return route.answer(context);
   const leader = leaderSeenBy(state, node);
-  if (leader === undefined) return ANSWERS.noLeader;
+  if (leader === undefined) return route.onStandby === "redirected-by-vault" ? ANSWERS.nobodyActive : ANSWERS.noLeader;
   // Forwarding to a leader that is gone fails, and then the standby redirects to it.
   if (route.onStandby === "redirected-by-vault" || context.forwardingForbidden || state.leader === undefined) {
     return { statusCode: 307, headers: { location: `${leader.address}/v1/${context.path}` } };

@@ -41,6 +41,8 @@ export const ANSWERS = {
   badToken: errors(403, "permission denied"),
   denied: errors(403, "1 error occurred:\n\t* permission denied\n\n"),
   noLeader: errors(500, "local node not active but active cluster node not found"),
+  /** For what a standby of Vault never forwards. */
+  nobodyActive: errors(503, "no active Vault instance found"),
   unsupported: errors(404, "1 error occurred:\n\t* unsupported path\n\n"),
   nothing: errors(404),
 } as const;

@@ -7,6 +7,8 @@ export type ClusterSettings = {
   readonly product: "openbao" | "vault";
   readonly clusterName: string;
   readonly clusterId: string;
+  /** `file` and `inmem` know neither raft nor high availability: one server, alone. */
+  readonly storage: "raft" | "file" | "inmem";
   readonly sealType: string;
   readonly shares: number;
   readonly threshold: number;
@@ -17,6 +19,8 @@ export type ClusterSettings = {
   readonly deadAfterMs: number;
   /** How long a joined server is no voter, in milliseconds (`server_stabilization_time`). */
   readonly stabilizationMs: number;
+  /** After how long without a word from the leader a standby of Vault says so, in milliseconds. */
+  readonly heartbeatMs: number;
   /** How long a node that stepped down does not stand for election, in milliseconds. */
   readonly stepDownMs: number;
 };
@@ -45,6 +49,11 @@ export type NodeState = {
   readonly givenShares: Set<string>;
   nonce: string;
   appliedIndex: number;
+  /**
+   * The leader that it heard last, and when, by its own memory: that begins anew when the node is started. The leader itself
+   * follows none, and none after it lost the lead.
+   */
+  follows: { readonly leader: string; readonly heardAt: Timestamp | undefined } | undefined;
   /** When the leader last heard of it. */
   lastSeenAt: Timestamp;
   healthySince: Timestamp;
@@ -63,8 +72,6 @@ export type ClusterState = {
   clusterId: string;
   /** Name of the leading node. */
   leader: string | undefined;
-  /** Name of the node that led last, or leads. */
-  lastLeader: string | undefined;
   leaderlessSince: Timestamp;
   activeSince: Timestamp;
   term: number;
@@ -93,12 +100,9 @@ export function takesPart(state: ClusterState, node: NodeState): boolean {
   return member && node.running && !node.frozen && node.initialized && !node.sealed && !node.severed;
 }
 
-/**
- * Finds the leader in a node's own eyes. Standbys go on naming a dead leader until there is another; only the one that lost
- * leadership itself knows of none.
- */
+/** Finds the leader in a node's own eyes: standbys go on naming a dead leader until there is another. */
 export function leaderSeenBy(state: ClusterState, node: NodeState): NodeState | undefined {
-  const name = state.leader ?? (state.lastLeader === node.name ? undefined : state.lastLeader);
+  const name = state.leader === node.name ? node.name : node.follows?.leader;
   return name === undefined ? undefined : nodeOf(state, name);
 }
 

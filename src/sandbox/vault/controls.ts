@@ -97,5 +97,6 @@ function emptyNode(node: NodeState): void {
   node.initialized = false;
   node.sealed = true;
   node.removed = false;
+  node.follows = undefined;
   node.appliedIndex = 0;
 }

@@ -15,6 +15,8 @@ export type SimulationOptions = {
   readonly product?: "openbao" | "vault";
   readonly version?: string;
   readonly clusterName?: string;
+  /** Default `raft`; a server with another storage is alone. */
+  readonly storage?: ClusterSettings["storage"];
   /** `shamir` (default), or any auto-unseal: `awskms`, `transit` … */
   readonly sealType?: string;
   readonly shares?: number;
@@ -23,6 +25,7 @@ export type SimulationOptions = {
   readonly electionMs?: number;
   readonly deadAfterMs?: number;
   readonly stabilizationMs?: number;
+  readonly heartbeatMs?: number;
   readonly stepDownMs?: number;
 };
 
@@ -30,7 +33,7 @@ const DEFAULT_VERSIONS = { openbao: "2.7.2", vault: "1.21.2" } as const;
 
 /** Creates the state of a cluster that is initialized and unsealed, and whose nodes are all voters. */
 export function createState(options: SimulationOptions, now: Timestamp): ClusterState {
-  const count = options.names?.length ?? options.nodes ?? 3;
+  const count = options.names?.length ?? options.nodes ?? ((options.storage ?? "raft") === "raft" ? 3 : 1);
   const names = options.names ?? Array.from({ length: count }, (_, index) => `vault-${index}`);
   const settings = createSettings(options);
   return {
@@ -39,7 +42,6 @@ export function createState(options: SimulationOptions, now: Timestamp): Cluster
     nodes: names.map((name) => createNode({ name, version: versionOf(options) }, now)),
     members: names.map((name) => ({ raftNodeId: name, joinedAt: now - settings.stabilizationMs })),
     leader: undefined,
-    lastLeader: undefined,
     leaderlessSince: now - settings.electionMs,
     activeSince: now,
     term: 2,
@@ -57,6 +59,7 @@ function createSettings(options: SimulationOptions): ClusterSettings {
     product,
     clusterName: options.clusterName ?? "vault-cluster-simulated",
     clusterId: randomUUID(),
+    storage: options.storage ?? "raft",
     sealType: options.sealType ?? "shamir",
     shares,
     threshold: options.threshold ?? Math.min(2, shares),
@@ -64,6 +67,7 @@ function createSettings(options: SimulationOptions): ClusterSettings {
     electionMs: options.electionMs ?? 0,
     deadAfterMs: options.deadAfterMs ?? 10_000,
     stabilizationMs: options.stabilizationMs ?? 0,
+    heartbeatMs: options.heartbeatMs ?? 10_000,
     stepDownMs: options.stepDownMs ?? 10_000,
   };
 }
@@ -92,6 +96,7 @@ function createNode({ name, version }: Pick<NodeState, "name" | "version">, now:
     givenShares: new Set(),
     nonce: "",
     appliedIndex: 40,
+    follows: undefined,
     lastSeenAt: now,
     healthySince: now,
     noCandidateUntil: 0,

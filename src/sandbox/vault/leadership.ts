@@ -15,6 +15,7 @@ export function settle(state: ClusterState, now: Timestamp): void {
     elect(state, electors, now);
   }
   if (state.leader !== undefined) replicate(state);
+  noteWhoFollows(state, now);
 }
 
 /** Adds entries to the log, as a write does; the nodes that take part apply them at once. */
@@ -56,6 +57,15 @@ function noteWhoIsHeard(state: ClusterState, now: Timestamp): void {
   }
 }
 
+/** Without a leader, a node that was started waits from then on for the one that it followed. */
+function noteWhoFollows(state: ClusterState, now: Timestamp): void {
+  for (const node of state.nodes.filter((each) => takesPart(state, each))) {
+    const leader = state.leader ?? node.follows?.leader;
+    const heardAt = state.leader === undefined ? (node.follows?.heardAt ?? now) : now;
+    node.follows = leader === undefined || leader === node.name ? undefined : { leader, heardAt };
+  }
+}
+
 function loseLeader(state: ClusterState, now: Timestamp): void {
   state.leader = undefined;
   state.leaderlessSince = now;
@@ -68,7 +78,6 @@ function elect(state: ClusterState, electors: readonly NodeState[], now: Timesta
     .sort((left, right) => right.appliedIndex - left.appliedIndex);
   if (winner === undefined) return;
   state.leader = winner.name;
-  state.lastLeader = winner.name;
   state.activeSince = now;
   state.term += 1;
   commit(state, 2);

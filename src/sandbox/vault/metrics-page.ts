@@ -7,17 +7,21 @@ import { busyGauges, busySummaries, type Summary } from "./slowness.ts";
 export function metricsPage(state: ClusterState, node: NodeState, now: Timestamp): string {
   const cluster = `cluster=${JSON.stringify(state.settings.clusterName)}`;
   const active = state.leader === node.name;
+  const busy = busySummaries(state, node, now);
   const families = [
     gauge("go_goroutines", 580, "Number of goroutines that currently exist."),
     gauge("process_resident_memory_bytes", 1.2e8, "Resident memory size in bytes."),
     counter("vault_audit_log_request_failure", state.system.auditFailures),
     gauge(`vault_core_active{${cluster}}`, Number(active)),
-    gauge(`vault_core_in_flight_requests{${cluster}}`, 1),
+    gauge(`vault_core_in_flight_requests{${cluster}}`, 0),
     gauge(`vault_core_unsealed{${cluster}}`, Number(!node.sealed)),
-    gauge(`vault_raft_storage_stats_applied_index{${cluster},peer_id="${node.raftNodeId}"}`, node.appliedIndex),
+    ...(state.settings.storage === "raft"
+      ? [gauge(`vault_raft_storage_stats_applied_index{${cluster},peer_id="${node.raftNodeId}"}`, node.appliedIndex)]
+      : []),
     gauge("vault_runtime_alloc_bytes", 2.0209976e7),
-    ...requestSummaries(busySummaries(state, node, now)),
+    ...requestSummaries(busy),
     ...(active ? activeOnly(state, now) : []),
+    ...(active && state.settings.storage === "raft" ? writes(node, busy) : []),
   ];
   // A real server writes its families by their names, and who reads the page may count on it.
   return `${families.toSorted(byName).flat().join("\n")}\n`;
@@ -30,12 +34,22 @@ function byName([left = ""]: readonly string[], [right = ""]: readonly string[])
 function activeOnly(state: ClusterState, now: Timestamp): string[][] {
   const irrevocable = Object.values(state.leases.irrevocable).reduce((sum, count) => sum + count, 0);
   return [
-    gauge("vault_autopilot_healthy", 1),
+    ...(state.settings.storage === "raft" ? [gauge("vault_autopilot_healthy", 1)] : []),
     gauge("vault_expire_num_irrevocable_leases", irrevocable),
     ...Object.entries({ vault_expire_num_leases: state.leases.total, ...busyGauges(state, now) }).map(([name, value]) =>
       gauge(name, value),
     ),
     ...(unsealsItself(state) ? [gauge("vault_seal_unreachable_time", state.kmsAvailable ? 0 : 60_000)] : []),
+  ];
+}
+
+/** Every write that began has ended. */
+function writes({ appliedIndex }: NodeState, busy: readonly Summary[]): string[][] {
+  const name = "vault_raft_commitTime";
+  const ended = busy.find((each) => each.name === name);
+  return [
+    counter("vault_raft_apply", ended?.count ?? appliedIndex),
+    ...(ended === undefined ? [summary({ name, count: appliedIndex, sum: 5 * appliedIndex })] : []),
   ];
 }
 

@@ -1,9 +1,11 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { raw } from "./answers.ts";
+import { ANSWERS, raw } from "./answers.ts";
 import type { SimulatedAnswer } from "./answers.ts";
 import type { ClusterState, NodeState } from "./cluster-state.ts";
 import { leaderSeenBy, takesPart } from "./cluster-state.ts";
 import { unsealsItself } from "./sealing.ts";
+
+const PERFORMANCE_MODE = { openbao: "primary", vault: "disabled" } as const;
 
 /** Answers `sys/health` with the code of the node's state; the order of the codes is Vault's. */
 export function healthAnswer(state: ClusterState, node: NodeState, now: Timestamp): SimulatedAnswer {
@@ -15,35 +17,46 @@ export function healthAnswer(state: ClusterState, node: NodeState, now: Timestam
       initialized: node.initialized,
       sealed: node.sealed,
       standby: !active,
-      ...(product === "vault" ? vaultHealth(state, node) : {}),
-      replication_performance_mode: led ? "primary" : "unknown",
+      ...(product === "vault" ? vaultHealth(state, node, now) : {}),
+      replication_performance_mode: led ? PERFORMANCE_MODE[product] : "unknown",
       replication_dr_mode: led ? "disabled" : "unknown",
       server_time_utc: Math.floor((now - node.clockBehindMs) / 1000),
       version: node.version,
       ...(node.sealed ? {} : clusterNames(state)),
     },
-    healthCode(state, node, active),
+    healthCode(state, node, now),
   );
 }
 
-function healthCode(state: ClusterState, node: NodeState, active: boolean): number {
+function healthCode(state: ClusterState, node: NodeState, now: Timestamp): number {
   const vault = state.settings.product === "vault";
   if (!node.initialized) return 501;
   if (vault && node.removed) return 530;
   if (node.sealed) return 503;
-  if (active) return 200;
-  return vault && state.leader === undefined ? 474 : 429;
+  if (state.leader === node.name) return 200;
+  return vault && (silenceOf(node, now) ?? 0) >= state.settings.heartbeatMs ? 474 : 429;
 }
 
-function vaultHealth(state: ClusterState, node: NodeState): Record<string, unknown> {
-  const standby = !node.sealed && state.leader !== node.name;
+/** For how long a standby has heard nothing of the leader; undefined when it knows of none, and then it misses none. */
+function silenceOf({ follows }: NodeState, now: Timestamp): number | undefined {
+  return follows?.heardAt === undefined ? undefined : now - follows.heardAt;
+}
+
+function vaultHealth(state: ClusterState, node: NodeState, now: Timestamp): Record<string, unknown> {
+  const silenceMs = silenceOf(node, now);
   return {
     performance_standby: false,
     enterprise: false,
     clock_skew_ms: 0,
     echo_duration_ms: 0,
-    ...(node.removed ? { removed_from_cluster: true } : {}),
-    ...(standby ? { ha_connection_healthy: state.leader !== undefined } : {}),
+    replication_primary_canary_age_ms: 0,
+    removed_from_cluster: node.removed,
+    ...(silenceMs === undefined
+      ? {}
+      : {
+          ha_connection_healthy: silenceMs < state.settings.heartbeatMs,
+          last_request_forwarding_heartbeat_ms: silenceMs,
+        }),
   };
 }
 
@@ -63,13 +76,15 @@ export function sealStatusAnswer(state: ClusterState, node: NodeState): Simulate
     [product === "vault" ? "build_date" : "commit_date"]: "2026-10-26T20:32:27Z",
     migration: false,
     ...(node.sealed ? {} : clusterNames(state)),
-    storage_type: "raft",
+    storage_type: state.settings.storage,
     ...(product === "vault" ? { removed_from_cluster: node.removed } : {}),
   });
 }
 
-/** Answers `sys/leader` as the node sees it. */
+/** Answers `sys/leader` as the node sees it; without high availability it says the same sealed and unsealed. */
 export function leaderAnswer(state: ClusterState, node: NodeState): SimulatedAnswer {
+  if (state.settings.storage !== "raft") return raw({ ha_enabled: false, ...vaultAlone(state) });
+  if (node.sealed) return ANSWERS.sealed;
   const isSelf = state.leader === node.name;
   const leader = leaderSeenBy(state, node);
   return raw({
@@ -77,11 +92,20 @@ export function leaderAnswer(state: ClusterState, node: NodeState): SimulatedAns
     is_self: isSelf,
     ...(isSelf ? { active_time: new Date(state.activeSince).toISOString() } : vaultNeverActive(state)),
     ...(leader === undefined
-      ? {}
+      ? vaultNobody(state)
       : { leader_address: leader.address, leader_cluster_address: `https://${leader.clusterAddress}` }),
     raft_committed_index: takesPart(state, node) ? state.index : node.appliedIndex,
     raft_applied_index: node.appliedIndex,
   });
+}
+
+function vaultAlone(state: ClusterState): Record<string, unknown> {
+  if (state.settings.product !== "vault") return {};
+  return { is_self: false, ...vaultNobody(state), ...vaultNeverActive(state) };
+}
+
+function vaultNobody({ settings }: ClusterState): Record<string, unknown> {
+  return settings.product === "vault" ? { leader_address: "", leader_cluster_address: "" } : {};
 }
 
 function vaultNeverActive(state: ClusterState): Record<string, unknown> {

@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { ANSWERS, enveloped } from "./answers.ts";
 import type { SimulatedAnswer } from "./answers.ts";
-import { isVoter, nodeOf } from "./cluster-state.ts";
+import { isVoter, nodeOf, takesPart } from "./cluster-state.ts";
 import type { ClusterState, Member, NodeState } from "./cluster-state.ts";
 import { quorumOf } from "./leadership.ts";
 
@@ -33,6 +33,20 @@ export function autopilotAnswer(state: ClusterState, now: Timestamp): SimulatedA
     servers: Object.fromEntries(servers.map((server) => [server.id, server])),
     voters: voters.map(({ raftNodeId }) => raftNodeId),
   });
+}
+
+/** Answers `sys/ha-status`: the leader, and the standbys from which it hears. */
+export function haStatusAnswer(state: ClusterState): SimulatedAnswer {
+  const nodes = state.nodes
+    .filter((node) => takesPart(state, node))
+    .map((node) => ({
+      hostname: node.name,
+      api_address: node.address,
+      cluster_address: `https://${node.clusterAddress}`,
+      active_node: state.leader === node.name,
+      version: node.version,
+    }));
+  return enveloped({ nodes });
 }
 
 function serverAnswer(

@@ -1,5 +1,6 @@
 import { ANSWERS, NO_CONTENT, enveloped, errors, raw } from "./answers.ts";
 import type { SimulatedAnswer } from "./answers.ts";
+import { CEREMONY_ROUTES } from "./ceremony-answers.ts";
 import { CHANGE_ROUTES } from "./change-answers.ts";
 import { stepDown } from "./leadership.ts";
 import { LEASE_ROUTES } from "./lease-answers.ts";
@@ -9,7 +10,7 @@ import { LOOKUP_ROUTES } from "./lookup-answers.ts";
 import { removeMember } from "./membership.ts";
 import { metricsPage } from "./metrics-page.ts";
 import { healthAnswer, leaderAnswer, sealStatusAnswer } from "./node-answers.ts";
-import { autopilotAnswer, configurationAnswer } from "./raft-answers.ts";
+import { autopilotAnswer, configurationAnswer, haStatusAnswer } from "./raft-answers.ts";
 import type { Route, RouteContext } from "./route.ts";
 import { forgetShares, giveShare, sealNode } from "./sealing.ts";
 import { SYSTEM_ROUTES } from "./system-answers.ts";
@@ -21,11 +22,7 @@ const DAY_MS = 86_400_000;
 export const ROUTES: readonly Route[] = [
   { method: "GET", path: "sys/health", answer: ({ state, node, now }) => healthAnswer(state, node, now) },
   { method: "GET", path: "sys/seal-status", answer: ({ state, node }) => sealStatusAnswer(state, node) },
-  {
-    method: "GET",
-    path: "sys/leader",
-    answer: ({ state, node }) => (node.sealed ? ANSWERS.sealed : leaderAnswer(state, node)),
-  },
+  { method: "GET", path: "sys/leader", answer: ({ state, node }) => leaderAnswer(state, node) },
   { method: "GET", path: "sys/init", answer: ({ node }) => raw({ initialized: node.initialized }) },
   { method: "PUT", path: "sys/unseal", answer: unsealAnswer },
   { method: "PUT", path: "sys/seal", needs: ["update", "sudo"], onStandby: "local", answer: sealAnswer },
@@ -35,7 +32,8 @@ export const ROUTES: readonly Route[] = [
     needs: ["update", "sudo"],
     onStandby: "forwarded",
     answer: ({ state, now }) => {
-      stepDown(state, now);
+      // Without high availability there is nobody to hand over to, and the answer is the same.
+      if (state.settings.storage === "raft") stepDown(state, now);
       return NO_CONTENT;
     },
   },
@@ -54,6 +52,13 @@ export const ROUTES: readonly Route[] = [
     onStandby: "forwarded",
     answer: ({ state, now }) => autopilotAnswer(state, now),
   },
+  {
+    method: "GET",
+    path: "sys/ha-status",
+    needs: ["read"],
+    onStandby: "forwarded",
+    answer: ({ state }) => haStatusAnswer(state),
+  },
   { method: "PUT", path: `${RAFT}/remove-peer`, needs: ["update"], onStandby: "forwarded", answer: removePeerAnswer },
   { method: "GET", path: "sys/leases/count", needs: ["read"], onStandby: "read", answer: leaseCountAnswer },
   { method: "GET", path: "auth/token/lookup-self", needs: ["read"], onStandby: "read", answer: lookupSelfAnswer },
@@ -69,6 +74,7 @@ export const ROUTES: readonly Route[] = [
     answer: revokeSelfAnswer,
   },
   ...SYSTEM_ROUTES,
+  ...CEREMONY_ROUTES,
   ...LEASE_ROUTES,
   ...LOAD_ROUTES,
   ...LOOKUP_ROUTES,
@@ -99,6 +105,7 @@ function unsealAnswer({ state, node, body }: RouteContext): SimulatedAnswer {
     return errors(400, "'key' must be specified in request body as JSON, or 'reset' set to true");
   }
   if (Buffer.from(key, "base64").length < 16) return errors(400, "invalid key: key is shorter than minimum 16 bytes");
+  if (node.removed && state.settings.product === "vault") return errors(500, "node was removed from a HA cluster");
   switch (giveShare(state, node, key)) {
     case "wrong-keys":
       return errors(

@@ -13,6 +13,7 @@ export function unsealsItself(state: ClusterState): boolean {
 export function sealNode(node: NodeState): void {
   node.sealed = true;
   node.sealedByHand = true;
+  if (node.follows !== undefined) node.follows = { ...node.follows, heardAt: undefined };
   forgetShares(node);
 }
 
@@ -20,6 +21,7 @@ export function sealNode(node: NodeState): void {
 export function startSealed(state: ClusterState, node: NodeState): void {
   node.sealed = true;
   node.sealedByHand = false;
+  if (node.follows !== undefined) node.follows = { ...node.follows, heardAt: undefined };
   forgetShares(node);
   unsealWithKms(state, node);
 }

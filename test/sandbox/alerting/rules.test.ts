@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
+import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { readSamples } from "../../../src/sandbox/alerting/exposition.ts";
 import { demoRules } from "../../../src/sandbox/alerting/rules.ts";
-import { readRules, SUBJECTS } from "../../alerts/read-alerts.ts";
 
 const at = (node: string) => `{vault_cluster="prod",vault_node="${node}"}`;
 const lost = [
@@ -66,17 +66,10 @@ describe("demoRules", () => {
     expect(firing.map((labels) => labels["vault_node"])).toEqual(nodes);
   });
 
-  it("have the name, the runbook and the summary of the real alerts", async () => {
-    const rules = (await Promise.all(SUBJECTS.map(readRules))).flat();
-    const real = new Map(rules.map((rule) => [rule.alert, rule]));
-    for (const rule of demoRules) {
-      const labels = { vault_cluster: "prod", vault_node: "vault-2" };
-      const summary = String(real.get(rule.alert)?.annotations["summary"])
-        .replace("{{ $labels.vault_node }}", labels.vault_node)
-        .replace("{{ $labels.vault_cluster }}", labels.vault_cluster);
-      expect(real.get(rule.alert)?.labels["runbook"]).toBe(rule.runbook);
-      expect(rule.summary(labels)).toBe(summary);
-    }
+  it.each(demoRules)("$alert has the runbook and the sentence of its problem", ({ alert, runbook, summary }) => {
+    const says = summary({ vault_cluster: "{cluster}", vault_node: "{node}" });
+
+    expect(PROBLEMS).toContainEqual(expect.objectContaining({ alert, runbook, says }));
   });
 });
 

@@ -83,7 +83,7 @@ describe("startAlerting", () => {
             runbook: "sealed-node",
           },
           annotations: {
-            summary: "vault-1 of prod is sealed",
+            summary: "vault-1 of prod is sealed: it serves no request and cannot take over.",
             runbook_url: `${address}/runbooks/sealed-node?cluster=prod&node=vault-1`,
           },
         },

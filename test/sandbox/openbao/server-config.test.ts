@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { renderServerConfig } from "../../../src/sandbox/openbao/server-config.ts";
+import { AUDIT_DEVICES, renderServerConfig } from "../../../src/sandbox/openbao/server-config.ts";
 import type { ServerConfig } from "../../../src/sandbox/openbao/server-config.ts";
 
 const base: ServerConfig = {
@@ -13,6 +13,8 @@ const base: ServerConfig = {
   peers: [],
   sealStanza: "",
   product: "openbao",
+  audit: AUDIT_DEVICES,
+  openMetrics: false,
   extraConfig: "",
 };
 
@@ -52,6 +54,14 @@ describe("renderServerConfig", () => {
         .filter((line) => /audit|file_path/u.test(line));
     expect(devices("/one")).toHaveLength(4);
     expect(devices("/one")).toEqual(devices("/two"));
+  });
+
+  it("declares other audit devices with all their options", () => {
+    const options = { address: "/tmp/audit.sock", socket_type: "unix" };
+    const text = renderServerConfig({ ...base, audit: [{ name: "shipper", type: "socket", options }] });
+    expect(text).toContain(
+      'audit "socket" "shipper" {\n  options {\n    address = "/tmp/audit.sock"\n    socket_type = "unix"\n  }\n}',
+    );
   });
 
   it("declares no audit device for Vault, which has no such stanza, but disables its mlock", () => {

@@ -22,6 +22,8 @@ const plan = async (directory: string): Promise<Omit<NodesPlan, "findPorts">> =>
   keys: { rootToken: "", shares: [], threshold: 0, autoUnseal: false },
   retryJoin: false,
   links: false,
+  audit: [],
+  openMetrics: false,
   extraConfig: "",
 });
 

@@ -228,18 +228,49 @@ describe("membership", () => {
 });
 
 describe("HashiCorp's Vault", () => {
-  it("has keys in sys/health that OpenBao has not, and 474 for a standby without a leader", async () => {
-    await using world = await start({ product: "vault" });
-    expect(await get(world, "vault-1", "sys/health")).toMatchObject({
+  it("has keys in sys/health that OpenBao has not, and 474 for a standby that misses its leader for 10 s", async () => {
+    await using world = await start({ product: "vault", electionMs: 2000 });
+    const health = async (): Promise<Answer> => await get(world, "vault-1", "sys/health");
+    expect(await health()).toMatchObject({
       status: 429,
-      body: { performance_standby: false },
+      body: { performance_standby: false, removed_from_cluster: false, ha_connection_healthy: true },
     });
     await world.cluster.stop("vault-0");
     await world.cluster.stop("vault-2");
-    expect(await get(world, "vault-1", "sys/health")).toMatchObject({
-      status: 474,
-      body: { ha_connection_healthy: false },
-    });
+    const lost = { ha_connection_healthy: false, last_request_forwarding_heartbeat_ms: 10_000 };
+
+    world.pass(9999);
+    expect(await health()).toMatchObject({ status: 429, body: { ha_connection_healthy: true } });
+    world.pass(1);
+    expect(await health()).toMatchObject({ status: 474, body: lost });
+
+    await world.cluster.stop("vault-1");
+    await world.cluster.start("vault-1");
+    world.cluster.unseal("vault-1");
+    expect(await health()).toMatchObject({ status: 429 });
+    world.pass(10_000);
+    expect(await health()).toMatchObject({ status: 474, body: lost });
+  });
+
+  it("misses no leader after it lost the lead itself, and redirects nobody then", async () => {
+    await using world = await start({ product: "vault" });
+    await world.cluster.stop("vault-1");
+    await world.cluster.stop("vault-2");
+    world.pass(60_000);
+
+    const health = await get(world, "vault-0", "sys/health");
+
+    expect(health.status).toBe(429);
+    expect(health.body).not.toHaveProperty("ha_connection_healthy");
+    expect(await get(world, "vault-0", "sys/leader")).toMatchObject({ body: { is_self: false, leader_address: "" } });
+    expect(await get(world, "vault-0", "sys/mounts")).toMatchObject({ status: 500 });
+    expect(await get(world, "vault-0", "sys/metrics")).toMatchObject({ status: 503 });
+  });
+
+  it("takes no key share on a node that was removed", async () => {
+    await using world = await start({ product: "vault" });
+    await call(world, "vault-0", "POST", "sys/storage/raft/remove-peer", { server_id: "vault-2" });
+    expect(await give(world, "vault-2", world.cluster.unsealKeys[0] ?? "")).toMatchObject({ status: 500 });
   });
 
   it("redirects a standby's metrics, and does not seal a standby", async () => {

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { programFile } from "../../../package/files.ts";
 import type { PeopleContext } from "../people/people-context.ts";
 import { readBody } from "../read-body.ts";
 import { mimeType } from "../wire-file.ts";
@@ -54,7 +55,7 @@ export async function answerPage(
   if (url.pathname.startsWith("/files/")) return sendFile(people, url.pathname.replace("/files/", ""), response);
   const found = FILES.get(url.pathname);
   if (found === undefined) return send(response, 404, "text/plain", "there is nothing here");
-  send(response, 200, found.type, await readFile(new URL(found.file, import.meta.url), "utf8"));
+  send(response, 200, found.type, await readFile(programFile(`sandbox/slack/page/${found.file}`), "utf8"));
 }
 
 /** Another site's page must not act in the demo: the host must be loopback and the origin, if any, our own. */

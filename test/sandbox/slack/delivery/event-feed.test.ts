@@ -65,7 +65,7 @@ describe("events that nobody takes", () => {
   });
 
   it("say that the app was too slow, or could not be reached", async () => {
-    await using slack = await openStandIn({ ackMs: 50 });
+    await using slack = await openStandIn({ ackMs: 500 });
     await using slow = await startTinyApp("made-up secret", () => undefined);
     slack.http(slow.url);
     await slack.event({ type: "x" });
@@ -80,7 +80,7 @@ describe("events that nobody takes", () => {
   });
 
   it("come over another connection of socket mode, with the number and the reason in the envelope", async () => {
-    await using slack = await openStandIn({ ackMs: 50 });
+    await using slack = await openStandIn({ ackMs: 500 });
     const deaf = await connect(slack, () => undefined);
     const well = await connect(slack);
     expect(await slack.event({ type: "x" }, { eventId: "Ev1" })).toMatchObject({ outcome: "acked" });

@@ -102,7 +102,7 @@ describe("the stand-in in http mode", () => {
     { name: "sends slack elsewhere", reply: { status: 302, headers: { location: "/other" } } },
     { name: "never answers", reply: undefined },
   ])("shows dispatch_failed when the app $name, and tries no second time", async ({ reply }) => {
-    await using slack = await openStandIn({ ackMs: 50 });
+    await using slack = await openStandIn({ ackMs: 500 });
     await using app = await startTinyApp(SECRET, () => reply);
     slack.http(app.url);
     const { ts } = await call(slack, "chat.postMessage", { channel: "C1", text: "x", blocks: BUTTON_ROW });

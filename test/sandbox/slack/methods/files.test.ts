@@ -33,9 +33,9 @@ describe("files", () => {
     expect([...(slack.files()[0]?.bytes ?? [])]).toEqual([...BYTES]);
     expect(slack.messages()).toEqual([]);
     expect(await show()).toMatchObject({ ok: true });
-    expect(await fetch(`${slack.pageUrl}files/${id}`).then(async (answer) => await answer.bytes())).toEqual(
-      new Uint8Array(BYTES),
-    );
+    expect(
+      await fetch(`${slack.pageUrl}files/${id}`).then(async (answer) => new Uint8Array(await answer.arrayBuffer())),
+    ).toEqual(new Uint8Array(BYTES));
   });
 
   it("are shared with a message into a thread", async () => {

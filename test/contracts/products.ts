@@ -1,0 +1,108 @@
+import { expect } from "@jest/globals";
+import type { FailureReason } from "../../src/lib/failure.ts";
+import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import type { Endpoint } from "../../src/vault/endpoint.ts";
+import {
+  generateRoot,
+  generateRootToken,
+  rekey,
+  rekeyRecoveryKey,
+  rotateRecovery,
+  rotateRoot,
+} from "../../src/vault/endpoints/key-ceremonies.ts";
+import type { CeremonyStatus } from "../../src/vault/endpoints/key-ceremonies.ts";
+import type { SysHealth } from "../../src/vault/endpoints/sys-health.ts";
+import { licenseStatus } from "../../src/vault/endpoints/sys-license.ts";
+import { replicationStatus } from "../../src/vault/endpoints/sys-replication-status.ts";
+import { sealBackendStatus } from "../../src/vault/endpoints/sys-seal-backend-status.ts";
+
+/** What a ceremony says that was not begun, with a threshold of two. */
+export const IDLE: CeremonyStatus = { started: false, progress: 0, required: 2 };
+
+/** What comes of a call: its answer, `done` when it has none, or the reason for which it failed. */
+export type Outcome = FailureReason | "done" | object;
+
+/** Waits for a call, and gives its outcome instead of throwing. */
+export async function outcomeOf(call: Promise<unknown>): Promise<unknown> {
+  return await call.then(
+    (answer) => answer ?? "done",
+    (error: { readonly reason?: FailureReason }) => error.reason ?? error,
+  );
+}
+
+/** What one product has and the other lacks, and what comes of asking each for it. */
+export const PATHS_APART: readonly ({ readonly endpoint: Endpoint<unknown> } & Record<ServerProduct, Outcome>)[] = [
+  { endpoint: generateRootToken, openbao: IDLE, vault: "not-found" },
+  { endpoint: generateRoot, openbao: "refused", vault: IDLE },
+  { endpoint: rotateRoot, openbao: IDLE, vault: "not-found" },
+  { endpoint: rekey, openbao: "refused", vault: IDLE },
+  { endpoint: rotateRecovery, openbao: "refused", vault: "not-found" },
+  { endpoint: rekeyRecoveryKey, openbao: "not-found", vault: "refused" },
+  {
+    endpoint: sealBackendStatus,
+    openbao: "denied",
+    vault: { healthy: true, backends: [{ name: "shamir", healthy: true }] },
+  },
+  { endpoint: replicationStatus, openbao: "not-found", vault: { dr: undefined, performance: undefined } },
+  { endpoint: licenseStatus, openbao: "not-found", vault: "not-found" },
+];
+
+/** An endpoint, and the line that a policy needs for it. */
+export type Guarded = { readonly endpoint: Endpoint<unknown>; readonly line: string };
+
+/** Where the products do the same in another way; what has no line here is alike. */
+export type ProductFacts = {
+  readonly rootToken: Endpoint<CeremonyStatus>;
+  readonly newShares: Endpoint<CeremonyStatus>;
+  /** Those of the ceremonies that take a token. */
+  readonly guardedCeremonies: readonly Guarded[];
+  /** Whether a standby tells of new key shares that are being made on the active node. */
+  readonly newSharesOnStandby: boolean;
+  /** Of reading `sys/host-info` on a standby. */
+  readonly hostInfoOnStandby: Outcome;
+  /** The audit devices that the server's configuration file declares, and what comes of disabling the first. */
+  readonly declaredAudit: readonly string[];
+  readonly disablingAudit: Outcome;
+  readonly sealingStandby: Outcome;
+  /** What a node says that runs while it is removed. */
+  readonly removed: Partial<SysHealth>;
+  /** What a standby says that has lost its leader for a while. */
+  readonly leaderless: Partial<SysHealth>;
+};
+
+/** The facts of both. */
+export const PRODUCTS: Readonly<Record<ServerProduct, ProductFacts>> = {
+  openbao: {
+    rootToken: generateRootToken,
+    newShares: rotateRoot,
+    guardedCeremonies: [
+      { endpoint: generateRootToken, line: `path "sys/generate-root-token/attempt" { capabilities = ["read"] }` },
+      { endpoint: rotateRoot, line: `path "sys/rotate/root/init" { capabilities = ["read"] }` },
+    ],
+    newSharesOnStandby: false,
+    hostInfoOnStandby: expect.objectContaining({ disks: expect.any(Array) }),
+    declaredAudit: ["file-a/", "file-b/"],
+    disablingAudit: "refused",
+    sealingStandby: "done",
+    removed: { statusCode: 429, sealed: false, removedFromCluster: undefined },
+    leaderless: { statusCode: 429, haConnectionHealthy: undefined },
+  },
+  vault: {
+    rootToken: generateRoot,
+    newShares: rekey,
+    guardedCeremonies: [],
+    newSharesOnStandby: true,
+    hostInfoOnStandby: "standby",
+    declaredAudit: [],
+    disablingAudit: "done",
+    sealingStandby: "server-error",
+    removed: { statusCode: 530, sealed: true, removedFromCluster: true },
+    leaderless: { statusCode: 474, haConnectionHealthy: false },
+  },
+};
+
+/** The nonce of a ceremony that was begun: without it Vault does not cancel the making of new key shares. */
+export function nonceOf(begun: unknown): string {
+  const { nonce, data } = begun as { readonly nonce?: string; readonly data?: { readonly nonce: string } };
+  return nonce ?? data?.nonce ?? "";
+}
