@@ -1,5 +1,10 @@
 import { createHash } from "node:crypto";
 
+/** SHA-256 of a text, in hex. */
+export function sha256(text: string): string {
+  return createHash("sha256").update(text).digest("hex");
+}
+
 /** What stands in place of a hash before a run's first event. */
 export const CHAIN_START = "0".repeat(64);
 
@@ -14,7 +19,7 @@ export type ChainHead = { readonly version: number; readonly head: string };
  * each on a line of its own (canonical JSON and ids hold no line breaks, so no two inputs look alike).
  */
 export function chainHash(previous: string, runId: string, entry: Omit<ChainEntry, "hash">): string {
-  return createHash("sha256").update(`${previous}\n${entry.text}\n${runId}\n${entry.sequence}`).digest("hex");
+  return sha256(`${previous}\n${entry.text}\n${runId}\n${entry.sequence}`);
 }
 
 /** Hashes texts onto a chain, one after the other, as the next entries of a run. */

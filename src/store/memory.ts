@@ -1,4 +1,5 @@
 import type { Holders, MessageStore, SentMessage } from "../runner/ports.ts";
+import type { DiagnosisStore } from "../diagnosis/stored-memory.ts";
 import type { LockHold, TimedLock } from "../lib/timed-lock.ts";
 import type { ClusterIdentity, IdentityMemory } from "../vault/cluster.ts";
 import type { Timestamp } from "../lib/clock.ts";
@@ -24,6 +25,7 @@ export function createMemoryStore(options: { readonly machine?: Machine } = {}):
     inbox: createMemoryInbox(),
     holders: createHolders(options.machine ?? thisMachine),
     identities: createIdentities(),
+    diagnoses: createDiagnoses(),
     timedLock: createTimedLock(),
     close: () => {},
   };
@@ -55,6 +57,14 @@ function createIdentities(): IdentityMemory {
   return {
     load: (cluster) => identities.get(cluster),
     save: (cluster, identity) => void identities.set(cluster, { ...identity }),
+  };
+}
+
+function createDiagnoses(): DiagnosisStore {
+  const memories = new Map<string, string>();
+  return {
+    list: async () => [...memories].map(([cluster, memory]) => ({ cluster, memory })),
+    save: async (cluster, memory) => void memories.set(cluster, memory),
   };
 }
 

@@ -6,6 +6,14 @@ const NOT_POSTED = "";
 
 const Row = z.object({ key: z.string(), channel: z.string(), ts: z.string(), digest: z.string() });
 
+/**
+ * Gives the range of the keys that begin with a prefix, which an index finds. Both databases compare keys by their code points, and no key of ours
+ * holds the last one that there is.
+ */
+export function keysFrom(prefix: string): { readonly prefix: string; readonly end: string } {
+  return { prefix, end: `${prefix}\u{10FFFF}` };
+}
+
 /** Gives a message's `ts` as it is stored. */
 export function writeTs({ ts }: SentMessage): string {
   return ts ?? NOT_POSTED;

@@ -1,6 +1,7 @@
 import type { AlertStore, ClusterLocks, Holders, Inbox, MessageStore, Outbox, RunStore } from "../runner/ports.ts";
+import type { DiagnosisStore } from "../diagnosis/stored-memory.ts";
 import type { TimedLock } from "../lib/timed-lock.ts";
-import type { IdentityMemory } from "../vault/cluster.ts";
+import type { ClusterIdentity, IdentityMemory } from "../vault/cluster.ts";
 
 /** Store is everything that outlives the process, in one place that is opened and closed once. */
 export type Store = {
@@ -12,9 +13,16 @@ export type Store = {
   readonly inbox: Inbox;
   readonly holders: Holders;
   readonly identities: IdentityMemory;
+  readonly diagnoses: DiagnosisStore;
   readonly timedLock: TimedLock;
   /** Ends what it holds open; nothing may be asked of it afterwards. */
   readonly close: () => Promise<void> | void;
+};
+
+/** SeenClusters is what the store knows of clusters, for those who only look. */
+export type SeenClusters = {
+  readonly identities: ReadonlyMap<string, ClusterIdentity | undefined>;
+  readonly memories: Awaited<ReturnType<DiagnosisStore["list"]>>;
 };
 
 /** LocalStore is a store of this machine: it closes at once. */

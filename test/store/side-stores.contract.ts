@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
 import type { AlertGroup, SentMessage } from "../../src/runner/ports.ts";
+import { alertId } from "../../src/slack/sha256.ts";
 import type { Machine } from "../../src/store/holder.ts";
 import type { Store } from "../../src/store/store.ts";
 
@@ -50,6 +51,9 @@ export function sideStoresContract(
   describe("identities", () => {
     identitiesContract(() => store);
   });
+  describe("diagnoses", () => {
+    diagnosesContract(() => store);
+  });
 }
 
 function alertsContract(store: () => Store): void {
@@ -78,6 +82,26 @@ function alertsContract(store: () => Store): void {
     ] as const)
       await store().alerts.put(alertGroup({ key, receivedAt }));
     expect((await store().alerts.list()).map(({ key }) => key)).toEqual(["b", "c", "a"]);
+  });
+
+  it("finds a group by the short id that buttons in Slack carry", async () => {
+    for (const key of ["a", "b", alertGroup().key]) await store().alerts.put(alertGroup({ key }));
+    expect(await store().alerts.find(await alertId(alertGroup().key))).toStrictEqual(alertGroup());
+    expect(await store().alerts.find("0123456789ab")).toBeUndefined();
+  });
+
+  it("lists only the groups that fire, by their latest state, when asked for those", async () => {
+    for (const [key, receivedAt] of [
+      ["a", 1],
+      ["b", 3],
+      ["c", 2],
+      ["d", 4],
+    ] as const)
+      await store().alerts.put(alertGroup({ key, receivedAt }));
+    await store().alerts.put(alertGroup({ key: "b", receivedAt: 5, status: "resolved" }));
+    await store().alerts.put(alertGroup({ key: "c", receivedAt: 6, status: "resolved" }));
+    await store().alerts.put(alertGroup({ key: "c", receivedAt: 7 }));
+    expect((await store().alerts.firing()).map(({ key }) => key)).toEqual(["c", "d", "a"]);
   });
 
   it("takes labels with the names of an object's own machinery", async () => {
@@ -154,5 +178,19 @@ function identitiesContract(store: () => Store): void {
     identities.save("prod", { clusterId: "id-2", clusterName: "vault-cluster-2" });
     expect(identities.load("prod")).toEqual({ clusterId: "id-2", clusterName: "vault-cluster-2" });
     expect(identities.load("staging")).toBeUndefined();
+  });
+}
+
+function diagnosesContract(store: () => Store): void {
+  it("gives back what was last seen of each cluster", async () => {
+    const { diagnoses } = store();
+    expect(await diagnoses.list()).toEqual([]);
+    await diagnoses.save("prod", "{}");
+    await diagnoses.save("staging", "{}");
+    await diagnoses.save("prod", '{"at":2}');
+    expect((await diagnoses.list()).toSorted((left, right) => (left.cluster < right.cluster ? -1 : 1))).toEqual([
+      { cluster: "prod", memory: '{"at":2}' },
+      { cluster: "staging", memory: "{}" },
+    ]);
   });
 }

@@ -1,4 +1,5 @@
 import type { AlertGroup, AlertStore, Outbox } from "../../runner/ports.ts";
+import { alertGroupId } from "../alert-group-id.ts";
 import { alertSubject } from "../subject.ts";
 
 /** Keeps alert groups in memory, and notes each change in the outbox: of two states the one received later stays. */
@@ -12,6 +13,12 @@ export function createMemoryAlerts(outbox: Pick<Outbox, "note">): AlertStore {
       await outbox.note(alertSubject(group.key), group.receivedAt);
     },
     get: async (key) => structuredClone(groups.get(key)),
+    find: async (id) => structuredClone([...groups.values()].find(({ key }) => alertGroupId(key) === id)),
+    firing: async () =>
+      [...groups.values()]
+        .filter(({ status }) => status === "firing")
+        .map((group) => structuredClone(group))
+        .sort(newestFirst),
     list: async () => [...groups.values()].map((group) => structuredClone(group)).sort(newestFirst),
   };
 }

@@ -48,8 +48,9 @@ export function createMemoryRuns({ runs, locks, outbox }: MemoryRunsDeps): RunSt
       if (closes) giveBackLocks(locks, runId);
       await outbox.note(runSubject(runId), lastEvent.at);
     },
-    async read(runId) {
-      return (runs.get(runId)?.entries ?? []).map((entry) => readEvent(runId, entry, "memory"));
+    async read(runId, from = 1) {
+      const entries = (runs.get(runId)?.entries ?? []).slice(from - 1);
+      return entries.map((entry) => readEvent(runId, entry, "memory"));
     },
     async list(filter) {
       const wanted = [...runs].filter(([, run]) => matches(run, filter)).reverse();

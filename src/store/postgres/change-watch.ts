@@ -33,8 +33,9 @@ const UNNOTICED_MS = 60_000;
 
 /** What may have changed while nobody listened: every open run, and those that were written to since, for they may have ended. */
 const MISSED = `
-  SELECT id FROM sealwatch.runs
-  WHERE open OR changed_at > clock_timestamp() - $1 * interval '1 millisecond' ORDER BY number`;
+  SELECT number, id FROM sealwatch.runs WHERE open
+  UNION SELECT number, id FROM sealwatch.runs WHERE changed_at > now() - $1 * interval '1 millisecond'
+  ORDER BY number`;
 
 const Missed = z.object({ id: z.string() });
 

@@ -8,7 +8,7 @@ const BEAT = `
   WITH forgotten AS (
     DELETE FROM sealwatch.holders WHERE holder <> $1 AND beat_at < clock_timestamp() - interval '1 day'
   )
-  INSERT INTO sealwatch.holders (holder, beat_at) VALUES ($1, clock_timestamp())
+  INSERT INTO sealwatch.holders (holder, beat_at, reads_texts) VALUES ($1, clock_timestamp(), true)
   ON CONFLICT (holder) DO UPDATE SET beat_at = excluded.beat_at`;
 
 const SILENCE = `

@@ -34,11 +34,10 @@ export type IdentitiesDeps = { readonly database: Database; readonly timers: Tim
  * takes its word, and refuses the nodes that say something else.
  */
 export async function openPostgresIdentities(deps: IdentitiesDeps): Promise<PostgresIdentities> {
-  const known = new Map<string, ClusterIdentity>();
+  const known = await readIdentities(deps.database);
   const take = (rows: readonly unknown[]): void => {
-    for (const { cluster, ...identity } of rows.map((row) => Row.parse(row))) known.set(cluster, identity);
+    for (const [cluster, identity] of identitiesOf(rows)) known.set(cluster, identity);
   };
-  take(await readAll(deps.database));
   const closing = new AbortController();
   let writing: Promise<void> = Promise.resolve();
   const write = async (cluster: string, identity: ClusterIdentity, before: string | undefined): Promise<void> => {
@@ -77,7 +76,12 @@ async function pin(database: Database, { cluster, identity, before }: Pin): Prom
   return await database.ask(asking, { text, values: [cluster] });
 }
 
-async function readAll(database: Database): Promise<readonly unknown[]> {
+/** Reads what each cluster called itself last. */
+export async function readIdentities(database: Database): Promise<Map<string, ClusterIdentity>> {
   const text = `SELECT ${COLUMNS} FROM sealwatch.identities`;
-  return await database.ask({ what: "read the clusters' identities", again: "once" }, { text });
+  return identitiesOf(await database.ask({ what: "read the clusters' identities", again: "once" }, { text }));
+}
+
+function identitiesOf(rows: readonly unknown[]): Map<string, ClusterIdentity> {
+  return new Map(rows.map((row) => Row.parse(row)).map(({ cluster, ...identity }) => [cluster, identity]));
 }

@@ -1,10 +1,13 @@
 import type { MessageStore } from "../../runner/ports.ts";
-import { readSentMessage, writeTs } from "../sent-message.ts";
+import { keysFrom, readSentMessage, writeTs } from "../sent-message.ts";
 import type { Database } from "./database.ts";
 
 const PUT = `
   INSERT INTO sealwatch.messages (key, channel, ts, digest) VALUES ($1, $2, $3, $4)
   ON CONFLICT (key) DO UPDATE SET channel = excluded.channel, ts = excluded.ts, digest = excluded.digest`;
+
+const LIST = `
+  SELECT key, channel, ts, digest FROM sealwatch.messages WHERE key >= $1 AND key < $2 ORDER BY key`;
 
 /** Keeps in the table `messages` what was sent where; a message that is put again replaces the one with its key. */
 export function createPostgresMessages(database: Database): MessageStore {
@@ -19,8 +22,11 @@ export function createPostgresMessages(database: Database): MessageStore {
       await database.ask({ what: "store a sent message", again: "once" }, { text: PUT, values });
     },
     async list(prefix) {
-      const text = "SELECT key, channel, ts, digest FROM sealwatch.messages WHERE starts_with(key, $1) ORDER BY key";
-      const rows = await database.ask({ what: "list sent messages", again: "once" }, { text, values: [prefix] });
+      const { end } = keysFrom(prefix);
+      const rows = await database.ask(
+        { what: "list sent messages", again: "once" },
+        { text: LIST, values: [prefix, end] },
+      );
       return rows.map(readSentMessage);
     },
   };

@@ -1,10 +1,11 @@
 import type { PoolClient } from "pg";
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
+import { programFile } from "../../package/files.ts";
 import { readMigrations, type Migration } from "../read-migrations.ts";
 import type { Database } from "./database.ts";
 
-const FOLDER = new URL("migrations/", import.meta.url);
+const FOLDER = programFile("store/postgres/migrations/");
 /** "SEAL" in ASCII: replicas that start together update the schema one after the other. */
 const ADVISORY_LOCK = 0x5345414c;
 

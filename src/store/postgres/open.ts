@@ -7,6 +7,7 @@ import { createPostgresAlerts } from "./alerts.ts";
 import { createChangeWatch } from "./change-watch.ts";
 import type { PostgresOptions } from "./connection.ts";
 import { openDatabase, type Database } from "./database.ts";
+import { createPostgresDiagnoses } from "./diagnoses.ts";
 import { createPostgresHolders } from "./holders.ts";
 import { openPostgresIdentities } from "./identities.ts";
 import { createPostgresInbox } from "./inbox.ts";
@@ -49,6 +50,7 @@ async function openOn(database: Database, options: PostgresOptions): Promise<Sto
     inbox: createPostgresInbox(database),
     holders: createPostgresHolders(database, machine),
     identities,
+    diagnoses: createPostgresDiagnoses(database),
     timedLock: createPostgresTimedLock(database),
     close: async () => {
       await watch.close();

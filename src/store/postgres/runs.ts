@@ -4,6 +4,7 @@ import type { RunEvent } from "../../engine/events.ts";
 import type { RunFilter, RunStore, RunSummary } from "../../runner/ports.ts";
 import { ConcurrencyError } from "../../lib/concurrency-error.ts";
 import { CHAIN_START, firstBreak } from "../chain.ts";
+import { sharedParts } from "../shared-texts.ts";
 import { readEvent, writeEvent } from "../stored-event.ts";
 import { COLUMNS, columnsOf, Listed } from "../summary-columns.ts";
 import type { Statement } from "./database.ts";
@@ -25,9 +26,11 @@ export function createPostgresRuns({ database, instance, bell }: PostgresOutboxD
       if (!appended) throw new ConcurrencyError(runId, expected, version);
       if (events.length > 0) bell.ring();
     },
-    async read(runId) {
-      const text = "SELECT sequence, text, hash FROM sealwatch.events WHERE run_id = $1 ORDER BY sequence";
-      const rows = await database.ask({ what: `read run ${runId}`, again: "once" }, { text, values: [runId] });
+    async read(runId, from = 1) {
+      const rows = await database.ask(
+        { what: `read run ${runId}`, again: "once" },
+        { text: READ, values: [runId, from] },
+      );
       return rows.map((row) => readEvent(runId, Entry.parse(row), where));
     },
     async list(filter) {
@@ -47,9 +50,12 @@ export function createPostgresRuns({ database, instance, bell }: PostgresOutboxD
   };
 }
 
+const READ = `
+  SELECT sequence, sealwatch.whole(text) AS text, hash FROM sealwatch.events WHERE run_id = $1 AND sequence >= $2 ORDER BY sequence`;
+
 /** The run's row and its events as they were at one moment: an append between two reads would look like a break. */
 const VERIFY = `
-  SELECT r.version, r.head, e.sequence, e.text, e.hash
+  SELECT r.version, r.head, e.sequence, sealwatch.whole(e.text) AS text, e.hash
   FROM (SELECT $1::text AS id) AS asked
   LEFT JOIN sealwatch.runs AS r ON r.id = asked.id
   LEFT JOIN sealwatch.events AS e ON e.run_id = asked.id
@@ -66,15 +72,16 @@ type Append = {
 /** May be run again as often as one likes: the id that it carries tells this append from everybody else's. */
 function appendStatement({ runId, expected, events, summary, instance }: Append): Statement {
   const closes = events.some((event) => event.type === "RunFinished");
+  const named = [runId, expected, randomUUID(), instance, events.map(writeEvent), closes];
   const columns = columnsOf(summary);
   const summed = COLUMNS.map((column) => columns[column]);
   return {
     text: `SELECT appended, version FROM sealwatch.append(${PLACES})`,
-    values: [runId, expected, randomUUID(), instance, events.map(writeEvent), closes, ...summed, events.at(-1)?.at],
+    values: [...named, ...summed, events.at(-1)?.at, sharedParts(events)],
   };
 }
 
-const PLACES = Array.from({ length: 7 + COLUMNS.length }, (_, index) => `$${index + 1}`).join(", ");
+const PLACES = Array.from({ length: 8 + COLUMNS.length }, (_, index) => `$${index + 1}`).join(", ");
 
 function listStatement({ limit, open, cluster, runbook }: RunFilter): Statement {
   const given = Object.entries({ open, cluster, runbook }).filter(([, value]) => value !== undefined);

@@ -1,5 +1,5 @@
 import type { MessageStore } from "../../runner/ports.ts";
-import { readSentMessage, writeTs } from "../sent-message.ts";
+import { keysFrom, readSentMessage, writeTs } from "../sent-message.ts";
 import { attempt, type Database } from "./database.ts";
 
 /** Keeps in the table `messages` what was sent where; a message that is put again replaces the one with its key. */
@@ -10,7 +10,7 @@ export function createSqliteMessages({ path, sqlite }: Database): MessageStore {
   );
   const get = sqlite.prepare("SELECT key, channel, ts, digest FROM messages WHERE key = ?");
   const list = sqlite.prepare(
-    "SELECT key, channel, ts, digest FROM messages WHERE substr(key, 1, length(:prefix)) = :prefix ORDER BY key",
+    "SELECT key, channel, ts, digest FROM messages WHERE key >= :prefix AND key < :end ORDER BY key",
   );
   return {
     async get(key) {
@@ -21,6 +21,6 @@ export function createSqliteMessages({ path, sqlite }: Database): MessageStore {
       const { key, channel, digest } = message;
       attempt("store a sent message", path, () => put.run({ key, channel, ts: writeTs(message), digest }));
     },
-    list: async (prefix) => attempt("list sent messages", path, () => list.all({ prefix })).map(readSentMessage),
+    list: async (prefix) => attempt("list sent messages", path, () => list.all(keysFrom(prefix))).map(readSentMessage),
   };
 }

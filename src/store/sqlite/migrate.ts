@@ -1,11 +1,13 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
+import { programFile } from "../../package/files.ts";
+import { alertGroupId } from "../alert-group-id.ts";
 import { readMigrations, type Migration } from "../read-migrations.ts";
 import { transact, type Database } from "./database.ts";
 
 /** "SEAL" in ASCII: by it `file` and we tell our files from other SQLite databases. */
 const APPLICATION_ID = 0x5345414c;
-const FOLDER = new URL("migrations/", import.meta.url);
+const FOLDER = programFile("store/sqlite/migrations/");
 
 const Header = z.object({ application_id: z.number(), user_version: z.number(), tables: z.number() });
 
@@ -13,7 +15,11 @@ const Header = z.object({ application_id: z.number(), user_version: z.number(), 
 export function migrate(database: Database, migrations: readonly Migration[] = readMigrations(FOLDER)): number {
   const latest = migrations.length;
   refuseForeign(database, latest);
-  if (readHeader(database).user_version === latest) return latest;
+  const { user_version: held, tables } = readHeader(database);
+  if (held === latest) return latest;
+  if (tables > 0) refuseDamaged(database);
+  // Migration 7 asks for it.
+  database.sqlite.function("alert_id", { deterministic: true }, (key) => alertGroupId(String(key)));
   transact(database, "update the schema", () => {
     // Read again under the lock: another process may have done it meanwhile.
     const current = readHeader(database).user_version;
@@ -21,6 +27,16 @@ export function migrate(database: Database, migrations: readonly Migration[] = r
     database.sqlite.exec(`PRAGMA application_id = ${APPLICATION_ID}; PRAGMA user_version = ${latest}`);
   });
   return latest;
+}
+
+const Check = z.object({ quick_check: z.string() });
+
+/** A damaged file is left as it is: an update would write into it. */
+function refuseDamaged(database: Database): void {
+  const { quick_check: result } = Check.parse(database.sqlite.prepare("PRAGMA quick_check(1)").get());
+  if (result === "ok") return;
+  const message = `cannot open the store in ${database.path}: it is damaged (${result}); restore it from its backup`;
+  throw new FailureError({ reason: "invalid-answer", message, retryable: false });
 }
 
 function refuseForeign(database: Database, latest: number): void {

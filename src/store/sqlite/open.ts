@@ -1,19 +1,19 @@
 import { closeSync, openSync } from "node:fs";
-import { DatabaseSync } from "node:sqlite";
 import { z } from "zod";
-import { FailureError } from "../../lib/failure.ts";
 import { silentLogger, type Logger } from "../../lib/logger.ts";
 import { createBell } from "../bell.ts";
 import { thisMachine, type Machine } from "../holder.ts";
 import type { LocalStore } from "../store.ts";
 import { createSqliteAlerts } from "./alerts.ts";
 import { attempt, type Database } from "./database.ts";
+import { createSqliteDiagnoses } from "./diagnoses.ts";
 import { createSqliteHolders } from "./holders.ts";
 import { createSqliteIdentities } from "./identities.ts";
 import { createSqliteInbox } from "./inbox.ts";
 import { createSqliteLocks } from "./locks.ts";
 import { createSqliteMessages } from "./messages.ts";
 import { migrate } from "./migrate.ts";
+import { DatabaseSync } from "./node-sqlite.ts";
 import { createSqliteOutbox } from "./outbox.ts";
 import { createSqliteRuns } from "./runs.ts";
 import { createSqliteTimedLock } from "./timed-lock.ts";
@@ -39,8 +39,9 @@ export type SqliteOptions = {
 };
 
 /**
- * Opens the SQLite file, and makes it when there is none (readable by its owner only). Checks its integrity and brings its schema up to date;
- * throws `FailureError` for a file that is damaged, newer than this program, or not ours.
+ * Opens the SQLite file, and makes it when there is none (readable by its owner only). Brings its schema up to date; throws
+ * `FailureError` for a file that is newer than this program, or not ours. A damaged page is told when it is read: the file only grows, and to read all of
+ * it takes seconds (check-file.ts does so in the background).
  */
 export function openSqliteStore(options: SqliteOptions): LocalStore {
   const { path, logger = silentLogger, machine = thisMachine } = options;
@@ -58,6 +59,7 @@ export function openSqliteStore(options: SqliteOptions): LocalStore {
       inbox: createSqliteInbox(database),
       holders: createSqliteHolders(database, machine),
       identities: createSqliteIdentities(database),
+      diagnoses: createSqliteDiagnoses(database),
       timedLock: createSqliteTimedLock(database),
       close: () => database.sqlite.close(),
     };
@@ -84,20 +86,17 @@ function ownerOnly(path: string): void {
 }
 
 function prepare(database: Database): number {
-  checkIntegrity(database);
   const schema = migrate(database);
+  readEachTable(database);
   database.sqlite.exec(SETTINGS);
   return schema;
 }
 
-const Check = z.object({ quick_check: z.string() });
+const Table = z.object({ name: z.string() });
 
-function checkIntegrity({ path, sqlite }: Database): void {
-  const { quick_check: result } = Check.parse(sqlite.prepare("PRAGMA quick_check(1)").get());
-  if (result === "ok") return;
-  throw new FailureError({
-    reason: "invalid-answer",
-    message: `cannot open the store in ${path}: it is damaged (${result}); restore it from its backup`,
-    retryable: false,
-  });
+/** Reads the first page of every table, so that a file which was overwritten is refused now and not in the middle of a run. */
+function readEachTable({ sqlite }: Database): void {
+  const tables = sqlite.prepare("SELECT name FROM sqlite_schema WHERE type = 'table'").all();
+  for (const { name } of tables.map((row) => Table.parse(row)))
+    sqlite.prepare(`SELECT 1 FROM "${name}" NOT INDEXED LIMIT 1`).get();
 }

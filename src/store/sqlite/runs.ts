@@ -1,8 +1,9 @@
 import { z } from "zod";
 import type { RunFilter, RunStore } from "../../runner/ports.ts";
 import { ConcurrencyError } from "../../lib/concurrency-error.ts";
-import { CHAIN_START, extendChain, firstBreak, type ChainEntry, type ChainHead } from "../chain.ts";
+import { CHAIN_START, extendChain, firstBreak, sha256, type ChainEntry, type ChainHead } from "../chain.ts";
 import type { Bell } from "../bell.ts";
+import { expand, sharedParts, shorten } from "../shared-texts.ts";
 import { readEvent, writeEvent } from "../stored-event.ts";
 import { runSubject } from "../subject.ts";
 import { columnsOf, COLUMNS, Listed } from "../summary-columns.ts";
@@ -12,6 +13,7 @@ import { prepareNote } from "./outbox.ts";
 const Head = z.object({ version: z.number(), head: z.string() }).default({ version: 0, head: CHAIN_START });
 const LISTED = ["id", "version", ...COLUMNS].join(", ");
 const Entry = z.object({ sequence: z.number(), text: z.string(), hash: z.string() });
+const Shared = z.object({ text: z.string() }).optional();
 
 /**
  * Keeps timelines in the tables `runs` and `events`; one transaction an append with its note in the outbox, on the disk when it resolves. SQLite
@@ -22,10 +24,16 @@ export function createSqliteRuns(database: Database, bell: Bell): RunStore {
   const sql = prepareStatements(database);
   const note = prepareNote(database);
   const readHead = (runId: string): ChainHead => Head.parse(sql.head.get(runId));
-  const readEntries = (runId: string): ChainEntry[] => sql.entries.all(runId).map((row) => Entry.parse(row));
+  const { partOf, storePart } = prepareParts(database);
+  const readEntries = (runId: string, from = 1): ChainEntry[] =>
+    sql.entries.all(runId, from).map((row) => {
+      const entry = Entry.parse(row);
+      return { ...entry, text: expand(entry.text, partOf) };
+    });
   return {
     async append(runId, expected, events, summary) {
       const texts = events.map(writeEvent);
+      const parts = sharedParts(events);
       const lastEvent = events.at(-1);
       const closes = events.some((event) => event.type === "RunFinished");
       transact(database, `append to run ${runId}`, () => {
@@ -36,14 +44,15 @@ export function createSqliteRuns(database: Database, bell: Bell): RunStore {
         if (last === undefined || lastEvent === undefined) return;
         const open = closes ? 0 : 1;
         sql.saveRun.run({ id: runId, open, version: last.sequence, head: last.hash, ...columnsOf(summary) });
-        for (const { sequence, text, hash } of entries) sql.insertEvent.run(runId, sequence, text, hash);
+        for (const { sequence, text, hash } of entries)
+          sql.insertEvent.run(runId, sequence, shorten(text, parts, storePart), hash);
         if (closes) sql.giveBackLocks.run(runId);
         note(runSubject(runId), lastEvent.at);
       });
       if (lastEvent !== undefined) bell.ring();
     },
-    async read(runId) {
-      const entries = attempt(`read run ${runId}`, path, () => readEntries(runId));
+    async read(runId, from) {
+      const entries = attempt(`read run ${runId}`, path, () => readEntries(runId, from));
       return entries.map((entry) => readEvent(runId, entry, path));
     },
     async list({ limit, ...filter }) {
@@ -73,7 +82,9 @@ export function createSqliteRuns(database: Database, bell: Bell): RunStore {
 function prepareStatements({ sqlite }: Database) {
   return {
     head: sqlite.prepare("SELECT version, head FROM runs WHERE id = ?"),
-    entries: sqlite.prepare("SELECT sequence, text, hash FROM events WHERE run_id = ? ORDER BY sequence"),
+    entries: sqlite.prepare(
+      "SELECT sequence, text, hash FROM events WHERE run_id = ? AND sequence >= ? ORDER BY sequence",
+    ),
     // A run that is finished stays finished, whatever is appended to it.
     saveRun: sqlite.prepare(
       `INSERT INTO runs (id, open, version, head, ${COLUMNS.join(", ")})
@@ -83,6 +94,20 @@ function prepareStatements({ sqlite }: Database) {
     ),
     insertEvent: sqlite.prepare("INSERT INTO events (run_id, sequence, text, hash) VALUES (?, ?, ?, ?)"),
     giveBackLocks: sqlite.prepare("DELETE FROM cluster_locks WHERE run_id = ?"),
+  };
+}
+
+/** Prepares reading and storing what events have in common (shared-texts.ts). */
+function prepareParts({ sqlite }: Database) {
+  const read = sqlite.prepare("SELECT text FROM texts WHERE digest = ?");
+  const save = sqlite.prepare("INSERT INTO texts (digest, text) VALUES (?, ?) ON CONFLICT DO NOTHING");
+  return {
+    partOf: (digest: string): string | undefined => Shared.parse(read.get(digest))?.text,
+    storePart: (text: string): string => {
+      const digest = sha256(text);
+      save.run(digest, text);
+      return digest;
+    },
   };
 }
 

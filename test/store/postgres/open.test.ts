@@ -30,6 +30,7 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
     await before.messages.put({ key: "run:R1/card", channel: "C1", ts: "1.1", digest: "d" });
     await before.holders.beat("elsewhere:7:abc", 0);
     before.identities.save("prod", { clusterId: "id-1", clusterName: "vault-cluster-1" });
+    await before.diagnoses.save("prod", "{}");
     await before.locks.acquire("prod", "R2", 5);
     await before.outbox.note("home:U1", 500);
     const due = await before.outbox.due(1000, 10);
@@ -43,6 +44,7 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
     expect(await after.messages.list("run:R1/")).toHaveLength(1);
     expect(await after.holders.isAlive("elsewhere:7:abc", 0)).toBe(true);
     expect(after.identities.load("prod")).toEqual({ clusterId: "id-1", clusterName: "vault-cluster-1" });
+    expect(await after.diagnoses.list()).toEqual([{ cluster: "prod", memory: "{}" }]);
     expect(await after.locks.list()).toEqual([{ cluster: "prod", runId: "R2", since: 5 }]);
     expect(await after.outbox.due(1000, 10)).toEqual(due);
     expect(due.map(({ subject }) => subject).toSorted()).toEqual(["alert:" + alertGroup().key, "home:U1", "run:R1"]);
@@ -55,10 +57,8 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
     const stores = await Promise.all(Array.from({ length: 10 }, async () => await open({ database })));
     for (const [place, { runs }] of stores.entries()) await runs.append("R1", place, [said("one")], summary());
     await Promise.all(stores.map(async ({ close }) => await close()));
-    expect(await server().execute(database, "SELECT number FROM sealwatch.migrations")).toEqual([
-      { number: 1 },
-      { number: 2 },
-    ]);
+    const applied = await server().execute(database, "SELECT number FROM sealwatch.migrations");
+    expect(applied.map(({ number }) => number)).toEqual([1, 2, 3, 4, 5]);
   });
 
   it("works in a schema that was made for it, without the right to make one", async () => {
@@ -182,10 +182,10 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
       name: "a schema of a newer sealwatch",
       make: async (database) => {
         await (await open({ database })).close();
-        await server().execute(database, "INSERT INTO sealwatch.migrations (number, name) VALUES (3, '0003-later')");
+        await server().execute(database, "INSERT INTO sealwatch.migrations (number, name) VALUES (6, '0006-later')");
       },
       reason: "refused",
-      says: "its schema 3 is newer than this sealwatch knows (2); run the version that wrote it, or a later one",
+      says: "its schema 6 is newer than this sealwatch knows (5); run the version that wrote it, or a later one",
     },
   ])("refuses $name, says why, and never the password", async ({ make, reason, says }) => {
     const database = await server().createDatabase();

@@ -37,6 +37,7 @@ describe("the SQLite store", () => {
     await before.messages.put({ key: "run:R1/card", channel: "C1", ts: "1.1", digest: "d" });
     await before.holders.beat("elsewhere:7:abc", 1000);
     before.identities.save("prod", { clusterId: "id-1", clusterName: "vault-cluster-1" });
+    await before.diagnoses.save("prod", "{}");
     await before.outbox.note("home:U1", 500);
     const due = await before.outbox.due(1000, 10);
     await before.inbox.first("click-1", 1000);
@@ -50,6 +51,7 @@ describe("the SQLite store", () => {
     expect(await after.messages.list("run:R1/")).toHaveLength(1);
     expect(await after.holders.isAlive("elsewhere:7:abc", 2000)).toBe(true);
     expect(after.identities.load("prod")).toEqual({ clusterId: "id-1", clusterName: "vault-cluster-1" });
+    expect(await after.diagnoses.list()).toEqual([{ cluster: "prod", memory: "{}" }]);
     expect(await after.outbox.due(1000, 10)).toEqual(due);
     expect(due.map(({ subject }) => subject).toSorted()).toEqual(["alert:" + alertGroup().key, "home:U1", "run:R1"]);
     expect(await after.inbox.first("click-1", 2000)).toBe(false);
@@ -107,7 +109,7 @@ const REFUSALS: readonly Refusal[] = [
       withSqlite(path, (sqlite) => sqlite.exec("PRAGMA user_version = 99"));
     },
     reason: "refused",
-    says: "its schema 99 is newer than this sealwatch knows (5); run the version that wrote it, or a later one",
+    says: "its schema 99 is newer than this sealwatch knows (8); run the version that wrote it, or a later one",
   },
   { name: "a damaged database", make: makeDamaged, reason: "invalid-answer", says: "it is damaged (" },
 ];

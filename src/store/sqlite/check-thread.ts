@@ -1,0 +1,11 @@
+import { parentPort, workerData } from "node:worker_threads";
+import { DatabaseSync } from "./node-sqlite.ts";
+
+/* The thread of check-file.ts: reads every page of the file that it is given, and tells what SQLite says of it, `ok` when nothing is wrong. */
+const sqlite = new DatabaseSync(workerData as string, { readOnly: true });
+try {
+  const row = sqlite.prepare("PRAGMA quick_check(1)").get();
+  parentPort?.postMessage(row?.["quick_check"]);
+} finally {
+  sqlite.close();
+}
