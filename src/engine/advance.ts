@@ -7,18 +7,19 @@ import { countInside, isInside, scopeAt, stepOf } from "./blocks.ts";
 import { followedBy } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import type { Program, StepProgram } from "./program.ts";
-import { replay } from "./evolve.ts";
+import { createReplay } from "./evolve.ts";
 import type { OpenRun, Run, StepRecord } from "./run.ts";
 
 /** Ends the blocks whose steps have all ended and begins the steps that are due, up to one that waits; finishes the run after the last. */
 export function advance(run: OpenRun, at: Timestamp, program: Program): readonly RunEvent[] {
   const events: RunEvent[] = [];
+  const goOn = createReplay(run);
   let state: Run = run;
   // A loop and no recursion: a thousand steps may end at one moment.
   while (state.status === "open" && state.phase.name === "between") {
     const next = goOnce(state, at, program);
     events.push(...next);
-    state = replay(next, state);
+    state = goOn(next);
   }
   return events;
 }
@@ -126,7 +127,7 @@ function endedBlock({ steps, blocks }: OpenRun): StepRecord | undefined {
     ({ id, status }) =>
       status === "running" &&
       Object.hasOwn(blocks, id) &&
-      !steps.some((step) => isInside(step.id, id) && (step.status === "pending" || step.status === "running")),
+      !steps.some((step) => (step.status === "pending" || step.status === "running") && isInside(step.id, id)),
   );
 }
 

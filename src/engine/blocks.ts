@@ -51,7 +51,7 @@ export function scopeAt(run: Blocks, path: string): ScopeValues {
   const prefixes = [include === undefined ? "" : `${include}.`, ...rounds.map(({ prefix }) => prefix), ...own];
   return {
     inputs: frame !== undefined && "inputs" in frame ? frame.inputs : run.inputs,
-    steps: Object.fromEntries(prefixes.flatMap((prefix) => resultsUnder(run.results, prefix))),
+    steps: Object.fromEntries(prefixes.flatMap((prefix) => resultsUnder(run, prefix))),
     items: Object.fromEntries(rounds.map(({ name, item }) => [name, item])),
   };
 }
@@ -82,10 +82,19 @@ function roundsAround(run: Blocks, path: string, include: string | undefined): r
   return rounds;
 }
 
-/** The results of the steps right under a prefix, by their own ids. */
-function resultsUnder(results: OpenRun["results"], prefix: string): readonly (readonly [string, Values])[] {
-  return Object.entries(results).flatMap(([path, values]) => {
-    const id = path.slice(prefix.length);
-    return path.startsWith(prefix) && !/[.[]/u.test(id) ? [[id, values] as const] : [];
+/** The results of the steps right under a prefix, by their own ids. Asks for each of them: a run may have a thousand others. */
+function resultsUnder(run: Blocks, prefix: string): readonly (readonly [string, Values])[] {
+  return stepsUnder(run, prefix).flatMap(({ id }) => {
+    const path = `${prefix}${id}`;
+    // A step may be called "constructor", which every object has.
+    const values = Object.hasOwn(run.results, path) ? run.results[path] : undefined;
+    return values === undefined ? [] : [[id, values] as const];
   });
+}
+
+function stepsUnder(run: Blocks, prefix: string): readonly Step[] {
+  if (prefix === "") return run.runbook.steps;
+  if (prefix === `${CANCEL}.`) return run.runbook.onCancel?.steps ?? [];
+  const block = stepAtPath(run, prefix.slice(0, -1));
+  return block === undefined ? [] : stepsInside(block, run.included);
 }

@@ -1,28 +1,8 @@
 import type { Failure } from "../lib/failure.ts";
 import type { RunEvent } from "./events.ts";
-import { evolve } from "./evolve.ts";
+import { replay } from "./evolve.ts";
+import type { RefusalCode } from "./refusals.ts";
 import type { OpenRun, Run } from "./run.ts";
-
-/** Why a command was refused: a closed list, for metrics and for whoever answers in another language. */
-export const REFUSALS = [
-  "no-such-run",
-  "ended",
-  "not-now",
-  "role",
-  "group",
-  "self-approval",
-  "voted-already",
-  "closed",
-  "expired",
-  "changed",
-  "phrase",
-  "break-glass",
-  "reason-missing",
-  "answer",
-] as const;
-
-/** One of `REFUSALS`. */
-export type RefusalCode = (typeof REFUSALS)[number];
 
 /** A refusal: a sentence that the person sees, and its kind. */
 export type Refused = { readonly refused: string; readonly code: RefusalCode };
@@ -49,8 +29,7 @@ export function followedBy(
   events: readonly RunEvent[],
   next: (run: OpenRun) => readonly RunEvent[],
 ): readonly RunEvent[] {
-  let state = run;
-  for (const event of events) state = evolve(state, event);
+  const state = replay(events, run);
   return state.status === "open" ? [...events, ...next(state)] : events;
 }
 

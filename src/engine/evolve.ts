@@ -16,16 +16,50 @@ export const initialRun: Run = { status: "none" };
 
 /** Applies one event to a run. Never looks at a clock, never decides; an event that does not fit leaves the run as it is. */
 export function evolve(run: Run, event: RunEvent): Run {
-  if (event.type === "RunStarted") return run.status === "none" ? begin(event) : run;
-  if (run.status !== "open") return run;
-  return evolveOpen(run, event);
+  return apply(run, event, new WeakSet());
 }
 
-/** Folds events into a run, from the beginning or from a state. */
+/** Folds events into a run, from the beginning or from a state, which stays as it is. */
 export function replay(events: Iterable<RunEvent>, from: Run = initialRun): Run {
+  return createReplay(from)(events);
+}
+
+/**
+ * Begins a replay that goes on each time it is given events, and gives the run after them. The state that `from` is stays as it is; what the replay
+ * gave before does not.
+ */
+export function createReplay(from: Run): (events: Iterable<RunEvent>) => Run {
+  const own: Own = new WeakSet();
   let run = from;
-  for (const event of events) run = evolve(run, event);
-  return run;
+  return (events) => {
+    for (const event of events) run = apply(run, event, own);
+    return run;
+  };
+}
+
+/** The lists that a replay made itself and may change in place. To copy them for every event would cost the square of a run's steps. */
+type Own = WeakSet<object>;
+
+/** Gives a list that may be changed: the list itself when this replay made it, else a copy. */
+function ownArray<T>(list: readonly T[], own: Own): T[] {
+  if (own.has(list)) return list as T[];
+  const copy = [...list];
+  own.add(copy);
+  return copy;
+}
+
+/** As `ownArray`, for values by name. */
+function ownRecord<T>(record: Readonly<Record<string, T>>, own: Own): Record<string, T> {
+  if (own.has(record)) return record;
+  const copy = { ...record };
+  own.add(copy);
+  return copy;
+}
+
+function apply(run: Run, event: RunEvent, own: Own): Run {
+  if (event.type === "RunStarted") return run.status === "none" ? begin(event) : run;
+  if (run.status !== "open") return run;
+  return applyToOpen(run, event, own);
 }
 
 function begin(event: Started): OpenRun {
@@ -79,25 +113,31 @@ type OpenEvent = Exclude<RunEvent, Started>;
 type Apply<T extends OpenEvent["type"]> = (
   run: OpenRun,
   event: Extract<OpenEvent, { type: T }>,
+  own: Own,
 ) => OpenRun | FinishedRun;
 
 /** What each event does to an open run: the table of what can happen. */
 const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
-  StepStarted: (run, { step, title, at }) => stepStarted(run, step, title, at),
+  StepStarted: (run, { step, title, at }, own) => stepStarted(run, { step, title, at }, own),
   CheckRequested: (run, { step, call }) => inPhase(run, { name: "checking", step, call }),
   WaitBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "waiting", progress: undefined }),
   ManualBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "manual", progress: undefined }),
   AskBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "asking" }),
-  LoopBegun: (run, { step, items }) => blockBegun(run, step, { items }),
-  IncludeBegun: (run, { step, inputs }) => blockBegun(run, step, { inputs }),
+  LoopBegun: (run, { step, items }, own) => blockBegun(run, step, { items }, own),
+  IncludeBegun: (run, { step, inputs }, own) => blockBegun(run, step, { inputs }, own),
   Polled: (run, { progress }) => polled(run, progress),
-  StepSucceeded: (run, { step, result, text, by, at }) =>
-    ended({ ...run, results: { ...run.results, [step]: result } }, step, { status: "done", text, by }, at),
-  StepFailed: (run, { step, failure, at }) =>
-    ended(run, step, { status: "failed", text: failure.message, by: undefined }, at),
-  StepSkipped: (run, { step, text, by, at }) => ended(run, step, { status: "skipped", text, by }, at),
+  StepSucceeded: (run, { step, result, text, by, at }, own) => {
+    const results = ownRecord(run.results, own);
+    results[step] = result;
+    return ended({ ...run, results }, step, { status: "done", text, by, endedAt: at }, own);
+  },
+  StepFailed: (run, { step, failure, at }, own) =>
+    ended(run, step, { status: "failed", text: failure.message, by: undefined, endedAt: at }, own),
+  StepSkipped: (run, { step, text, by, at }, own) =>
+    ended(run, step, { status: "skipped", text, by, endedAt: at }, own),
   StepStuck: (run, { step, failure }) => inPhase(run, { name: "stuck", step, failure }),
-  StepPlanned: (run, { step, text, at }) => ended(run, step, { status: "planned", text, by: undefined }, at),
+  StepPlanned: (run, { step, text, at }, own) =>
+    ended(run, step, { status: "planned", text, by: undefined, endedAt: at }, own),
   LockRequested: (run, { step, call }) => inPhase(run, { name: "locking", step, call, heldBy: undefined }),
   LockAwaited: (run, { heldBy }) => (run.phase.name === "locking" ? inPhase(run, { ...run.phase, heldBy }) : run),
   LockTaken: (run) => ({ ...run, locked: true }),
@@ -128,11 +168,11 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   RunFinished: finished,
 };
 
-function evolveOpen(run: OpenRun, event: OpenEvent): OpenRun | FinishedRun {
+function applyToOpen(run: OpenRun, event: OpenEvent, own: Own): OpenRun | FinishedRun {
   if (!Object.hasOwn(APPLY, event.type)) throw unknownEvent(run, event);
   // TypeScript cannot see that the entry and the event have the same type.
-  const apply = APPLY[event.type] as Apply<OpenEvent["type"]>;
-  return apply(run, event);
+  const change = APPLY[event.type] as Apply<OpenEvent["type"]>;
+  return change(run, event, own);
 }
 
 /** A newer version may have written what this one does not know: such a run is not guessed at. */
@@ -160,12 +200,18 @@ function pick(
   return { step: phase.step, plan: phase.plan, attempt: phase.attempt };
 }
 
-function withStep(run: OpenRun, id: string, change: (step: StepRecord) => StepRecord): OpenRun {
-  return { ...run, steps: run.steps.map((step) => (step.id === id ? change(step) : step)) };
+function withStep(run: OpenRun, id: string, change: (step: StepRecord) => StepRecord, own: Own): OpenRun {
+  const steps = ownArray(run.steps, own);
+  const place = steps.findIndex((step) => step.id === id);
+  const step = steps[place];
+  if (step !== undefined) steps[place] = change(step);
+  return { ...run, steps };
 }
 
-function stepStarted(run: OpenRun, id: string, title: string, at: Timestamp): OpenRun {
-  return withStep(run, id, (step) => ({
+type Starting = { readonly step: string; readonly title: string; readonly at: Timestamp };
+
+function stepStarted(run: OpenRun, { step: id, title, at }: Starting, own: Own): OpenRun {
+  const start = (step: StepRecord): StepRecord => ({
     ...step,
     title,
     status: "running",
@@ -173,21 +219,28 @@ function stepStarted(run: OpenRun, id: string, title: string, at: Timestamp): Op
     startedAt: step.startedAt ?? at,
     endedAt: undefined,
     attempts: step.attempts + 1,
-  }));
+  });
+  return withStep(run, id, start, own);
 }
 
-function ended(run: OpenRun, id: string, how: Pick<StepRecord, "status" | "text" | "by">, at: Timestamp): OpenRun {
-  const changed = withStep(run, id, (step) => ({ ...step, ...how, startedAt: step.startedAt ?? at, endedAt: at }));
-  return inPhase(changed, { name: "between" });
+type Ending = Pick<StepRecord, "status" | "text" | "by"> & { readonly endedAt: Timestamp };
+
+function ended(run: OpenRun, id: string, how: Ending, own: Own): OpenRun {
+  const end = (step: StepRecord): StepRecord => ({ ...step, ...how, startedAt: step.startedAt ?? how.endedAt });
+  return inPhase(withStep(run, id, end, own), { name: "between" });
 }
 
 /** The steps inside appear right after their block, as if they had been written there. */
-function blockBegun(run: OpenRun, path: string, block: Block): OpenRun {
-  const begun: OpenRun = { ...run, blocks: { ...run.blocks, [path]: block } };
+function blockBegun(run: OpenRun, path: string, block: Block, own: Own): OpenRun {
+  const blocks = ownRecord(run.blocks, own);
+  blocks[path] = block;
+  const begun: OpenRun = { ...run, blocks };
   const inside = pathsInside(begun, path, block).map((each) =>
     pending(each, stepOf(begun, each), scopeAt(begun, each)),
   );
-  const steps = run.steps.flatMap((step) => (step.id === path ? [step, ...inside] : [step]));
+  const steps = ownArray(run.steps, own);
+  const place = steps.findIndex((step) => step.id === path);
+  if (place !== -1) steps.splice(place + 1, 0, ...inside);
   return inPhase({ ...begun, steps }, { name: "between" });
 }
 

@@ -1,5 +1,6 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { AuditRecord, NamedToken } from "./audit-record.ts";
+import { HASHED } from "./resolve-accessors.ts";
 
 /** RecordFilter says which records count. What is left out lets everything through; of several values one must fit. */
 export type RecordFilter = {
@@ -15,8 +16,8 @@ export type RecordFilter = {
   readonly values?: LookedFor | undefined;
 };
 
-/** Values that are looked for anywhere in a record: plain, and as the device hashes them. */
-export type LookedFor = { readonly plain: readonly string[]; readonly hashes: readonly string[] };
+/** Values that are looked for anywhere in a record: plain, and as the device hashes them (`hmac-sha256:…`). */
+export type LookedFor = { readonly plain: ReadonlySet<string>; readonly hashes: ReadonlySet<string> };
 
 /**
  * Why a record counts: whoever asked is one of those that are looked for (`actor`), a token that was given away is (`issued`), or nobody in
@@ -24,16 +25,22 @@ export type LookedFor = { readonly plain: readonly string[]; readonly hashes: re
  */
 export type Match = "actor" | "issued" | "mention";
 
-/** Judges a record by the filter; undefined when it does not count. `text` is the record's whole line. */
-export function matchRecord(filter: RecordFilter, record: AuditRecord, text: string): Match | undefined {
-  if (!fitsRequest(filter, record)) return undefined;
+/** Judges a record; undefined when it does not count. `text` is the record's whole line. */
+export type MatchRecord = (record: AuditRecord, text: string) => Match | undefined;
+
+/** Creates what judges records by a filter; what it costs does not depend on how many values are looked for. */
+export function createRecordMatcher(filter: RecordFilter): MatchRecord {
   const { values } = filter;
-  const { actor, clientToken, issued } = record;
-  if (values !== undefined && !mentions(values, text, actor)) return undefined;
-  if (!wantsSomebody(filter)) return "mention";
-  if (isWanted(filter, actor, clientToken)) return "actor";
-  if (issued !== undefined && isWanted(filter, issued, "")) return "issued";
-  return values !== undefined && isNamed(filter, actor) ? "mention" : undefined;
+  const mentions = values === undefined ? () => true : createMentionFinder(values);
+  return (record, text) => {
+    if (!fitsRequest(filter, record)) return undefined;
+    const { actor, clientToken, issued } = record;
+    if (!mentions(text, actor)) return undefined;
+    if (!wantsSomebody(filter)) return "mention";
+    if (isWanted(filter, actor, clientToken)) return "actor";
+    if (issued !== undefined && isWanted(filter, issued, "")) return "issued";
+    return values !== undefined && isNamed(filter, actor) ? "mention" : undefined;
+  };
 }
 
 function fitsRequest({ from = -Infinity, to = Infinity, path = "", operations }: RecordFilter, record: AuditRecord) {
@@ -41,8 +48,15 @@ function fitsRequest({ from = -Infinity, to = Infinity, path = "", operations }:
   return at >= from && at < to && record.path.startsWith(path) && oneOf(operations, record.operation);
 }
 
-function mentions({ plain, hashes }: LookedFor, text: string, { accessor }: NamedToken): boolean {
-  return hashes.some((hash) => text.includes(hash)) || plain.includes(accessor);
+/** Goes through a line once, from one hash to the next, and asks whether what stands there is looked for. */
+function createMentionFinder({ plain, hashes }: LookedFor): (text: string, actor: NamedToken) => boolean {
+  const lengths = [...new Set([...hashes].map(({ length }) => length))];
+  return (text, { accessor }) => {
+    if (plain.has(accessor)) return true;
+    for (let at = text.indexOf(HASHED); at !== -1; at = text.indexOf(HASHED, at + HASHED.length))
+      if (lengths.some((length) => hashes.has(text.slice(at, at + length)))) return true;
+    return false;
+  };
 }
 
 function wantsSomebody({ entities, displayNames, accessors, values }: RecordFilter): boolean {
@@ -51,10 +65,9 @@ function wantsSomebody({ entities, displayNames, accessors, values }: RecordFilt
 
 function isWanted(filter: RecordFilter, token: NamedToken, clientToken: string): boolean {
   const { values } = filter;
-  const known = values === undefined ? undefined : [...values.hashes, ...values.plain];
-  return (
-    isNamed(filter, token) && (known === undefined || known.includes(token.accessor) || known.includes(clientToken))
-  );
+  const isLookedFor = (value: string): boolean =>
+    values?.hashes.has(value) === true || values?.plain.has(value) === true;
+  return isNamed(filter, token) && (values === undefined || isLookedFor(token.accessor) || isLookedFor(clientToken));
 }
 
 function isNamed({ entities, displayNames, accessors }: RecordFilter, token: NamedToken): boolean {

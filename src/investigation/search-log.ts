@@ -1,7 +1,7 @@
 import { FailureError } from "../lib/failure.ts";
 import { parseAuditRecord, type AuditRecord } from "./audit-record.ts";
 import type { OpenLog } from "./open-log.ts";
-import { matchRecord, type RecordFilter } from "./record-filter.ts";
+import { createRecordMatcher, type RecordFilter } from "./record-filter.ts";
 import { createLineSplitter } from "./split-lines.ts";
 import { createTouchTally, TALLY_LIMITS, type TallyLimits, type Touched } from "./touch-tally.ts";
 
@@ -37,6 +37,7 @@ const LONGEST_LINE = 1024 * 1024;
 export async function searchLogs(options: SearchOptions): Promise<Found> {
   const { logs, filter, paths, onProgress, onMatch, limits = TALLY_LIMITS } = options;
   const tally = createTouchTally({ paths, limits });
+  const matchRecord = createRecordMatcher(filter);
   const counts = { lines: 0, unreadable: 0, long: 0 };
   const sources: ReturnType<OpenLog["source"]>[] = [];
   const take = (bytes: Buffer, cut: boolean): void => {
@@ -45,7 +46,7 @@ export async function searchLogs(options: SearchOptions): Promise<Found> {
     const text = bytes.toString("utf8");
     const record = parseAuditRecord(text);
     if (record === undefined) return void counts.unreadable++;
-    const match = matchRecord(filter, record, text);
+    const match = matchRecord(record, text);
     if (match === undefined) return;
     onMatch?.(record);
     tally.add(record, match);

@@ -4,7 +4,7 @@ import type { RunCommand } from "../engine/commands.ts";
 import { effects, wakeAt, type Effect } from "../engine/effects.ts";
 import type { OpenRun } from "../engine/run.ts";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
-import { toFailure } from "../lib/failure.ts";
+import { FailureError, toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import { wait } from "../lib/wait.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -51,6 +51,9 @@ export type Driver = {
   /** Begins nothing new, ends reads, waits for calls that are under way, and leaves. */
   readonly stop: () => Promise<void>;
 };
+
+/** A run with its cluster as it was configured when the work on it began. */
+type Place = { readonly run: OpenRun; readonly cluster: VaultCluster };
 
 type Work = { readonly abort: AbortController; readonly isCall: boolean; readonly done: Promise<void> };
 
@@ -146,8 +149,8 @@ class DriverState {
     this.#seen.set(runId, loaded.version);
     if (loaded.run.status === "finished") return this.#forget(runId);
     if (!(await this.#isMine(loaded.run))) return;
-    this.#begin(loaded.run);
     this.#setWaker(loaded.run);
+    this.#begin(loaded.run);
     this.#complaints.delete(runId);
   }
 
@@ -165,6 +168,14 @@ class DriverState {
     return false;
   }
 
+  /** A run whose cluster left the configuration waits: it is tried again, and goes on when the cluster is back. */
+  #clusterOf({ cluster }: OpenRun): VaultCluster {
+    const found = this.#deps.clusters.get(cluster);
+    if (found !== undefined) return found;
+    const message = `its cluster ${cluster} is not configured any more; put it back, or abort the run`;
+    throw new FailureError({ reason: "not-found", retryable: true, message });
+  }
+
   #begin(run: OpenRun): void {
     const works = this.#work.get(run.id) ?? new Map<string, Work>();
     this.#work.set(run.id, works);
@@ -177,15 +188,16 @@ class DriverState {
     }
     for (const effect of wanted) {
       if (this.#stopping || works.has(effect.key)) continue;
+      const cluster = this.#clusterOf(run);
       const abort = new AbortController();
-      const done = this.#carry(run, effect, abort).catch((error: unknown) => this.#failed(run.id, error));
+      const done = this.#carry({ run, cluster }, effect, abort).catch((error: unknown) => this.#failed(run.id, error));
       works.set(effect.key, { abort, isCall: effect.type === "perform", done });
     }
   }
 
   /** Carries out one effect and records the answer; one that is still wanted then is begun again after its pause. */
-  async #carry(run: OpenRun, effect: Effect, abort: AbortController): Promise<void> {
-    const command = await this.#answer(run, effect, abort);
+  async #carry({ run, cluster }: Place, effect: Effect, abort: AbortController): Promise<void> {
+    const command = await this.#answer({ run, cluster }, effect, abort);
     if (command === undefined) return;
     await this.#record(run.id, command);
     this.wake(run.id);
@@ -213,13 +225,8 @@ class DriverState {
     return loaded?.run.status === "open" && effects(loaded.run).some(({ key }) => key === effect.key);
   }
 
-  async #answer(run: OpenRun, effect: Effect, abort: AbortController): Promise<RunCommand | undefined> {
-    const { clusters, checks, actions, clock, timers, holder, locks, services, logger } = this.#deps;
-    const cluster = clusters.get(run.cluster);
-    if (cluster === undefined) {
-      logger.error("a run's cluster is not configured any more", { run: run.id, cluster: run.cluster });
-      return undefined;
-    }
+  async #answer({ run, cluster }: Place, effect: Effect, abort: AbortController): Promise<RunCommand | undefined> {
+    const { checks, actions, clock, timers, holder, locks, services } = this.#deps;
     // Apart from `abort`, which says that nobody wants the answer: a read that was too slow is an answer, and is paused after.
     const late = new AbortController();
     const cancel = timers.after(timeLimit(effect, actions), () => late.abort());

@@ -1,6 +1,6 @@
 import type { Actor, Person } from "../access/person.ts";
 import type { Timestamp } from "../lib/clock.ts";
-import type { RefusalCode } from "../engine/decision.ts";
+import type { RefusalCode } from "../engine/refusals.ts";
 import type { RunEvent } from "../engine/events.ts";
 import type { FinishedRun, LockHolder, OpenRun, Origin } from "../engine/run.ts";
 
@@ -43,8 +43,8 @@ export type RunStore = {
    * closes the run and gives back its lock in the same transaction.
    */
   readonly append: (runId: string, expected: number, events: readonly RunEvent[], summary: RunSummary) => Promise<void>;
-  /** Reads a run's events in order; empty when there is no such run. */
-  readonly read: (runId: string) => Promise<readonly StoredEvent[]>;
+  /** Reads a run's events in order, all or from a sequence on; empty when there is no such run. */
+  readonly read: (runId: string, from?: number) => Promise<readonly StoredEvent[]>;
   /** Lists runs, newest first. */
   readonly list: (filter: RunFilter) => Promise<readonly ListedRun[]>;
   /** Recomputes the chain of a run; gives the sequence of the first event that does not fit, or undefined when all do. */
@@ -99,7 +99,12 @@ export type AlertFact = {
 export type AlertStore = {
   readonly put: (group: AlertGroup) => Promise<void>;
   readonly get: (key: string) => Promise<AlertGroup | undefined>;
+  /** Finds a group by its short id, which buttons carry instead of its key. */
+  readonly find: (id: string) => Promise<AlertGroup | undefined>;
+  /** Lists every group that there ever was; the one received last comes first. */
   readonly list: () => Promise<readonly AlertGroup[]>;
+  /** Lists the groups that fire, in the same order. */
+  readonly firing: () => Promise<readonly AlertGroup[]>;
 };
 
 /**

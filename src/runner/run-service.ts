@@ -7,6 +7,7 @@ import { suggestion } from "../lib/nearest.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import { findSecret } from "../lib/redact.ts";
+import { whyMissing, type RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { Runbook } from "../runbook/schema.ts";
 import { createAlertRuns } from "./alert-runs.ts";
 import { createDriver, type Driver, type DriverDeps } from "./driver.ts";
@@ -32,6 +33,8 @@ export type RunObserver = {
 /** What the run service works with. */
 export type RunServiceDeps = Omit<DriverDeps, "timeline" | "serial" | "changed"> & {
   readonly catalog: () => ReadonlyMap<string, Startable>;
+  /** Says why a runbook is not in the catalog. */
+  readonly files?: RunbookFiles;
   readonly compile: CompileRun;
   readonly ids: Ids;
   /** Who may go past a gate alone at this moment; undefined: nobody. Default: nobody. */
@@ -142,14 +145,8 @@ async function releaseLock(runId: string, { locks, store }: RunServiceDeps): Pro
 type Tell = (runId: string, command: RunCommand) => Promise<RunAnswer>;
 
 async function start(request: StartRequest, deps: RunServiceDeps, tell: Tell): Promise<RunAnswer> {
-  const catalog = deps.catalog();
-  const found = catalog.get(request.runbook);
-  if (found === undefined)
-    return {
-      ok: false,
-      why: `there is no runbook "${request.runbook}"${suggestion(request.runbook, [...catalog.keys()])}`,
-      code: "no-such-runbook",
-    };
+  const found = deps.catalog().get(request.runbook);
+  if (found === undefined) return { ok: false, why: whyNone(request.runbook, deps), code: "no-such-runbook" };
   const resolved = resolveInputs(found.runbook, request.inputs, deps.clusters);
   if (!resolved.ok) return { ...resolved, code: "inputs" };
   const runId = deps.ids.next("run");
@@ -169,6 +166,10 @@ async function start(request: StartRequest, deps: RunServiceDeps, tell: Tell): P
     driver: deps.holder,
     at: deps.clock.now(),
   });
+}
+
+function whyNone(id: string, { catalog, files }: RunServiceDeps): string {
+  return whyMissing(id, files) ?? `there is no runbook "${id}"${suggestion(id, [...catalog().keys()])}`;
 }
 
 /** Loads runs; one that cannot be read (damaged, or written by a newer version) costs only itself. */

@@ -2,12 +2,12 @@ import type { RunCommand } from "../engine/commands.ts";
 import { decide } from "../engine/decide.ts";
 import { initialRun, replay } from "../engine/evolve.ts";
 import type { RunEvent } from "../engine/events.ts";
-import type { RefusalCode } from "../engine/decision.ts";
+import type { RefusalCode } from "../engine/refusals.ts";
 import type { Program } from "../engine/program.ts";
 import { ConcurrencyError } from "../lib/concurrency-error.ts";
 import type { Runbook } from "../runbook/schema.ts";
 import type { FinishedRun, OpenRun, Run } from "../engine/run.ts";
-import type { LoadedRun, RunAnswer, RunStore } from "./ports.ts";
+import type { LoadedRun, RunAnswer, RunStore, StoredEvent } from "./ports.ts";
 import { createSerial } from "./serial.ts";
 import { summarize } from "./summarize.ts";
 
@@ -59,10 +59,11 @@ export function createTimeline({ store, compile, appended = () => {} }: Timeline
     if (programs.size > MAX_PROGRAMS && oldest !== undefined) programs.delete(oldest);
     return known;
   };
+  const load = createLoader(store);
   return {
-    load: async (runId) => await load(store, runId),
+    load,
     dispatch: async (runId, command) =>
-      await serial.run(runId, async () => await dispatch({ store, programOf, appended }, runId, command)),
+      await serial.run(runId, async () => await dispatch({ store, load, programOf, appended }, runId, command)),
   };
 }
 
@@ -71,11 +72,51 @@ export function answerOf(runId: string, dispatched: Dispatched): RunAnswer {
   return dispatched.ok ? { ok: true, runId } : dispatched;
 }
 
-async function load(store: RunStore, runId: string): Promise<LoadedRun | undefined> {
-  const stored = await store.read(runId);
-  const run = replay(stored.map(({ event }) => event));
-  if (run.status === "none") return undefined;
-  return { run, version: stored.length, head: stored.at(-1)?.hash ?? "" };
+/** At most this many open runs are remembered, those that were asked for last: each holds its steps with their results. */
+const MAX_REMEMBERED = 500;
+
+/**
+ * Makes the function that loads runs. It remembers the last state of each open run, and reads from the store only what came after it: a run is asked for
+ * several times a step, and to replay all of it each time would cost the square of its steps.
+ */
+function createLoader(store: RunStore): Timeline["load"] {
+  const remembered = new Map<string, LoadedRun>();
+  const remember = (runId: string, loaded: LoadedRun): void => {
+    // Of two loads at once the one that saw less may come last.
+    const known = remembered.get(runId);
+    const latest = known !== undefined && known.version > loaded.version ? known : loaded;
+    remembered.delete(runId);
+    if (latest.run.status === "open") remembered.set(runId, latest);
+    const [oldest] = remembered.keys();
+    if (remembered.size > MAX_REMEMBERED && oldest !== undefined) remembered.delete(oldest);
+  };
+  return async (runId) => {
+    const known = remembered.get(runId);
+    // The last event that is known is read again: by its hash the rest goes on from it.
+    const stored = await store.read(runId, known?.version);
+    const loaded = (known && goOn(known, stored)) ?? replayAll(known === undefined ? stored : await store.read(runId));
+    if (loaded === undefined) remembered.delete(runId);
+    else remember(runId, loaded);
+    return loaded;
+  };
+}
+
+/** Gives a remembered run with what was stored since; undefined when the chain does not go on from it. */
+function goOn(known: LoadedRun, [last, ...since]: readonly StoredEvent[]): LoadedRun | undefined {
+  if (last?.sequence !== known.version || last.hash !== known.head) return undefined;
+  const newest = since.at(-1);
+  if (newest === undefined) return known;
+  const run = replay(eventsOf(since), known.run);
+  return run.status === "none" ? undefined : { run, version: newest.sequence, head: newest.hash };
+}
+
+function replayAll(stored: readonly StoredEvent[]): LoadedRun | undefined {
+  const run = replay(eventsOf(stored));
+  return run.status === "none" ? undefined : { run, version: stored.length, head: stored.at(-1)?.hash ?? "" };
+}
+
+function eventsOf(stored: readonly StoredEvent[]): readonly RunEvent[] {
+  return stored.map(({ event }) => event);
 }
 
 type ProgramOf = (run: {
@@ -86,13 +127,15 @@ type ProgramOf = (run: {
 
 type Deps = {
   readonly store: RunStore;
+  readonly load: Timeline["load"];
   readonly programOf: ProgramOf;
   readonly appended: (appended: Appended) => void;
 };
 
-async function dispatch({ store, programOf, appended }: Deps, runId: string, command: RunCommand): Promise<Dispatched> {
+async function dispatch(deps: Deps, runId: string, command: RunCommand): Promise<Dispatched> {
+  const { store, load, programOf, appended } = deps;
   for (let tries = 1; ; tries++) {
-    const loaded = await load(store, runId);
+    const loaded = await load(runId);
     const before = loaded?.run ?? initialRun;
     const program = programFor(command, loaded, programOf);
     if (program === undefined) return { ok: false, why: "there is no such run", code: "no-such-run" };

@@ -7,10 +7,11 @@ import { evolve } from "../../src/engine/evolve.ts";
 import { planDifferences } from "../../src/engine/plan.ts";
 import type { Gate } from "../../src/engine/run.ts";
 import { viewRun } from "../../src/engine/view.ts";
+import { THOROUGH } from "../support/suites.ts";
 import { life, live, PEOPLE, type Decide, type Moment, type Life } from "./random-life.ts";
 
-/* P1 and P2 on the pure engine: 10 000 random lives each (random-life.ts). The runner's own are in test/runner/promises.test.ts. */
-const LIVES = 10_000;
+/* P1 and P2 on the pure engine: 10 000 random lives each (random-life.ts), a fifth of them in `npm test`. The runner's own are in test/runner/promises.test.ts. */
+const LIVES = THOROUGH ? 10_000 : 2000;
 /** The rarest fault needs some thousand lives; the search stops at the first. */
 const LIVES_TO_FIND_A_FAULT = 100_000;
 

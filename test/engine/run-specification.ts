@@ -2,7 +2,7 @@ import { expect } from "@jest/globals";
 import type { Actor, Role } from "../../src/access/person.ts";
 import type { RunCommand } from "../../src/engine/commands.ts";
 import { decide } from "../../src/engine/decide.ts";
-import type { RefusalCode } from "../../src/engine/decision.ts";
+import type { RefusalCode } from "../../src/engine/refusals.ts";
 import type { RunEvent } from "../../src/engine/events.ts";
 import { replay } from "../../src/engine/evolve.ts";
 import type { Program, StepProgram } from "../../src/engine/program.ts";

@@ -16,7 +16,11 @@ import { describeWith } from "../support/real.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../support/temporary-directory.ts";
 
 const CANARY = "canary-of-a-secret-value";
-const PLAIN = `audit "file" "plain" {\n  options {\n    file_path = "audit-plain.log"\n    hmac_accessor = "false"\n  }\n}`;
+const PLAIN = {
+  name: "plain",
+  type: "file",
+  options: { file_path: "audit-plain.log", hmac_accessor: "false" },
+} as const;
 const NAMES = ["leaked", "honest", "batch"] as const;
 
 type Token = { readonly token: string; readonly accessor: string };
@@ -32,7 +36,7 @@ describeWith(["openbao", "openssl"], "a leaked token in the audit log of a real 
 
   beforeAll(async () => {
     directory = await temporaryDirectory();
-    server = await openBaoForTest({ nodes: 1, clusterName: "prod", tls: false, extraConfig: PLAIN });
+    server = await openBaoForTest({ nodes: 1, clusterName: "prod", tls: false, audit: [PLAIN] });
     node = await server.activeNode();
     world = await createRealWorld(server);
     await root("PUT", "sys/mounts/secret", { type: "kv", options: { version: "1" } });

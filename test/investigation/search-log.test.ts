@@ -216,7 +216,7 @@ describe("a search", () => {
   });
 
   it("tells whom it looked for from who only mentions them", async () => {
-    const values = { plain: ["x"], hashes: ["hmac-sha256:aaaa11"] };
+    const values = { plain: new Set(["x"]), hashes: new Set(["hmac-sha256:aaaa11"]) };
     const admin = pair({ accessor: "hmac-sha256:dddd44", name: "admin", data: { accessor: "hmac-sha256:aaaa11" } });
     const { actors } = await search([...lines, ...admin], { filter: { values } });
     expect(actors.map(({ displayName, wanted }) => [displayName, wanted])).toEqual([

@@ -187,6 +187,27 @@ describe("an instance that carries runs", () => {
   });
 });
 
+describe("a cluster that leaves the configuration and comes back", () => {
+  it("lets its run wait, and go on where it was", async () => {
+    const world = createWorld(runbookOf(ABSENT));
+    const first = await world.begun();
+    const runId = await started(first);
+    const [name = "", cluster] = [...world.clusters][0] ?? [];
+    world.clusters.clear();
+    await world.time.advance(10 * SECOND);
+    const asked = world.asked.length;
+    await world.time.advance(10 * SECOND);
+    expect(world.asked).toHaveLength(asked);
+
+    if (cluster !== undefined) world.clusters.set(name, cluster);
+    await world.time.advance(10 * SECOND);
+
+    expect(world.asked.length).toBeGreaterThan(asked);
+    expect(await standOf(first, runId)).toBe("waiting");
+    expect(world.logged.filter((line) => line.includes("not configured any more"))).toHaveLength(1);
+  });
+});
+
 describe("an instance that is stopped", () => {
   it("ends reads at once, records nothing of them and leaves no timer", async () => {
     const world = createWorld(runbookOf(ABSENT));

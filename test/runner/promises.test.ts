@@ -4,6 +4,7 @@ import type { Actor } from "../../src/access/person.ts";
 import type { Run } from "../../src/engine/run.ts";
 import type { RunRequest, RunStore } from "../../src/runner/ports.ts";
 import type { RunningService } from "../../src/runner/run-service.ts";
+import { THOROUGH } from "../support/suites.ts";
 import { settled } from "./manual-time.ts";
 import {
   createTown,
@@ -21,7 +22,7 @@ import {
  * P1 and P2 over the whole runner: real engine, language, driver and timeline, two replicas, two runs that want one cluster (promises-town.ts).
  * The pure engine's own lives are in test/engine/promises.test.ts, real processes on a real database in test/acceptance/chaos.
  */
-const LIVES = Number(process.env["SEALWATCH_LIVES"] ?? 3000);
+const LIVES = Number(process.env["SEALWATCH_LIVES"] ?? (THOROUGH ? 3000 : 1000));
 /** The rarest fault needs about 700 lives: with this many, one run of the test in a million would miss it. It stops at the first. */
 const LIVES_TO_FIND_A_FAULT = 10_000;
 

@@ -136,6 +136,8 @@ export type World = {
   readonly asked: string[];
   /** Every message that was logged, with its facts. */
   readonly logged: string[];
+  /** The configured clusters, which a test may change. */
+  readonly clusters: Map<string, VaultCluster>;
   /** Process ids that exist on the host. */
   readonly alive: Set<number>;
   /** Creates an instance; it carries runs once `begin` was called. */
@@ -153,6 +155,7 @@ export function createWorld(runbook: Runbook = runbookOf(REMOVE, ABSENT)): World
   const logged: string[] = [];
   const registries = registriesOf(outside, (what) => asked.push(what));
   const logger = recordingLogger(logged);
+  const clusters = new Map([["prod", cluster]]);
   const instance = (pid = 1, runs = store.runs): Instance => {
     const holder = `host:${pid}:x`;
     let count = 0;
@@ -163,7 +166,7 @@ export function createWorld(runbook: Runbook = runbookOf(REMOVE, ABSENT)): World
       services: {},
       holders: store.holders,
       holder,
-      clusters: new Map([["prod", cluster]]),
+      clusters,
       catalog: () => new Map([["lost-peer", { runbook, text: "text", digest: "digest", included: {} }]]),
       compile: (text, included) =>
         compileProgram(text, included, registries satisfies Declarations, registries.actions),
@@ -180,7 +183,7 @@ export function createWorld(runbook: Runbook = runbookOf(REMOVE, ABSENT)): World
     await settled();
     return made;
   };
-  return { time, store, outside, asked, logged, alive, instance, begun };
+  return { time, store, outside, asked, logged, alive, clusters, instance, begun };
 }
 
 function recordingLogger(logged: string[]): Logger {

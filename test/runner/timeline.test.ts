@@ -152,6 +152,68 @@ describe("createTimeline", () => {
   });
 });
 
+describe("what a timeline remembers", () => {
+  const note = (text: string, by = bob): RunCommand => ({ type: "AddNote", at: T0 + 1, text, by });
+
+  it("reads of an open run only its last event and what came after it", async () => {
+    const { counting, reads } = countEvents(store);
+    const watched = createTimeline({ store: counting, compile });
+    await watched.dispatch("R1", start("R1"));
+    await watched.load("R1");
+    reads.length = 0;
+    for (const text of ["one", "two", "three"]) await watched.dispatch("R1", note(text));
+    await watched.load("R1");
+    await watched.load("R1");
+    expect(reads).toEqual([1, 2, 2, 2, 1]);
+  });
+
+  it("goes on from what another instance appended", async () => {
+    const other = createTimeline({ store, compile });
+    await timeline.dispatch("R1", start("R1"));
+    await timeline.load("R1");
+    await other.dispatch("R1", note("from elsewhere"));
+    await timeline.dispatch("R1", note("from here"));
+    const loaded = await timeline.load("R1");
+    expect(loaded?.run.notes.map(({ text }) => text)).toEqual(["from elsewhere", "from here"]);
+    expect(loaded).toEqual(await createTimeline({ store, compile }).load("R1"));
+  });
+
+  it("reads a run anew whose chain does not go on from what it knew", async () => {
+    const restored = createMemoryStore().runs;
+    let current = store;
+    const watched = createTimeline({ store: { ...store, read: (...given) => current.read(...given) }, compile });
+    await watched.dispatch("R1", start("R1"));
+    await watched.dispatch("R1", note("lost with the old disk"));
+    await watched.load("R1");
+    // The store was restored from a backup, and the run went on there in another way.
+    const elsewhere = createTimeline({ store: restored, compile });
+    await elsewhere.dispatch("R1", start("R1"));
+    await elsewhere.dispatch("R1", note("after the restore"));
+    current = restored;
+    expect(await watched.load("R1")).toEqual(await elsewhere.load("R1"));
+    current = createMemoryStore().runs;
+    expect(await watched.load("R1")).toBeUndefined();
+  });
+
+  it("forgets a run that has ended, and of too many open ones those that were not asked for", async () => {
+    const { counting, reads } = countEvents(store);
+    const watched = createTimeline({ store: counting, compile });
+    await timeline.dispatch("ended", start("ended"));
+    await timeline.dispatch("ended", confirm());
+    await timeline.dispatch("R0", start("R0"));
+    const all = { ended: (await store.read("ended")).length, open: (await store.read("R0")).length };
+    for (const id of ["ended", "ended", "R0", "R0"]) await watched.load(id);
+    expect(reads).toEqual([all.ended, all.ended, all.open, 1]);
+    for (let count = 1; count <= 500; count += 1) {
+      await timeline.dispatch(`R${count}`, start(`R${count}`));
+      await watched.load(`R${count}`);
+    }
+    reads.length = 0;
+    for (const id of ["R500", "R0"]) await watched.load(id);
+    expect(reads).toEqual([1, all.open]);
+  });
+});
+
 describe("answerOf", () => {
   it("gives a person the run's id or the reason", () => {
     expect(answerOf("R1", { ok: true, appended: 2 })).toEqual({ ok: true, runId: "R1" });
@@ -167,6 +229,17 @@ function compile(given: Runbook): Program {
   compiled.push(given.id);
   const registries = registriesOf(goodOutside());
   return compileProgram(given, {}, registries, registries.actions);
+}
+
+/** A store that notes how many events each read gave. */
+function countEvents(inner: RunStore) {
+  const reads: number[] = [];
+  const read: RunStore["read"] = async (...given) => {
+    const events = await inner.read(...given);
+    reads.push(events.length);
+    return events;
+  };
+  return { counting: { ...inner, read }, reads };
 }
 
 /** A store in which something happens just before the first append. */
