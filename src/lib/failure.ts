@@ -17,6 +17,8 @@ export const FAILURE_REASONS = [
   "wrong-cluster",
   "server-error",
   "refused",
+  // The server could do it, and its configuration has it switched off.
+  "disabled",
 ] as const;
 
 /** One of `FAILURE_REASONS`. */
@@ -30,16 +32,33 @@ export type Failure = {
   readonly retryable: boolean;
 };
 
+/**
+ * What keeps us from a server that may well be there: it showed a certificate, or the trouble is on our own side
+ * (no name server, no network, no file descriptors) and tells nothing of the server.
+ */
+export type Obstacle =
+  | "certificate-expired"
+  | "certificate-not-yet-valid"
+  | "certificate-name"
+  | "certificate-authority"
+  | "certificate-refused"
+  | "not-tls"
+  | "connection-ended"
+  | "own-side";
+
 /** An expected failure of the world outside, thrown by edges and caught by the runner and the collectors. */
 export class FailureError extends Error implements Failure {
   readonly reason: FailureReason;
   readonly retryable: boolean;
+  /** Why reason `unreachable` does not mean that the server is gone; undefined when it may be. */
+  readonly obstacle: Obstacle | undefined;
 
-  constructor(failure: Failure, options?: ErrorOptions) {
+  constructor(failure: Failure & { readonly obstacle?: Obstacle | undefined }, options?: ErrorOptions) {
     super(failure.message, options);
     this.name = "FailureError";
     this.reason = failure.reason;
     this.retryable = failure.retryable;
+    this.obstacle = failure.obstacle;
   }
 }
 

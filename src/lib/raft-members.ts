@@ -36,7 +36,7 @@ export function matchRaftMembers<N extends ConfiguredNode, M extends ListedMembe
   const rest = haveHostsOfTheirOwn(nodes) ? nodes.filter((node) => byId.every((each) => each.node !== node)) : [];
   const byHost = pair(rest, (node) => {
     const [first, ...others] = members.filter(({ address }) =>
-      sameHost(hostOf(`https://${address}`), hostOf(node.address)),
+      isSameHost(hostOf(`https://${address}`), hostOf(node.address)),
     );
     return first === undefined || others.length > 0 || claimed.has(first) ? undefined : first;
   });
@@ -56,8 +56,16 @@ function haveHostsOfTheirOwn(nodes: readonly ConfiguredNode[]): boolean {
   return new Set(nodes.map(({ address }) => hostOf(address))).size === nodes.length;
 }
 
+/** Gives `vault-0:8201` of an address with or without a scheme, and what is no address as it is. */
+export function hostAndPort(address: string): string {
+  const url = URL.parse(address.includes("://") ? address : `https://${address}`);
+  return url === null
+    ? address
+    : `${url.hostname}:${url.port === "" ? (url.protocol === "http:" ? "80" : "443") : url.port}`;
+}
+
 /** Kubernetes writes one name at several lengths: raft lists `vault-0.vault-internal`, and people configure `vault-0.vault-internal.vault.svc`. */
-function sameHost(left: string, right: string): boolean {
+export function isSameHost(left: string, right: string): boolean {
   return left === right || left.startsWith(`${right}.`) || right.startsWith(`${left}.`);
 }
 

@@ -7,6 +7,9 @@ import type { VaultResponse } from "./transport.ts";
 
 const MAX_WORDS = 200;
 
+/** What `sys/metrics` says, in plain text, where the server's configuration has no `telemetry` stanza. */
+const NO_TELEMETRY = "prometheus is not enabled";
+
 /** Vault's words for an id that it does not know, in a body and not in the path: a 400 by now, a 403 in some versions. */
 const NOT_THERE = /\binvalid (?:lease|accessor)\b/u;
 
@@ -14,17 +17,25 @@ const NOT_THERE = /\binvalid (?:lease|accessor)\b/u;
 export function errorWords(body: unknown): string | undefined {
   const errors = (body as { readonly errors?: unknown } | null | undefined)?.errors;
   if (!Array.isArray(errors) || errors.length === 0) return undefined;
-  const words = errors
-    .map(String)
-    .join("; ")
-    .replaceAll(/[\s\p{Cc}]+/gu, " ")
-    .trim();
+  return readable(errors.map(String).join("; "));
+}
+
+/** The words of a failure, which a few paths answer in plain text; undefined when there are none. A page of HTML is not Vault's. */
+function wordsOf({ body, text }: VaultResponse): string | undefined {
+  if (body !== undefined) return errorWords(body);
+  const words = readable(text);
+  return words === "" || words.startsWith("<") ? undefined : words;
+}
+
+function readable(text: string): string {
+  const words = text.replaceAll(/[\s\p{Cc}]+/gu, " ").trim();
   return redact(words.length > MAX_WORDS ? `${words.slice(0, MAX_WORDS)}…` : words);
 }
 
 /** Turns an answer that is a failure into the error to throw, by its code and, where one code has several meanings, its words. */
 export function answerFailure(call: Call, response: VaultResponse): FailureError {
-  return callFailure(call, explain(call, response), { statusCode: response.statusCode });
+  const { statusCode, headers } = response;
+  return callFailure(call, explain(call, response), { statusCode, retryAfter: headers["retry-after"] });
 }
 
 function explain(call: Call, response: VaultResponse): Explanation {
@@ -33,8 +44,9 @@ function explain(call: Call, response: VaultResponse): Explanation {
   return statusCode < 500 ? explainRefusal(call, response) : explainServerError(call, response);
 }
 
-function explainRefusal(call: Call, { statusCode, headers, body, text }: VaultResponse): Explanation {
-  const words = errorWords(body);
+function explainRefusal(call: Call, response: VaultResponse): Explanation {
+  const { statusCode } = response;
+  const words = wordsOf(response);
   const said = words === undefined ? `code ${statusCode}` : `"${words}" (${statusCode})`;
   if (isLogin(call) && statusCode !== 429) return explainLogin(call, said);
   if (NOT_THERE.test(words ?? "")) {
@@ -42,19 +54,9 @@ function explainRefusal(call: Call, { statusCode, headers, body, text }: VaultRe
   }
   switch (statusCode) {
     case 403:
-      return {
-        reason: "denied",
-        retryable: false,
-        why: `denied (403)`,
-        advice: `add: ${policyLine(call)} to the token's policy, or give a new token when this one has expired`,
-      };
+      return explainDenial(call, words ?? "");
     case 404:
-      return {
-        reason: "not-found",
-        retryable: false,
-        why: words === undefined ? "there is nothing (404)" : said,
-        advice: "check that the path exists on this product, version and edition",
-      };
+      return explainNothing(call, words === undefined ? undefined : said);
     case 412:
       return {
         reason: "standby",
@@ -63,22 +65,66 @@ function explainRefusal(call: Call, { statusCode, headers, body, text }: VaultRe
         advice: "try again, or ask the active node",
       };
     case 429:
-      return {
-        reason: "rate-limited",
-        retryable: true,
-        why: `a rate limit was reached${words === undefined ? "" : `: "${words}"`} (429)`,
-        advice: `wait ${headers["retry-after"] === undefined ? "a little" : `${headers["retry-after"]} s`}, or exempt the path in sys/quotas/config`,
-      };
+      return explainLimit(response, words);
     default:
-      return {
-        reason: "refused",
-        retryable: false,
-        why: `refused: ${said}`,
-        advice: text.includes("HTTP request to an HTTPS server")
-          ? "the address must begin with https://"
-          : "check the request against the API of this version",
-      };
+      return words === NO_TELEMETRY ? explainNoTelemetry(said) : explainBadRequest(response, said);
   }
+}
+
+function explainLimit({ headers }: VaultResponse, words: string | undefined): Explanation {
+  const wait = headers["retry-after"] === undefined ? "a little" : `${headers["retry-after"]} s`;
+  return {
+    reason: "rate-limited",
+    retryable: true,
+    why: `a rate limit was reached${words === undefined ? "" : `: "${words}"`} (429)`,
+    advice: `wait ${wait}, or exempt the path in sys/quotas/config`,
+  };
+}
+
+function explainBadRequest({ text }: VaultResponse, said: string): Explanation {
+  return {
+    reason: "refused",
+    retryable: false,
+    why: `refused: ${said}`,
+    advice: text.includes("HTTP request to an HTTPS server")
+      ? "the address must begin with https://"
+      : "check the request against the API of this version",
+  };
+}
+
+/** HashiCorp's Vault names a token that is not valid. OpenBao tells only what a policy lacks as a list of errors, and so does Vault. */
+function explainDenial(call: Call, words: string): Explanation {
+  const denied = { reason: "denied", retryable: false } as const;
+  const lacking = `add: ${policyLine(call)} to the token's policy`;
+  if (/\binvalid token\b/u.test(words))
+    return { ...denied, why: "the token is not valid (403)", advice: "it has ended or was revoked: give a new one" };
+  if (/\berrors? occurred:/u.test(words)) return { ...denied, why: "denied (403)", advice: lacking };
+  return { ...denied, why: "denied (403)", advice: `${lacking}, or give a new token when this one has expired` };
+}
+
+function explainNoTelemetry(said: string): Explanation {
+  return {
+    reason: "disabled",
+    retryable: false,
+    why: `the server has its metrics switched off: ${said}`,
+    advice: 'add to its configuration: telemetry { prometheus_retention_time = "24h" disable_hostname = true }',
+  };
+}
+
+/** A server knows raft's paths only where raft keeps its data, or its lock. */
+function explainNothing({ path }: Call, said: string | undefined): Explanation {
+  const nothing = { reason: "not-found", retryable: false } as const;
+  if (said !== undefined && path.startsWith("sys/storage/raft/"))
+    return {
+      ...nothing,
+      why: `no raft here: ${said}`,
+      advice: "see storage_type in sys/seal-status for where its data is",
+    };
+  return {
+    ...nothing,
+    why: said ?? "there is nothing (404)",
+    advice: "check that the path exists on this product, version and edition",
+  };
 }
 
 function isLogin({ method, path }: Call): boolean {
@@ -96,8 +142,9 @@ function explainLogin({ path }: Call, said: string): Explanation {
   };
 }
 
-function explainServerError(call: Call, { statusCode, body }: VaultResponse): Explanation {
-  const words = errorWords(body) ?? "";
+function explainServerError(call: Call, response: VaultResponse): Explanation {
+  const { statusCode } = response;
+  const words = wordsOf(response) ?? "";
   if (statusCode === 501 || /not (?:yet )?initialized/iu.test(words)) {
     return {
       reason: "uninitialized",

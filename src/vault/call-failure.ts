@@ -1,5 +1,5 @@
 import { FailureError } from "../lib/failure.ts";
-import type { FailureReason } from "../lib/failure.ts";
+import type { FailureReason, Obstacle } from "../lib/failure.ts";
 import type { VaultRequest } from "./transport.ts";
 
 /** Call is what an error may tell of a request: never its body, never its token. */
@@ -15,6 +15,8 @@ export type Explanation = {
   readonly retryable: boolean;
   readonly why: string;
   readonly advice: string;
+  /** Why reason `unreachable` does not mean that the server is gone. */
+  readonly obstacle?: Obstacle | undefined;
 };
 
 /** Builds the error of a call: `cannot read <path> on <node>: <why>; <advice>`. */
@@ -24,6 +26,7 @@ export function callFailure(call: Call, explanation: Explanation, cause?: unknow
     {
       reason: explanation.reason,
       retryable: explanation.retryable,
+      obstacle: explanation.obstacle,
       message: `cannot ${verb} ${call.path} on ${call.nodeName}: ${explanation.why}; ${explanation.advice}`,
     },
     { cause },

@@ -1,5 +1,6 @@
 import type { ClusterConfig } from "../config/schema.ts";
 import type { Clock, Timers } from "../lib/clock.ts";
+import { FailureError } from "../lib/failure.ts";
 import { silentLogger } from "../lib/logger.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { AuthStats } from "./auth/auth-stats.ts";
@@ -28,7 +29,7 @@ export type LoginDependencies = {
 /** What a cluster's tokens need besides their configuration; nodes may come and go, so they are asked for at each login. */
 export type TokenDependencies = {
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Undefined: nobody logs in, and calls that need the token of `auth` are denied. */
+  /** Undefined: calls that need the token of `auth` are denied. */
   readonly login: LoginDependencies | undefined;
   readonly transports: () => readonly VaultTransport[];
   readonly clusterId: () => string | undefined;
@@ -65,9 +66,19 @@ function operateSource(
 
 function loginToken({ name, auth, namespace }: TokenConfig, dependencies: TokenDependencies): TokenSource | undefined {
   const { login, transports, clusterId } = dependencies;
-  if (auth === undefined || login === undefined) return undefined;
+  if (auth === undefined) return undefined;
+  if (login === undefined) return withoutLogin(name);
   const { clock, timers, readSecret, random, logger = silentLogger } = login;
   const where = { cluster: name, auth, namespace: auth.namespace ?? namespace };
   const api = createTokenApi({ ...where, transports, clusterId, readSecret });
   return new LoginToken({ cluster: name, api, clock, timers, random, logger });
+}
+
+function withoutLogin(cluster: string): TokenSource {
+  return {
+    read: async () => {
+      const message = `cannot read ${cluster} with a token: this command does not log in; sealwatch doctor does`;
+      throw new FailureError({ reason: "denied", retryable: false, message });
+    },
+  };
 }

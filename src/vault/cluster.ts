@@ -83,6 +83,14 @@ export type Operator = {
   readonly open: (call: OperatorCall, options: CallOptions) => Promise<OperatorSession>;
 };
 
+/** How the active node is looked for. */
+export type ActiveNodeOptions = CallOptions & {
+  /** Gives a node's `sys/leader`, for a caller that asks every node anyway; default: each is asked. */
+  readonly leaderOf?: (node: VaultNode) => Promise<SysLeader>;
+  /** The same for `sys/health`. */
+  readonly healthOf?: (node: VaultNode) => Promise<SysHealth>;
+};
+
 /** VaultCluster is a configured cluster: its nodes, who is active, and whether it is still the one it was. */
 export type VaultCluster = {
   /** The name in the configuration: label `vault_cluster`. */
@@ -95,15 +103,18 @@ export type VaultCluster = {
   readonly discovery?: Pick<NodeDiscovery, "kind" | "nodes" | "status">;
   /** Finds a node by its name; throws reason `not-found` with the nearest name. */
   readonly node: (name: string) => VaultNode;
-  /** Asks `sys/leader` on every node, by whose own word it is active; throws reason `no-leader`. Never trusts an address in an answer. */
-  readonly activeNode: (options?: CallOptions) => Promise<VaultNode>;
+  /**
+   * Asks `sys/leader` on every node, by whose own word it is active; throws reason `no-leader`, or `wrong-cluster` when only a node of another
+   * cluster says so. Never trusts an address in an answer.
+   */
+  readonly activeNode: (options?: ActiveNodeOptions) => Promise<VaultNode>;
   /**
    * Reads the identity from an unsealed node and compares it with the pinned one: throws reason `wrong-cluster` when they differ.
    * While no node can say, gives the remembered one, or undefined when none was ever seen.
    */
   readonly identity: (options?: CallOptions) => Promise<ClusterIdentity | undefined>;
-  /** Gives the configured or remembered identity without asking anybody; its name is empty when only the id is configured. */
-  readonly knownIdentity: () => ClusterIdentity | undefined;
+  /** Gives the configured (`isPinned`) or remembered identity without asking a node; its name is empty when only the id is configured. */
+  readonly knownIdentity: () => (ClusterIdentity & { readonly isPinned?: boolean }) | undefined;
   readonly product: (options?: CallOptions) => Promise<Product>;
   /** How calls that change something are credentialed. */
   readonly operator: Operator;

@@ -1,5 +1,6 @@
 import type { ClusterConfig } from "../config/schema.ts";
 import type { NodeDiscovery } from "../discovery/node-discovery.ts";
+import type { Clock, Timers } from "../lib/clock.ts";
 import { FailureError, type Failure } from "../lib/failure.ts";
 import { suggestion } from "../lib/nearest.ts";
 import type { IdentityMemory, Product, VaultCluster, VaultNode } from "./cluster.ts";
@@ -8,6 +9,7 @@ import { createClusterTokens } from "./cluster-tokens.ts";
 import type { ClusterTokens, LoginDependencies } from "./cluster-tokens.ts";
 import { detectProduct } from "./detect-product.ts";
 import { findActiveNode } from "./find-active-node.ts";
+import { heedLimits } from "./heed-limits.ts";
 import { createVaultTransport } from "./http-transport.ts";
 import { createLiveNodes, type NodeAddress } from "./live-nodes.ts";
 import { observeTransport, type ObserveCall } from "./observe-transport.ts";
@@ -35,6 +37,8 @@ export type ClusterDependencies = {
   readonly transportFor?: (node: NodeAddress) => VaultTransport;
   /** Is told of every call. */
   readonly observe?: ObserveCall;
+  /** By what reads are held back after a request limit refused one; default: they are not. */
+  readonly time?: { readonly clock: Clock; readonly timers: Timers };
 };
 
 /** Creates a cluster from its configuration; opens no connection. Throws reason `refused` for unreadable TLS files. */
@@ -46,14 +50,13 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
   };
   const tokens = createClusterTokens(config, { env: dependencies.env ?? {}, ...reach });
   const transportFor = dependencies.transportFor ?? transportsOf(config, tokens);
-  const { discovery, observe, report = () => {} } = dependencies;
-  const live = createLiveNodes({
-    configured: config.nodes,
-    discovery,
-    report,
-    transportFor: (node) =>
-      observe === undefined ? transportFor(node) : observeTransport(transportFor(node), observe),
-  });
+  const { discovery, observe, time, report = () => {} } = dependencies;
+  const open = (node: NodeAddress): VaultTransport => {
+    const transport = transportFor(node);
+    const observed = observe === undefined ? transport : observeTransport(transport, observe);
+    return time === undefined ? observed : heedLimits(observed, time);
+  };
+  const live = createLiveNodes({ configured: config.nodes, discovery, report, transportFor: open });
   const question = () => ({
     cluster: config.name,
     nodes: live.current(),
@@ -73,12 +76,13 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
       ? {}
       : { discovery: { kind: discovery.kind, nodes: discovery.nodes, status: discovery.status } }),
     node: (name) => findNode(config.name, live.current(), name),
-    activeNode: async (options) => await findActiveNode(config.name, live.current(), options),
+    activeNode: async (options) =>
+      await findActiveNode(config.name, live.current(), { ...options, knownIdentity: cluster.knownIdentity }),
     identity: async (options) => await readClusterIdentity(question(), options),
     knownIdentity: () =>
       config.clusterId === undefined
         ? dependencies.identityMemory.load(config.name)
-        : { clusterId: config.clusterId, clusterName: "" },
+        : { clusterId: config.clusterId, clusterName: "", isPinned: true },
     product: async (options) => {
       if (product === "unknown") product = await detectProduct(live.current(), options);
       return product;

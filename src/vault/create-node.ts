@@ -9,7 +9,7 @@ import { readRaftConfiguration } from "./endpoints/raft-configuration.ts";
 import { removeRaftPeer } from "./endpoints/raft-remove-peer.ts";
 import { streamRaftSnapshot } from "./endpoints/raft-snapshot.ts";
 import { readSysHealth } from "./endpoints/sys-health.ts";
-import { readSysLeader } from "./endpoints/sys-leader.ts";
+import { readSysLeader, type SeenServing } from "./endpoints/sys-leader.ts";
 import { rotateKeyring } from "./endpoints/sys-rotate.ts";
 import { sealNode } from "./endpoints/sys-seal.ts";
 import { readSysSealStatus } from "./endpoints/sys-seal-status.ts";
@@ -20,6 +20,7 @@ import type { VaultTransport } from "./transport.ts";
 
 /** Creates a node: the endpoints, bound to the transport to one server. */
 export function createVaultNode(transport: VaultTransport, raftNodeId: string): VaultNode {
+  const seen: SeenServing = { since: undefined };
   return {
     name: transport.nodeName,
     raftNodeId,
@@ -28,7 +29,7 @@ export function createVaultNode(transport: VaultTransport, raftNodeId: string): 
     stream: async (endpoint, options) => await transport.stream({ ...options, ...endpoint }),
     health: async (options) => await readSysHealth(transport, options),
     sealStatus: async (options) => await readSysSealStatus(transport, options),
-    leader: async (options) => await readSysLeader(transport, options),
+    leader: async (options) => await readSysLeader(transport, options, seen),
     probeListener: async (options) => await transport.probeListener(options),
     raftConfiguration: async (options) => await readRaftConfiguration(transport, options),
     autopilotState: async (options) => await readAutopilotState(transport, options),

@@ -6,7 +6,7 @@ import type { CallToken, Tokens } from "./call-token.ts";
 import type { DispatcherOptions } from "./dispatcher.ts";
 import { probeListener } from "./listener-probe.ts";
 import { readNodeTls } from "./node-tls.ts";
-import type { TlsFiles } from "./node-tls.ts";
+import type { NodeTls, TlsFiles } from "./node-tls.ts";
 import { createNodeVault } from "./node-vault.ts";
 import { requestNamespace } from "./request-namespace.ts";
 import { openStream, send } from "../wire/send.ts";
@@ -40,12 +40,16 @@ export type TransportOptions = {
 /** Creates the transport to one node, over undici under node-vault; opens no connection before the first call. */
 export function createVaultTransport(options: TransportOptions): VaultTransport {
   const { name, address } = options.node;
+  // What discovery found may be no address: this throws then, and not each call.
+  const base = new URL(address);
   const connectMs = options.timeouts?.connectMs ?? CONNECT_MS;
-  const tls = readNodeTls(options.node, options.tls ?? {});
+  let files: { readonly tls: NodeTls | undefined } | undefined;
+  // A file that is not there yet costs this call, and is looked for again at the next one.
+  const readTls = (): NodeTls | undefined => (files ??= { tls: readNodeTls(options.node, options.tls ?? {}) }).tls;
   const lookup = createSharedLookup();
   let opening: Promise<Dispatcher> | undefined;
   const dispatcher = async (): Promise<Dispatcher> =>
-    options.dispatcher ?? (await (opening ??= openDispatcher({ tls, connectMs, lookup })));
+    options.dispatcher ?? (await (opening ??= openDispatcher({ tls: readTls(), connectMs, lookup })));
   const call = createNodeVault(address, async (wire) => await send(await dispatcher(), wire));
 
   const prepare = async (asked: VaultRequest): Promise<Prepared> => {
@@ -76,7 +80,7 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
 
   const stream: VaultTransport["stream"] = async (asked) => {
     const { known, limits, token, wire } = await prepare({ ...asked, method: "GET" });
-    const url = new URL(`/v1/${pathWithQuery({ ...asked, method: "GET" })}`, address).href;
+    const url = new URL(`/v1/${pathWithQuery({ ...asked, method: "GET" })}`, base).href;
     try {
       const { statusCode, headers, body } = await openStream(await dispatcher(), { ...wire, url });
       if (statusCode >= 200 && statusCode < 300) return { headers, body: explained(body, known, limits) };
@@ -92,10 +96,10 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
     address,
     request,
     stream,
-    probeListener: async (call) => await probeListener({ address, tls, lookup }, call),
+    probeListener: async (call) => await probeListener({ address, tls: readTls(), lookup }, call),
     close: async (when = "now") => {
-      if (options.dispatcher !== undefined) return;
-      const own = await dispatcher();
+      if (opening === undefined) return;
+      const own = await opening;
       await (when === "idle" ? own.close() : own.destroy());
     },
   };
@@ -168,7 +172,7 @@ function headersOf(
 }
 
 function pathWithQuery({ path, query }: VaultRequest): string {
-  const text = new URLSearchParams(query).toString();
+  const text = query === undefined ? "" : new URLSearchParams(query).toString();
   return text === "" ? path : `${path}?${text}`;
 }
 

@@ -30,11 +30,13 @@ export async function probeListener(listener: Listener, options: CallOptions = {
   const expected = listener.tls?.serverName ?? host;
   const socket = listener.tls === undefined ? connect(target) : openTls(target, listener.tls, expected);
   const laps = timeLaps(socket, host);
+  let refused = false;
+  socket.once("error", ({ code }: NodeJS.ErrnoException) => (refused = code === "ECONNREFUSED"));
   await readyOrClosed(socket, options);
   const certificate = socket instanceof TLSSocket ? readCertificate(socket, expected) : undefined;
   // What TLS still has to say is flushed: a server that misses the end of the handshake writes a line in its log, every scrape.
   socket.destroySoon();
-  return { ...laps(), certificate };
+  return { ...laps(), certificate, ...(refused ? { refused } : {}) };
 }
 
 function openTls(target: TcpNetConnectOpts, { secureContext }: NodeTls, expected: string): TLSSocket {

@@ -20,4 +20,6 @@ export type ListenerProbe = {
   /** Always undefined for plain HTTP, as `certificate` is. */
   readonly tlsMs: number | undefined;
   readonly certificate: ListenerCertificate | undefined;
+  /** The machine answers, and nothing listens at this port: the process does not run. */
+  readonly refused?: boolean;
 };

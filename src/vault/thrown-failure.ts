@@ -1,4 +1,4 @@
-import { FailureError } from "../lib/failure.ts";
+import { FailureError, type Obstacle } from "../lib/failure.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { exhaustive } from "../lib/exhaustive.ts";
 import { callFailure, uncertain } from "./call-failure.ts";
@@ -8,7 +8,12 @@ import { CutOff } from "../wire/send.ts";
 /** What bounded the call, for the words. */
 export type Limits = { readonly connectMs: number; readonly timeoutMs: number; readonly maxBytes: number };
 
-type Cause = { readonly codes: readonly string[]; readonly why: string; readonly advice: string };
+type Cause = {
+  readonly codes: readonly string[];
+  readonly why: string;
+  readonly advice: string;
+  readonly obstacle?: Obstacle;
+};
 
 /** Before the request was sent: nothing can have happened. */
 const NEVER_SENT: readonly Cause[] = [
@@ -31,6 +36,7 @@ const NEVER_SENT: readonly Cause[] = [
     codes: ["ERR_TLS_CERT_ALTNAME_INVALID"],
     why: "the certificate of {address} has another name",
     advice: "set tls.serverName to a name that is in the certificate",
+    obstacle: "certificate-name",
   },
   {
     codes: [
@@ -39,24 +45,37 @@ const NEVER_SENT: readonly Cause[] = [
       "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
       "UNABLE_TO_GET_ISSUER_CERT",
       "UNABLE_TO_GET_ISSUER_CERT_LOCALLY",
+      "CERT_SIGNATURE_FAILURE",
+      "CERT_UNTRUSTED",
+      "INVALID_CA",
     ],
     why: "the certificate of {address} is from an unknown authority",
     advice: "set tls.caFile to the authority's certificate",
+    obstacle: "certificate-authority",
   },
   {
     codes: ["CERT_HAS_EXPIRED"],
     why: "the certificate of {address} has expired",
     advice: "renew the certificate of the server",
+    obstacle: "certificate-expired",
   },
   {
     codes: ["CERT_NOT_YET_VALID"],
     why: "the certificate of {address} is not valid yet",
     advice: "compare the clocks of both machines",
+    obstacle: "certificate-not-yet-valid",
+  },
+  {
+    codes: ["CERT_REVOKED", "CERT_REJECTED", "CERT_CHAIN_TOO_LONG", "PATH_LENGTH_EXCEEDED", "INVALID_PURPOSE"],
+    why: "the certificate of {address} is not accepted",
+    advice: "give the server a certificate that is made for servers and is not revoked",
+    obstacle: "certificate-refused",
   },
   {
     codes: ["ERR_SSL_WRONG_VERSION_NUMBER", "ERR_SSL_PACKET_LENGTH_TOO_LONG", "EPROTO"],
     why: "{address} does not speak TLS",
     advice: "check the port, and whether the address must begin with http://",
+    obstacle: "not-tls",
   },
 ];
 
@@ -67,6 +86,12 @@ const BROKEN: readonly Cause[] = [
     advice: "check whether the server restarted",
   },
 ];
+
+const ENDED_ADVICE =
+  "check whether the server restarted, or refuses our client certificate (tls.certFile): it reads the authority of these only at its start";
+
+/** These speak of our own machine, its network, its name server or its connections, and not of the server. */
+const OWN_SIDE: readonly string[] = ["EAI_AGAIN", "ENETUNREACH", "ENETDOWN", "UND_ERR_CLOSED", "UND_ERR_DESTROYED"];
 
 /** Turns whatever `send` threw into the error to throw: `unreachable` with the cause in words, `timeout`, `aborted`, `too-large`. */
 export function thrownFailure(call: Call, limits: Limits, error: unknown): FailureError {
@@ -101,10 +126,11 @@ function isParserError(error: unknown): boolean {
 }
 
 function explainUnreachable(call: Call, code: string): Explanation {
-  const fill = ({ why, advice }: Cause): Omit<Explanation, "retryable"> => ({
+  const fill = ({ why, advice, obstacle }: Cause): Omit<Explanation, "retryable"> => ({
     reason: "unreachable",
     why: why.replace("{address}", call.address),
-    advice,
+    advice: obstacleOf(call, code) === "connection-ended" ? ENDED_ADVICE : advice,
+    obstacle: obstacle ?? obstacleOf(call, code),
   });
   const neverSent = NEVER_SENT.find(({ codes }) => codes.includes(code));
   if (neverSent !== undefined) return { ...fill(neverSent), retryable: true };
@@ -115,7 +141,17 @@ function explainUnreachable(call: Call, code: string): Explanation {
     reason: "unreachable",
     why: `${tls ? "TLS" : "the connection"} to ${call.address} failed${code === "" ? "" : ` (${code})`}`,
     advice: tls ? "check tls.certFile and tls.keyFile: the server may want a client certificate" : "check the server",
+    obstacle: tls ? "connection-ended" : "own-side",
   });
+}
+
+/**
+ * A connection that ends after TLS was agreed on showed a certificate that we trust, and so the server: it may want one of ours. Before that
+ * it may be a proxy or a forwarded port, which takes connections for a dead server too.
+ */
+function obstacleOf({ address }: Call, code: string): Obstacle | undefined {
+  if (OWN_SIDE.includes(code)) return "own-side";
+  return code === "UND_ERR_SOCKET" && address.startsWith("https:") ? "connection-ended" : undefined;
 }
 
 function explainCutOff(call: Call, limits: Limits, kind: CutOff["kind"]): Explanation {

@@ -35,88 +35,172 @@ export class CutOff extends Error {
  * gave up or the answer is too large, and the socket's own error otherwise.
  */
 export async function send(dispatcher: Dispatcher, request: WireRequest): Promise<WireResponse> {
-  const { statusCode, headers, body } = await openStream(dispatcher, request);
+  const { promise, resolve, reject } = Promise.withResolvers<WireResponse>();
+  let head: Head = { statusCode: 0, headers: {} };
   const chunks: Buffer[] = [];
-  for await (const chunk of body) chunks.push(chunk);
-  return { statusCode, headers, text: Buffer.concat(chunks).toString("utf8") };
+  exchange(dispatcher, request, {
+    head: (answered) => (head = answered),
+    data: (chunk) => chunks.push(chunk),
+    end: () => {
+      const [first, ...others] = chunks;
+      const bytes = first === undefined || others.length > 0 ? Buffer.concat(chunks) : first;
+      resolve({ ...head, text: bytes.toString("utf8") });
+    },
+    fail: reject,
+  });
+  return await promise;
 }
 
 /** WireStream is an answer whose body is read by whoever asked; leaving the iteration ends the connection. */
 export type WireStream = Omit<WireResponse, "text"> & { readonly body: AsyncIterable<Buffer> };
+
+/** So much of a stream is taken from the connection before its reader wants it; the rest waits at the sender. */
+const AHEAD_BYTES = 256 * 1024;
 
 /**
  * Sends one request and gives its answer's body as it comes; follows no redirect. Both the call and the iteration throw `CutOff` when
  * the time is over, the caller gave up or the answer is too large, and the socket's own error otherwise.
  */
 export async function openStream(dispatcher: Dispatcher, request: WireRequest): Promise<WireStream> {
-  const ending = endingOf(request);
-  try {
-    ending.signal.throwIfAborted();
-    const { origin, pathname, search } = new URL(request.url);
-    const asked = dispatcher.request({
-      origin,
-      path: pathname + search,
-      method: request.method,
-      headers: { ...request.headers },
-      body: request.body ?? null,
-      signal: ending.signal,
-    });
-    const answer = await orEnded(asked, ending.signal);
-    const body = bounded(answer.body as AsyncIterable<Buffer>, request.maxBytes, ending);
-    return { statusCode: answer.statusCode, headers: flatten(answer.headers), body };
-  } catch (error) {
-    ending.clear();
-    throw ending.signal.aborted ? ending.signal.reason : error;
-  }
-}
+  const { promise, resolve, reject } = Promise.withResolvers<WireStream>();
+  const chunks: Buffer[] = [];
+  let held = 0;
+  let over: { readonly error?: unknown } | undefined;
+  let wake = (): void => {};
+  const call = exchange(dispatcher, request, {
+    head: (head) => resolve({ ...head, body: read() }),
+    data: (chunk) => {
+      chunks.push(chunk);
+      held += chunk.length;
+      if (held > AHEAD_BYTES) call.pause();
+      wake();
+    },
+    end: () => {
+      over = {};
+      wake();
+    },
+    fail: (error) => {
+      // What came before a connection broke is still given; after a cut nobody wants it.
+      if (error instanceof CutOff) chunks.length = 0;
+      over = { error };
+      reject(error);
+      wake();
+    },
+  });
 
-async function* bounded(body: AsyncIterable<Buffer>, maxBytes: number, ending: Ending): AsyncGenerator<Buffer> {
-  let bytes = 0;
-  try {
-    for await (const chunk of body) {
-      bytes += chunk.length;
-      // Leaving the loop destroys the stream, and with it the connection: the rest is never read.
-      if (bytes > maxBytes) throw new CutOff("too-large");
-      yield chunk;
-    }
-  } catch (error) {
-    throw ending.signal.aborted ? ending.signal.reason : error;
-  } finally {
-    ending.clear();
-  }
-}
-
-type Ending = { readonly signal: AbortSignal; readonly clear: () => void };
-
-/** Joins the call's own time with the caller's signal, without leaving a listener on a signal that outlives the call. */
-function endingOf({ timeoutMs, signal }: WireRequest): Ending {
-  const controller = new AbortController();
-  const timer = setTimeout(() => controller.abort(new CutOff("timeout")), timeoutMs);
-  const giveUp = (): void => {
-    // A scrape's deadline is a time-out to the person who reads of it, whoever held the clock.
-    controller.abort(
-      new CutOff((signal?.reason as Error | undefined)?.name === "TimeoutError" ? "timeout" : "aborted"),
-    );
+  /** Gives the next piece as soon as there is one; undefined at the end. */
+  const take = async (): Promise<Buffer | undefined> => {
+    const isWaiting = (): boolean => chunks.length === 0 && over === undefined;
+    while (isWaiting()) await new Promise<void>((resume) => (wake = resume));
+    const chunk = chunks.shift();
+    if (chunk === undefined && over !== undefined && "error" in over) throw over.error;
+    held -= chunk?.length ?? 0;
+    if (held <= AHEAD_BYTES) call.resume();
+    return chunk;
   };
-  if (signal?.aborted === true) giveUp();
+
+  async function* read(): AsyncGenerator<Buffer, void, undefined> {
+    try {
+      for (let chunk = await take(); chunk !== undefined; chunk = await take()) yield chunk;
+    } finally {
+      call.leave();
+    }
+  }
+
+  return await promise;
+}
+
+type Head = Pick<WireResponse, "statusCode" | "headers">;
+
+/** Taker is told of an answer as it comes: its head, its data, and then either its end or why there is none. */
+type Taker = {
+  readonly head: (head: Head) => void;
+  readonly data: (chunk: Buffer) => void;
+  readonly end: () => void;
+  readonly fail: (error: unknown) => void;
+};
+
+/** A call under way. */
+type Exchange = {
+  readonly pause: () => void;
+  readonly resume: () => void;
+  /** Ends the call without a word, should it still go on; the rest is never read. */
+  readonly leave: () => void;
+};
+
+/** Carries one request out within its time and its size, as undici's own calls do, but without a stream and its events for each answer. */
+function exchange(dispatcher: Dispatcher, request: WireRequest, taker: Taker): Exchange {
+  const { signal, maxBytes } = request;
+  let connection: Dispatcher.DispatchController | undefined;
+  let over = false;
+  let bytes = 0;
+
+  const finish = (): boolean => {
+    if (over) return false;
+    over = true;
+    clearTimeout(timer);
+    signal?.removeEventListener("abort", giveUp);
+    return true;
+  };
+  // Undici heeds an abort only once there is a connection, which a frozen node never gives: the caller is told at once.
+  const cut = (kind: CutOff["kind"]): void => {
+    const error = new CutOff(kind);
+    if (!finish()) return;
+    connection?.abort(error);
+    taker.fail(error);
+  };
+  // A scrape's deadline is a time-out to the person who reads of it, whoever held the clock.
+  const giveUp = (): void =>
+    cut((signal?.reason as Error | undefined)?.name === "TimeoutError" ? "timeout" : "aborted");
+  const fail = (error: unknown): void => {
+    if (finish()) taker.fail(error);
+  };
+
+  const timer = setTimeout(cut, request.timeoutMs, "timeout");
   signal?.addEventListener("abort", giveUp, { once: true });
+  if (signal?.aborted === true) giveUp();
+  else {
+    try {
+      dispatcher.dispatch(optionsOf(request), {
+        onRequestStart: (controller) => {
+          connection = controller;
+          if (over) controller.abort(new CutOff("aborted"));
+        },
+        onResponseStart: (_controller, statusCode, headers) => {
+          if (!over && statusCode >= 200) taker.head({ statusCode, headers: flatten(headers) });
+        },
+        onResponseData: (_controller, chunk) => {
+          bytes += chunk.length;
+          if (bytes > maxBytes) cut("too-large");
+          else if (!over) taker.data(chunk);
+        },
+        onResponseEnd: () => {
+          if (finish()) taker.end();
+        },
+        onResponseError: (_controller, error) => fail(error),
+      });
+    } catch (error) {
+      fail(error);
+    }
+  }
   return {
-    signal: controller.signal,
-    clear: () => {
-      clearTimeout(timer);
-      signal?.removeEventListener("abort", giveUp);
+    pause: () => connection?.pause(),
+    resume: () => connection?.resume(),
+    leave: () => {
+      if (finish()) connection?.abort(new CutOff("aborted"));
     },
   };
 }
 
-/** Waits for an answer, but not beyond the end: undici heeds a signal only once there is a connection, which a frozen node never gives. */
-async function orEnded<T>(answer: Promise<T>, signal: AbortSignal): Promise<T> {
-  const { promise: ended, reject } = Promise.withResolvers<never>();
-  signal.addEventListener("abort", () => reject(signal.reason), { once: true });
-  return await Promise.race([answer, ended]);
+function optionsOf({ url, method, headers, body }: WireRequest): Dispatcher.DispatchOptions {
+  const { origin, pathname, search } = new URL(url);
+  return { origin, path: pathname + search, method, headers, body: body ?? null };
 }
 
-function flatten(headers: Readonly<Record<string, string | string[] | undefined>>): Record<string, string> {
+/** Most answers have no header twice, and are taken as they are. */
+function flatten(headers: Readonly<Record<string, string | string[] | undefined>>): Readonly<Record<string, string>> {
+  const isFlat = Object.values(headers).every((value) => typeof value === "string");
+  if (isFlat) return headers as Readonly<Record<string, string>>;
   return Object.fromEntries(
     Object.entries(headers).flatMap(([name, value]) =>
       value === undefined ? [] : [[name, Array.isArray(value) ? value.join(", ") : value]],

@@ -50,14 +50,28 @@ describe("answerFailure", () => {
       code: 403,
       errors: ["1 error occurred:\n\t* permission denied\n\n"],
       expected: { reason: "denied", retryable: false },
+      why: `denied (403); add: path "sys/storage/raft/configuration" { capabilities = ["read"] } to the token's policy`,
+    },
+    {
+      name: "a token that is no more, as HashiCorp's Vault tells it",
+      code: 403,
+      errors: ["2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n"],
+      expected: { reason: "denied", retryable: false },
+      why: "the token is not valid (403); it has ended or was revoked: give a new one",
+    },
+    {
+      name: "a denial that says no more",
+      code: 403,
+      errors: ["permission denied"],
+      expected: { reason: "denied", retryable: false },
       why: `denied (403); add: path "sys/storage/raft/configuration" { capabilities = ["read"] } to the token's policy, or give a new token when this one has expired`,
     },
     {
-      name: "a path that is not there",
+      name: "a path of raft's on a server without raft",
       code: 404,
       errors: ["1 error occurred:\n\t* unsupported path\n\n"],
       expected: { reason: "not-found", retryable: false },
-      why: `"1 error occurred: * unsupported path" (404); check that the path exists on this product, version and edition`,
+      why: `no raft here: "1 error occurred: * unsupported path" (404); see storage_type in sys/seal-status for where its data is`,
     },
     {
       name: "an empty 404",
@@ -149,6 +163,22 @@ describe("answerFailure", () => {
       reason: "refused",
       message: `cannot read sys/storage/raft/configuration on vault-1: redirected to ${target} (${code}); configure the node's own address, not a proxy's: a token follows no redirect`,
     });
+  });
+
+  it("knows a server without telemetry by a reason of its own, though it says so in plain text", () => {
+    const answered = { statusCode: 400, headers: {}, text: "prometheus is not enabled", body: undefined };
+    expect(answerFailure({ ...CALL, path: "sys/metrics" }, answered)).toMatchObject({
+      reason: "disabled",
+      message:
+        'cannot read sys/metrics on vault-1: the server has its metrics switched off: "prometheus is not enabled" (400); add to its configuration: telemetry { prometheus_retention_time = "24h" disable_hostname = true }',
+    });
+  });
+
+  it("shows words in plain text, and no page of HTML", () => {
+    const message = (text: string) =>
+      answerFailure(CALL, { statusCode: 502, headers: {}, text, body: undefined }).message;
+    expect(message("upstream is\n away")).toContain('server error "upstream is away" (502)');
+    expect(message("<html><h1>Bad Gateway</h1></html>")).toContain("server error (502)");
   });
 
   it("says what to do when an HTTPS server was asked in HTTP", () => {

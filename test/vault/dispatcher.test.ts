@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
+import { copyFile, writeFile } from "node:fs/promises";
 import { createServer } from "node:https";
 import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
@@ -103,6 +103,23 @@ describeWith(["openssl"], "TLS", () => {
       reason: "unreachable",
       message: expect.stringContaining("whether the address must begin with http://"),
     });
+  });
+
+  it("looks for a missing file again at the next call", async () => {
+    await using server = await startTlsServer(certificate);
+    const caFile = join(directory.path, "late.pem");
+    const node = { name: "vault-0", address: server.address };
+    const transport = createVaultTransport({ node, tls: { caFile }, tokens: {} });
+    const ask = async () => await transport.request({ method: "GET", path: "sys/leader", token: "none" });
+    try {
+      await expect(ask()).rejects.toMatchObject({
+        message: expect.stringContaining(`cannot read tls.caFile ${caFile}`),
+      });
+      await copyFile(authority.caFile, caFile);
+      expect((await ask()).statusCode).toBe(200);
+    } finally {
+      await transport.close();
+    }
   });
 
   it("names the file that cannot be read, or is no certificate", async () => {

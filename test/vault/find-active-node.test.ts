@@ -4,7 +4,7 @@ import type { FailureReason } from "../../src/lib/failure.ts";
 import type { VaultNode } from "../../src/vault/cluster.ts";
 import { findActiveNode } from "../../src/vault/find-active-node.ts";
 import type { CallOptions } from "../../src/vault/transport.ts";
-import { fakeNode, leader, seal } from "./fake-node.ts";
+import { fakeNode, health, leader } from "./fake-node.ts";
 
 describe("findActiveNode", () => {
   it("believes the node that says it of itself, not the address that others name", async () => {
@@ -37,7 +37,6 @@ describe("findActiveNode", () => {
       fails("vault-1", "unreachable"),
       says("vault-2", {}),
       says("vault-3", { leaderAddress: "http://vault-0:8200" }),
-      says("vault-4", { haEnabled: false }),
     ];
 
     await expect(findActiveNode("prod", nodes)).rejects.toMatchObject({
@@ -45,22 +44,51 @@ describe("findActiveNode", () => {
       retryable: true,
       message:
         "cannot find the active node of prod: none says it is active (vault-0: sealed, vault-1: unreachable, " +
-        "vault-2: standby, knows of no leader, vault-3: standby, names http://vault-0:8200, vault-4: high availability is off); " +
-        "unseal or start nodes until a majority of the voters serves",
+        "vault-2: standby, knows of no leader, vault-3: standby, names http://vault-0:8200); " +
+        "first mend the problem that sealwatch status names",
     });
   });
 
-  it("is the only node of a cluster without high availability, which never calls itself the leader", async () => {
-    const alone = (sealed: boolean): VaultNode =>
-      fakeNode("vault-0", {
-        leader: async () => await Promise.resolve(leader({ haEnabled: false })),
-        sealStatus: async () => await Promise.resolve(seal({ sealed })),
-      });
-    const open = alone(false);
+  it("is a server without high availability when nothing else serves", async () => {
+    const alone = says("vault-0", { haEnabled: false, isSelf: true });
 
-    expect(await findActiveNode("dev", [open])).toBe(open);
-    await expect(findActiveNode("dev", [alone(true)])).rejects.toMatchObject({ reason: "no-leader" });
-    await expect(findActiveNode("dev", [open, alone(false)])).rejects.toMatchObject({ reason: "no-leader" });
+    expect(await findActiveNode("dev", [alone])).toBe(alone);
+    expect(await findActiveNode("dev", [fails("vault-1", "sealed"), alone])).toBe(alone);
+    await expect(findActiveNode("dev", [alone, says("vault-1", { isSelf: true })])).rejects.toMatchObject({
+      reason: "no-leader",
+      message:
+        "cannot find the active node of dev: several nodes serve, and vault-0 without high availability, " +
+        "which is a cluster of its own; configure it as one",
+    });
+  });
+
+  const knownIdentity = () => ({ clusterId: "ours", clusterName: "prod" });
+  const since = (time: string) => ({ isSelf: true, activeTime: `2026-11-22T${time}:00Z` });
+
+  it("leaves out a node of another cluster, though it became active last", async () => {
+    const active = says("vault-0", since("05:00"), { clusterId: "ours" });
+    const standby = says("vault-1", {}, { clusterId: "ours" });
+    const stranger = says("vault-2", since("06:00"), { clusterId: "theirs" });
+
+    expect(await findActiveNode("prod", [stranger, active], { knownIdentity })).toBe(active);
+    expect(await findActiveNode("prod", [stranger, active, standby])).toBe(active);
+  });
+
+  it("says whose node it is when only one of another cluster leads", async () => {
+    const nodes = [fails("vault-0", "unreachable"), says("vault-2", since("06:00"), { clusterId: "theirs" })];
+
+    await expect(findActiveNode("prod", nodes, { knownIdentity })).rejects.toMatchObject({
+      reason: "wrong-cluster",
+      message: expect.stringContaining("cannot count vault-2 (http://vault-2:8200) as a node of prod"),
+    });
+  });
+
+  it("believes sys/health where a request limit refuses sys/leader", async () => {
+    const active = fails("vault-0", "rate-limited", { statusCode: 200, standby: false });
+    const standby = fails("vault-1", "rate-limited", {});
+
+    expect(await findActiveNode("prod", [standby, active])).toBe(active);
+    await expect(findActiveNode("prod", [standby])).rejects.toMatchObject({ reason: "no-leader" });
   });
 
   it("is no verdict on the cluster when the caller gave up first", async () => {
@@ -75,13 +103,19 @@ describe("findActiveNode", () => {
   });
 });
 
-function says(name: string, changes: Parameters<typeof leader>[0]): VaultNode {
-  return fakeNode(name, { leader: async () => await Promise.resolve(leader(changes)) });
+type Health = Parameters<typeof health>[0];
+
+function says(name: string, changes: Parameters<typeof leader>[0], told?: Health): VaultNode {
+  return fakeNode(name, { leader: async () => await Promise.resolve(leader(changes)), ...healthOf(told) });
 }
 
-function fails(name: string, reason: FailureReason): VaultNode {
+function healthOf(told: Health): Partial<VaultNode> {
+  return told === undefined ? {} : { health: async () => await Promise.resolve(health(told)) };
+}
+
+function fails(name: string, reason: FailureReason, told?: Health): VaultNode {
   const error = new FailureError({ reason, retryable: true, message: "cannot" });
-  return fakeNode(name, { leader: async () => await Promise.reject(error) });
+  return fakeNode(name, { leader: async () => await Promise.reject(error), ...healthOf(told) });
 }
 
 function hangs(name: string): { readonly node: VaultNode; readonly wasAborted: () => boolean } {

@@ -9,6 +9,11 @@ describe("parseGoTime", () => {
     { name: "the epoch", text: "1970-01-01T00:00:00Z", seconds: 0 },
     { name: "Go's zero time, which is never", text: "0001-01-01T00:00:00Z", seconds: undefined },
     { name: "nothing", text: "", seconds: undefined },
+    {
+      name: "the form that nobody chose",
+      text: "2026-12-22 20:39:12.269582129 +0000 UTC m=+9.01",
+      seconds: 1_797_971_952.269,
+    },
     { name: "no time", text: "soon", seconds: undefined },
   ])("reads $name", ({ text, seconds }) => {
     expect(parseGoTime(text)).toBe(seconds);

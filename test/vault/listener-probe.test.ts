@@ -251,7 +251,7 @@ describe("probing a plain listener", () => {
     { name: "the name does not resolve", address: "http://nowhere.invalid:8200", resolveMs: undefined },
     { name: "the address is one of IPv6 where nothing listens", address: "http://[::1]:1", resolveMs: 0 },
   ])("finds nothing, and throws nothing, when $name", async ({ address, resolveMs }) => {
-    expect(await probe(address)).toEqual({ ...NOTHING, resolveMs });
+    expect(await probe(address)).toMatchObject({ ...NOTHING, resolveMs });
   });
 
   it("opens no connection when the scrape is over", async () => {

@@ -1,28 +1,21 @@
 import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
-import { renderPolicy } from "../../src/lib/vault-policy.ts";
+import { singleServerContract } from "../contracts/single-server.contract.ts";
 import { vaultContract } from "../contracts/vault.contract.ts";
-import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
+import { startSingleServer } from "../support/single-server.ts";
+import { realContractCluster } from "./real-contract-cluster.ts";
 
 describeWith(["openbao", "openssl"], "a real OpenBao cluster", () => {
-  vaultContract(async () => {
-    const cluster = await openBaoForTest({ nodes: 3, clusterName: "contract" });
-    return {
-      name: cluster.name,
-      nodes: cluster.nodes.map(({ name, address }) => ({ name, address, raftNodeId: name })),
-      caFile: cluster.caFile,
-      rootToken: cluster.rootToken,
-      createToken: async (rules) => await cluster.createToken(renderPolicy(rules)),
-      seal: async (name) => await seal(cluster, name),
-      unseal: async (name) => await cluster.node(name).unseal(),
-      stop: async (name) => await cluster.node(name).kill(),
-      start: async (name) => {
-        if (cluster.node(name).pid === undefined) await cluster.node(name).start();
-      },
-      [Symbol.asyncDispose]: cluster[Symbol.asyncDispose],
-    };
-  });
+  vaultContract("openbao", async () => await realContractCluster("openbao", seal));
+});
+
+describeWith(["openbao"], "a real OpenBao that keeps its data in memory (server -dev)", () => {
+  singleServerContract(async () => await startSingleServer("openbao", "inmem"));
+});
+
+describeWith(["openbao-previous"], "a real OpenBao that keeps its data in files", () => {
+  singleServerContract(async () => await startSingleServer("openbao-previous", "file"));
 });
 
 /** Looks at a sealed node, 25 ms apart, after which it is believed to live on. */

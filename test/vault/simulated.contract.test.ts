@@ -1,10 +1,12 @@
 import { describe } from "@jest/globals";
 import { startSimulatedCluster } from "../../src/sandbox/vault/start-simulated-cluster.ts";
+import { singleServerContract } from "../contracts/single-server.contract.ts";
 import { vaultContract } from "../contracts/vault.contract.ts";
 
-describe("a simulated cluster", () => {
-  vaultContract(async () => {
-    const cluster = await startSimulatedCluster({ clock: { now: () => Date.now() }, clusterName: "simulated" });
+describe.each(["openbao", "vault"] as const)("a simulated cluster that speaks as %s", (product) => {
+  vaultContract(product, async () => {
+    const clock = { now: () => Date.now() };
+    const cluster = await startSimulatedCluster({ clock, product, clusterName: "simulated", heartbeatMs: 100 });
     let tokens = 0;
     return {
       ...cluster,
@@ -18,6 +20,19 @@ describe("a simulated cluster", () => {
       },
       seal: async (name) => await Promise.resolve(cluster.seal(name)),
       unseal: async (name) => await Promise.resolve(cluster.unseal(name)),
+    };
+  });
+});
+
+describe.each(["inmem", "file"] as const)("a simulated server with storage %s", (storage) => {
+  singleServerContract(async () => {
+    const server = await startSimulatedCluster({ clock: { now: () => Date.now() }, storage, shares: 1 });
+    return {
+      address: server.nodes[0]?.address ?? "",
+      rootToken: server.rootToken,
+      unsealKey: server.unsealKeys[0] ?? "",
+      storage,
+      [Symbol.asyncDispose]: server[Symbol.asyncDispose],
     };
   });
 });

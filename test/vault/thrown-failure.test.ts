@@ -19,7 +19,11 @@ describe("thrownFailure", () => {
       code: "CERT_NOT_YET_VALID",
       why: "the certificate of https://v:8200 is not valid yet; compare the clocks of both machines",
     },
-    { code: "UND_ERR_SOCKET", why: "the connection to https://v:8200 broke; check whether the server restarted" },
+    {
+      code: "UND_ERR_SOCKET",
+      why: "the connection to https://v:8200 broke; check whether the server restarted, or refuses our client certificate (tls.certFile): it reads the authority of these only at its start",
+    },
+    { code: "ECONNRESET", why: "the connection to https://v:8200 broke; check whether the server restarted" },
     {
       code: "ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED",
       why: "TLS to https://v:8200 failed (ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED); check tls.certFile and tls.keyFile: the server may want a client certificate",
@@ -32,6 +36,33 @@ describe("thrownFailure", () => {
       retryable: true,
       message: `cannot read sys/leader on vault-1: ${why}`,
     });
+  });
+
+  it.each([
+    { code: "ECONNREFUSED", obstacle: undefined },
+    { code: "ENOTFOUND", obstacle: undefined },
+    { code: "EHOSTUNREACH", obstacle: undefined },
+    { code: "UND_ERR_CONNECT_TIMEOUT", obstacle: undefined },
+    { code: "CERT_HAS_EXPIRED", obstacle: "certificate-expired" },
+    { code: "CERT_NOT_YET_VALID", obstacle: "certificate-not-yet-valid" },
+    { code: "ERR_TLS_CERT_ALTNAME_INVALID", obstacle: "certificate-name" },
+    { code: "UNABLE_TO_VERIFY_LEAF_SIGNATURE", obstacle: "certificate-authority" },
+    { code: "CERT_SIGNATURE_FAILURE", obstacle: "certificate-authority" },
+    { code: "CERT_REVOKED", obstacle: "certificate-refused" },
+    { code: "ERR_SSL_WRONG_VERSION_NUMBER", obstacle: "not-tls" },
+    { code: "ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED", obstacle: "connection-ended" },
+    { code: "UND_ERR_SOCKET", obstacle: "connection-ended" },
+    { code: "ECONNRESET", obstacle: undefined },
+    { code: "EAI_AGAIN", obstacle: "own-side" },
+    { code: "ENETUNREACH", obstacle: "own-side" },
+    { code: "EMFILE", obstacle: "own-side" },
+  ])("tells by $code whether the server may be gone", ({ code, obstacle }) => {
+    expect(thrownFailure(CALL, LIMITS, Object.assign(new Error("x"), { code })).obstacle).toBe(obstacle);
+  });
+
+  it("takes a connection without TLS that ends for no sign of the server: a proxy may have taken it", () => {
+    const call = { ...CALL, address: "http://v:8200" };
+    expect(thrownFailure(call, LIMITS, { code: "UND_ERR_SOCKET" }).obstacle).toBeUndefined();
   });
 
   it("finds the code in the cause", () => {

@@ -7,7 +7,11 @@ export type AuditDevice = {
   readonly path: string;
   /** `file`, `socket`, `syslog` … */
   readonly type: string;
+  /** Set when it is meant for some requests only (`filter`, `fallback`; Enterprise): then it may write nothing for long. */
+  readonly isPartial?: true;
 };
+
+const Options = z.object({ filter: z.string().optional(), fallback: z.string().optional() });
 
 /** `GET sys/audit` (token, `read` and `sudo`): the audit devices; their options, which may hold secrets, are not kept. */
 export const sysAudit: Endpoint<readonly AuditDevice[]> = {
@@ -15,6 +19,11 @@ export const sysAudit: Endpoint<readonly AuditDevice[]> = {
   token: "read",
   // Vault repeats `data` at the top of this answer, among other keys.
   answer: z
-    .object({ data: z.record(z.string(), z.object({ type: z.string() })) })
-    .transform(({ data }) => Object.entries(data).map(([path, { type }]) => ({ path, type }))),
+    .object({ data: z.record(z.string(), z.object({ type: z.string(), options: Options.nullish() })) })
+    .transform(({ data }) =>
+      Object.entries(data).map(([path, { type, options }]) => {
+        const isPartial = (options?.filter ?? "") !== "" || options?.fallback === "true";
+        return { path, type, ...(isPartial ? { isPartial } : {}) };
+      }),
+    ),
 };

@@ -19,6 +19,7 @@ const Answer = z.object({
   echo_duration_ms: z.number().optional(),
   removed_from_cluster: z.boolean().optional(),
   ha_connection_healthy: z.boolean().optional(),
+  last_request_forwarding_heartbeat_ms: z.number().optional(),
   replication_dr_mode: z.string().optional(),
   replication_performance_mode: z.string().optional(),
 });
@@ -39,6 +40,8 @@ export type SysHealth = {
   readonly removedFromCluster: boolean | undefined;
   /** Whether this standby hears from the active node; undefined when it is none, or does not tell (Vault before 1.19, OpenBao). */
   readonly haConnectionHealthy: boolean | undefined;
+  /** How long ago this standby last heard from the active node, in milliseconds; undefined for 0 too. */
+  readonly heartbeatAgeMs?: number | undefined;
   /** Undefined for OpenBao, which has none. */
   readonly performanceStandby: boolean | undefined;
   /** Vault before 1.17 tells it by its version alone. */
@@ -71,6 +74,7 @@ export async function readSysHealth(transport: VaultTransport, options: CallOpti
     clusterId: answer.cluster_id,
     removedFromCluster: answer.removed_from_cluster,
     haConnectionHealthy: answer.ha_connection_healthy,
+    heartbeatAgeMs: answer.last_request_forwarding_heartbeat_ms,
     performanceStandby: answer.performance_standby,
     enterprise: answer.enterprise ?? answer.version.includes("+ent"),
     replicationDrMode: answer.replication_dr_mode,

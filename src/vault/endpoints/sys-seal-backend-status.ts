@@ -1,9 +1,12 @@
 import { z } from "zod";
 import type { Endpoint } from "../endpoint.ts";
+import { parseGoTime } from "../go-time.ts";
 
 /** SealBackendStatus is whether a node's KMS or HSM can be used; with Seal HA there are several. */
 export type SealBackendStatus = {
   readonly healthy: boolean;
+  /** When it last was, as Unix seconds. */
+  readonly unhealthySinceSeconds?: number | undefined;
   readonly backends: readonly { readonly name: string; readonly healthy: boolean }[];
 };
 
@@ -14,7 +17,12 @@ export const sealBackendStatus: Endpoint<SealBackendStatus> = {
   answer: z
     .object({
       healthy: z.boolean(),
+      unhealthy_since: z.string().optional(),
       backends: z.array(z.object({ name: z.string(), healthy: z.boolean() })).nullish(),
     })
-    .transform(({ healthy, backends }) => ({ healthy, backends: backends ?? [] })),
+    .transform(({ healthy, unhealthy_since: since, backends }) => ({
+      healthy,
+      ...(since === undefined ? {} : { unhealthySinceSeconds: parseGoTime(since) }),
+      backends: backends ?? [],
+    })),
 };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { readSysHealth } from "../../../src/vault/endpoints/sys-health.ts";
-import { readSysLeader } from "../../../src/vault/endpoints/sys-leader.ts";
+import { readSysLeader, type SeenServing } from "../../../src/vault/endpoints/sys-leader.ts";
 import { readSysSealStatus } from "../../../src/vault/endpoints/sys-seal-status.ts";
 import { createVaultTransport } from "../../../src/vault/http-transport.ts";
 import type { VaultTransport } from "../../../src/vault/transport.ts";
@@ -82,5 +82,28 @@ describe("sys/leader", () => {
     const body = { ha_enabled: true, is_self: told !== undefined, active_time: activeTime };
 
     expect(await answered(readSysLeader, 200, body)).toMatchObject({ activeTime: told, leaderAddress: "" });
+  });
+
+  it("remembers since when it found a server without high availability serving, until it is found sealed", async () => {
+    const seen: SeenServing = { since: undefined };
+    const look = async (health: object) => {
+      const answers = { "/v1/sys/leader": { ha_enabled: false }, "/v1/sys/health": { ...HEALTH, ...health } };
+      await using server = await startRawServer((response, request) => {
+        const body = answers[request.url as keyof typeof answers];
+        json(200, body)(response, request);
+      });
+      const transport = createVaultTransport({ node: { name: "vault-0", address: server.address }, tokens: {} });
+      try {
+        return await readSysLeader(transport, {}, seen);
+      } finally {
+        await transport.close();
+      }
+    };
+    const serves = (at: number) => ({ standby: false, server_time_utc: at });
+
+    expect(await look(serves(100))).toMatchObject({ isSelf: true, activeTime: undefined });
+    expect((await look(serves(130))).seenActiveTime).toBe("1970-01-01T00:01:40.000Z");
+    await expect(look({ sealed: true })).rejects.toMatchObject({ reason: "sealed" });
+    expect((await look(serves(190))).seenActiveTime).toBe("1970-01-01T00:03:10.000Z");
   });
 });

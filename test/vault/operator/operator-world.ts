@@ -10,7 +10,7 @@ import { policyText } from "../../../src/cli/subcommands/policy.ts";
 import { Config } from "../../../src/config/schema.ts";
 import { readSecret } from "../../../src/config/secret-source.ts";
 import { Runbook } from "../../../src/runbook/schema.ts";
-import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
@@ -31,7 +31,7 @@ export type OperatorWorld = AsyncDisposable &
     readonly asRoot: (method: string, path: string, body?: object) => Promise<unknown>;
     /** A call with this token and nothing else, straight to a node. */
     readonly withToken: (token: string, method: string, path: string, node?: OpenBaoNode) => Promise<number>;
-    /** Runs printed commands in a shell whose `bao` is logged in as root. */
+    /** Runs printed commands in a shell whose `bao` or `vault` is logged in as root. */
     readonly paste: (commands: string, extra?: Readonly<Record<string, string>>) => Promise<void>;
     /** Writes the settings of the login's role anew. */
     readonly loginRole: (settings?: object) => Promise<unknown>;
@@ -58,13 +58,16 @@ const LOGIN_ROLE = {
   token_num_uses: 0,
 };
 
+/** The name of each product's client: the printed commands call it so. */
+const CLIENTS = { openbao: "bao", vault: "vault" } as const;
+
 /** Starts three nodes and gives sealwatch what the printed commands give it. */
-export async function startOperatorWorld(): Promise<OperatorWorld> {
+export async function startOperatorWorld(product: ServerProduct = "openbao"): Promise<OperatorWorld> {
   const cleanup = createCleanup();
   try {
     const directory = await temporaryDirectory();
     cleanup.add(async () => await directory[Symbol.asyncDispose]());
-    const bao = await openBaoForTest({ nodes: 3, clusterName: "prod", tls: false });
+    const bao = await openBaoForTest({ product, nodes: 3, clusterName: "prod", tls: false });
     cleanup.add(async () => await bao[Symbol.asyncDispose]());
     const proxied: ProxyWorld = { exchanges: [], lie: () => undefined };
     const nodes = await Promise.all(
@@ -74,13 +77,14 @@ export async function startOperatorWorld(): Promise<OperatorWorld> {
         return { name, address: proxy.address };
       }),
     );
+    const client = CLIENTS[product];
     const tools = rootTools(bao, directory.path);
     await tools.asRoot("POST", "sys/auth/approle", { type: "approle" });
     const secretId = { file: join(directory.path, "secret-id") };
     const auth = { method: "approle", roleId: ROLE_ID, secretId };
-    const settings = settingsFor({ name: "prod", product: "openbao", nodes, operator: { auth } });
+    const settings = settingsFor({ name: "prod", product, nodes, operator: { auth } });
     const repair = async (): Promise<void> => {
-      await tools.paste(`bao policy write sealwatch-login - <<'EOF'\n${policyText(settings, "operator")}EOF`);
+      await tools.paste(`${client} policy write sealwatch-login - <<'EOF'\n${policyText(settings, "operator")}EOF`);
       await tools.paste(policyText(settings, "actions"));
       await tools.loginRole();
       await writeFile(secretId.file, await newSecretId(tools));
@@ -89,8 +93,11 @@ export async function startOperatorWorld(): Promise<OperatorWorld> {
     const { logger, entries: log } = recordingLogger();
     const inNamespace: OperatorWorld["inNamespace"] = async (name) => {
       await tools.asRoot("POST", `${name}/sys/auth/approle`, { type: "approle" });
-      const env = { BAO_NAMESPACE: name };
-      await tools.paste(`bao policy write sealwatch-login - <<'EOF'\n${policyText(settings, "operator")}EOF`, env);
+      const env = { VAULT_NAMESPACE: name };
+      await tools.paste(
+        `${client} policy write sealwatch-login - <<'EOF'\n${policyText(settings, "operator")}EOF`,
+        env,
+      );
       await tools.paste(policyText(settings, "actions"), env);
       await tools.asRoot("POST", `${name}/auth/approle/role/login`, LOGIN_ROLE);
       const file = join(directory.path, `secret-id-${name}`);
@@ -162,13 +169,13 @@ function rootTools(bao: OpenBaoCluster, directory: string): RootTools {
         .statusCode,
     loginRole: async (settings = {}) => await asRoot("POST", "auth/approle/role/login", { ...LOGIN_ROLE, ...settings }),
     paste: async (commands, extra = {}) => {
-      // The suite's program may be Vault; the printed one is `bao` for a cluster that is configured as OpenBao.
-      await symlink(requireBinary("openbao"), join(directory, "bao")).catch(() => undefined);
+      await symlink(requireBinary(bao.product), join(directory, CLIENTS[bao.product])).catch(() => undefined);
       const env = {
         PATH: `${directory}${delimiter}${process.env["PATH"] ?? ""}`,
         HOME: directory,
-        BAO_ADDR: (await bao.activeNode()).address,
-        BAO_TOKEN: bao.rootToken,
+        // Both clients know these names.
+        VAULT_ADDR: (await bao.activeNode()).address,
+        VAULT_TOKEN: bao.rootToken,
         ...extra,
       };
       await promisify(execFile)("sh", ["-euc", commands], { env });

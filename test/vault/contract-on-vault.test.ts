@@ -1,0 +1,15 @@
+import { singleServerContract } from "../contracts/single-server.contract.ts";
+import { vaultContract } from "../contracts/vault.contract.ts";
+import { describeWith } from "../support/real.ts";
+import { startSingleServer } from "../support/single-server.ts";
+import { realContractCluster } from "./real-contract-cluster.ts";
+
+describeWith(["vault", "openssl"], "a real cluster of HashiCorp Vault", () => {
+  vaultContract("vault", async () => {
+    return await realContractCluster("vault", async (cluster, name) => await cluster.node(name).seal());
+  });
+});
+
+describeWith(["vault"], "a real HashiCorp Vault that keeps its data in memory (server -dev)", () => {
+  singleServerContract(async () => await startSingleServer("vault", "inmem"));
+});

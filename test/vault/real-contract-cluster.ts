@@ -1,0 +1,26 @@
+import { renderPolicy } from "../../src/lib/vault-policy.ts";
+import type { OpenBaoCluster, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import type { ContractCluster } from "../contracts/vault.contract.ts";
+import { openBaoForTest } from "../support/openbao.ts";
+
+/** Starts a real cluster of three for the contract; `seal` must bear a node that is sealed already. */
+export async function realContractCluster(
+  product: ServerProduct,
+  seal: (cluster: OpenBaoCluster, name: string) => Promise<void>,
+): Promise<ContractCluster> {
+  const cluster = await openBaoForTest({ product, nodes: 3, clusterName: "contract" });
+  return {
+    name: cluster.name,
+    nodes: cluster.nodes.map(({ name, address }) => ({ name, address, raftNodeId: name })),
+    caFile: cluster.caFile,
+    rootToken: cluster.rootToken,
+    createToken: async (rules) => await cluster.createToken(renderPolicy(rules)),
+    seal: async (name) => await seal(cluster, name),
+    unseal: async (name) => await cluster.node(name).unseal(),
+    stop: async (name) => await cluster.node(name).kill(),
+    start: async (name) => {
+      if (cluster.node(name).pid === undefined) await cluster.node(name).start();
+    },
+    [Symbol.asyncDispose]: cluster[Symbol.asyncDispose],
+  };
+}
