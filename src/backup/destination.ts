@@ -1,4 +1,4 @@
-/** BackupObject is one finished backup as a listing tells of it. It is not opened. */
+/** BackupObject is one finished backup as a listing tells of it. */
 export type BackupObject = {
   /** File name in its directory, or the whole key in its bucket. */
   readonly name: string;
@@ -8,12 +8,20 @@ export type BackupObject = {
   readonly content?: string | undefined;
 };
 
+/** Flaw is why an object is no backup, whatever its name says: `empty`, `cut-off` at its end, or `no-snapshot` but some text. */
+export type Flaw = "empty" | "cut-off" | "no-snapshot";
+
+/** BrokenBackup is an object with a backup's name that is none. */
+export type BrokenBackup = Pick<BackupObject, "name" | "modifiedMs"> & { readonly flaw: Flaw };
+
 /** BackupListing is what a complete listing found: never a part of the destination. */
 export type BackupListing = {
   /** Finished backups by their names, without pointers. */
   readonly objects: number;
-  /** What is being written, or was left half-written. */
+  /** What is being written, was left half-written, or is no snapshot. */
   readonly partialObjects: number;
+  /** The newest first; absent when none is newer than `newest`. */
+  readonly brokenSince?: readonly BrokenBackup[];
   readonly newest: BackupObject | undefined;
   /** The newest of another content than `newest`. */
   readonly previous: BackupObject | undefined;

@@ -1,7 +1,8 @@
 import { randomUUID } from "node:crypto";
-import { createReadStream } from "node:fs";
-import { access, open, rename, rm, type FileHandle } from "node:fs/promises";
+import { createReadStream, rmSync } from "node:fs";
+import { access, open, rename, type FileHandle } from "node:fs/promises";
 import path from "node:path";
+import process from "node:process";
 import { FailureError, type FailureReason } from "../lib/failure.ts";
 import { NotWhole, notWholeFailure } from "./not-whole.ts";
 import { readSnapshot, type ReadSnapshot } from "./read-snapshot.ts";
@@ -23,7 +24,7 @@ const MODE = 0o600;
 
 /**
  * Creates the place of snapshots in a directory. A snapshot is written under a name that no listing takes for a backup (`.tmp`), checked as it
- * comes, flushed, and only then given its name. A file that is there is never replaced. What a killed process left half-written stays under
+ * comes, flushed, and only then given its name. A file that is there is never replaced. What a process that was killed (SIGKILL) left half-written stays under
  * its `.tmp` name, which the backup collector counts.
  */
 export function createDirectorySnapshots(directory: string): SnapshotPlace {
@@ -53,16 +54,20 @@ async function save(place: Place, content: AsyncIterable<Uint8Array>, signal: Ab
   const final = fileOf(place);
   await throwIfThere(final, place);
   const temporary = `${final}.${randomUUID()}.tmp`;
-  const file = await open(temporary, "wx", MODE);
+  const remove = (): void => rmSync(temporary, { force: true });
+  process.on("exit", remove);
   try {
+    const file = await open(temporary, "wx", MODE);
     const read = await writeChecked(file, content, signal);
     await throwIfThere(final, place);
     await rename(temporary, final);
     await flushDirectory(place.directory);
     return read;
   } catch (error) {
-    await rm(temporary, { force: true });
+    remove();
     throw error;
+  } finally {
+    process.off("exit", remove);
   }
 }
 

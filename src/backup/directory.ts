@@ -1,7 +1,8 @@
-import { lstat, opendir, realpath } from "node:fs/promises";
+import { lstat, open, opendir, realpath } from "node:fs/promises";
 import path from "node:path";
 import { FailureError, type FailureReason } from "../lib/failure.ts";
 import { kindOfName, namesLatest } from "./backup-name.ts";
+import { createContentCheck, FIRST_BYTES, LAST_BYTES, type ContentCheck, type Ends } from "./content-check.ts";
 import type { BackupDestination, BackupListing, BackupObject } from "./destination.ts";
 import { createTally, type Tally } from "./tally.ts";
 
@@ -26,11 +27,12 @@ const REASONS: Readonly<Record<string, FailureReason>> = {
  * `list` throws reason `not-found`, `denied`, `aborted` or `unreachable`.
  */
 export function createDirectoryDestination({ name, directory, suffix }: DirectoryOptions): BackupDestination {
+  const check = createContentCheck();
   return {
     name,
     list: async (signal) => {
       try {
-        return await listDirectory({ directory, suffix, signal });
+        return await listDirectory({ directory, suffix, signal, check });
       } catch (error) {
         throw cannotList(directory, error);
       }
@@ -38,10 +40,15 @@ export function createDirectoryDestination({ name, directory, suffix }: Director
   };
 }
 
-type Walk = { readonly directory: string; readonly suffix: string; readonly signal: AbortSignal };
+type Walk = {
+  readonly directory: string;
+  readonly suffix: string;
+  readonly signal: AbortSignal;
+  readonly check: ContentCheck;
+};
 
 /** One file at a time: a hung network disk then holds one of libuv's four threads and not all, on which name lookups wait too. */
-async function listDirectory({ directory, suffix, signal }: Walk): Promise<BackupListing> {
+async function listDirectory({ directory, suffix, signal, check }: Walk): Promise<BackupListing> {
   const tally = createTally();
   for await (const entry of await opendir(directory)) {
     signal.throwIfAborted();
@@ -49,7 +56,27 @@ async function listDirectory({ directory, suffix, signal }: Walk): Promise<Backu
     if (entry.isFile()) await addFile(tally, path.join(directory, name), suffix);
     if (entry.isSymbolicLink() && namesLatest(name, suffix)) tally.addLink(await targetIn(directory, name));
   }
-  return tally.listing();
+  const flaws = await check(tally.newest(), async (object) => {
+    signal.throwIfAborted();
+    return await readEnds(path.join(directory, object.name), object);
+  });
+  signal.throwIfAborted();
+  return tally.listing(flaws);
+}
+
+/** Listing a directory takes no right to read what is in it. */
+async function readEnds(file: string, { sizeBytes }: BackupObject): Promise<Ends | undefined> {
+  try {
+    await using handle = await open(file);
+    const read = async (length: number, position: number): Promise<Uint8Array> => {
+      const { buffer, bytesRead } = await handle.read({ buffer: Buffer.alloc(length), length, position });
+      return buffer.subarray(0, bytesRead);
+    };
+    return { first: await read(FIRST_BYTES, 0), last: await read(LAST_BYTES, Math.max(0, sizeBytes - LAST_BYTES)) };
+  } catch (error) {
+    if (REASONS[codeOf(error)] === "denied") return undefined;
+    throw error;
+  }
 }
 
 async function addFile(tally: Tally, file: string, suffix: string): Promise<void> {

@@ -1,4 +1,5 @@
 import type { _Object as S3Object, ListObjectsV2CommandOutput, S3Client, S3ClientConfig } from "@aws-sdk/client-s3";
+import { FIRST_BYTES, LAST_BYTES, type Ends } from "./content-check.ts";
 import { limitBody } from "./limit-body.ts";
 import { UnusableAnswer, WRONG_SERVER } from "./s3-failure.ts";
 import type { S3Limits, S3Options } from "./s3-options.ts";
@@ -16,18 +17,34 @@ const LIMITS: S3Limits = {
 export type S3 = {
   /** The objects below the prefix, page by page; at most one page is held. */
   readonly pages: (signal: AbortSignal) => AsyncIterable<readonly S3Object[]>;
+  /** The first and last bytes of an object; undefined when we may only list (`s3:GetObject`), or when it is archived. */
+  readonly ends: (key: string, signal: AbortSignal) => Promise<Ends | undefined>;
   readonly close: () => void;
 };
 
 /** Opens a client with the keys as they are now. The SDK is heavy and is loaded here: only when there is a bucket to list. */
 export async function openS3(options: S3Options): Promise<S3> {
   const { limits = LIMITS, bucket, prefix } = options;
-  const { S3Client: Client, paginateListObjectsV2 } = await import("@aws-sdk/client-s3");
+  const { GetObjectCommand, S3Client: Client, paginateListObjectsV2 } = await import("@aws-sdk/client-s3");
   const client = new Client(await clientConfig(options, limits));
   limitBody(client, limits.bodyBytes);
+  const read = async (Key: string, Range: string, signal: AbortSignal): Promise<Uint8Array> => {
+    const { Body } = await client.send(new GetObjectCommand({ Bucket: bucket, Key, Range }), { abortSignal: signal });
+    return (await Body?.transformToByteArray()) ?? new Uint8Array();
+  };
   const query = { Bucket: bucket, ...(prefix === "" ? {} : { Prefix: prefix }) };
   return {
     pages: (signal) => objectsOf(paginateListObjectsV2({ client }, query, { abortSignal: signal }), limits),
+    ends: async (key, signal) => {
+      try {
+        const first = await read(key, `bytes=0-${FIRST_BYTES - 1}`, signal);
+        return { first, last: await read(key, `bytes=-${LAST_BYTES}`, signal) };
+      } catch (error) {
+        const { $metadata: { httpStatusCode = 0 } = {} } = Object(error) as { $metadata?: { httpStatusCode?: number } };
+        if (httpStatusCode >= 400 && httpStatusCode < 500) return undefined;
+        throw error;
+      }
+    },
     close: () => client.destroy(),
   };
 }

@@ -1,5 +1,6 @@
 import type { _Object as S3Object } from "@aws-sdk/client-s3";
 import { kindOfName } from "./backup-name.ts";
+import { createContentCheck, type ContentCheck } from "./content-check.ts";
 import type { BackupDestination, BackupListing, BackupObject } from "./destination.ts";
 import { openS3 } from "./s3-client.ts";
 import { s3Failure, UnusableAnswer, WRONG_SERVER } from "./s3-failure.ts";
@@ -11,11 +12,12 @@ import { createTally } from "./tally.ts";
  * S3 and are not counted. `list` throws every reason that a server can give; the keys are in no error.
  */
 export function createS3Destination(options: S3Options): BackupDestination {
+  const check = createContentCheck();
   return {
     name: options.name,
     list: async (signal) => {
       try {
-        return await listBucket(options, signal);
+        return await listBucket(options, check, signal);
       } catch (error) {
         throw s3Failure(error, options);
       }
@@ -23,7 +25,7 @@ export function createS3Destination(options: S3Options): BackupDestination {
   };
 }
 
-async function listBucket(options: S3Options, signal: AbortSignal): Promise<BackupListing> {
+async function listBucket(options: S3Options, check: ContentCheck, signal: AbortSignal): Promise<BackupListing> {
   const tally = createTally();
   const s3 = await openS3(options);
   try {
@@ -33,7 +35,7 @@ async function listBucket(options: S3Options, signal: AbortSignal): Promise<Back
         tally.add(kindOfName(found.name, options.suffix), found);
       }
     }
-    return tally.listing();
+    return tally.listing(await check(tally.newest(), async ({ name }) => await s3.ends(name, signal)));
   } finally {
     s3.close();
   }

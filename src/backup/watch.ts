@@ -24,7 +24,7 @@ export type BackupWatch = {
   /** How often a backup should be made. */
   readonly intervalMs: number;
   readonly state: () => BackupState;
-  /** Begins the first listing; once. */
+  /** Begins the first listing; a second call does nothing. */
   readonly start: () => void;
   /** Ends the listing under way and begins no other; waits for no disk that hangs. */
   readonly stop: () => Promise<void>;
@@ -57,6 +57,7 @@ export function createBackupWatch(options: WatchOptions): BackupWatch {
     durationMs: undefined,
     failures: 0,
   };
+  let isBegun = false;
   let cancelNext = (): void => undefined;
   let underWay = Promise.resolve();
 
@@ -81,7 +82,11 @@ export function createBackupWatch(options: WatchOptions): BackupWatch {
     cancelNext();
     await underWay;
   };
-  return { cluster, destination: destination.name, intervalMs, state: () => state, start: begin, stop };
+  const start = (): void => {
+    if (!isBegun) begin();
+    isBegun = true;
+  };
+  return { cluster, destination: destination.name, intervalMs, state: () => state, start, stop };
 }
 
 /** Nothing interrupts a system call that hangs: while one does, no other listing is begun, which would hang too. */

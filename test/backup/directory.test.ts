@@ -5,6 +5,7 @@ import { createDirectoryDestination } from "../../src/backup/directory.ts";
 import type { BackupListing } from "../../src/backup/destination.ts";
 import { backupDestinationContract, type Place } from "../contracts/backup-destination.contract.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { packSnapshot, snapshotParts } from "./make-snapshot.ts";
 
 const never = new AbortController().signal;
 
@@ -103,5 +104,32 @@ describe("a directory", () => {
       reason: "not-found",
       message: `cannot list backups in ${place}: ${code}; check that the directory is mounted and that sealwatch may read it`,
     });
+  });
+});
+
+it("passes over what is no snapshot, and says since when nothing else came", async () => {
+  await using place = await temporaryDirectory();
+  const whole = packSnapshot(snapshotParts());
+  const files = {
+    "1.snap": whole,
+    "2.snap": whole.subarray(0, 200),
+    "3.snap": Buffer.from('{"errors":[]}'),
+    "4.snap": "",
+  };
+  for (const [name, content] of Object.entries(files)) {
+    await writeFile(path.join(place.path, name), content);
+    await utimes(path.join(place.path, name), Number(name[0]), Number(name[0]));
+  }
+  const destination = createDirectoryDestination({ name: "nfs", directory: place.path, suffix: ".snap" });
+
+  expect(await destination.list(new AbortController().signal)).toMatchObject({
+    objects: 1,
+    partialObjects: 3,
+    newest: { name: "1.snap" },
+    brokenSince: [
+      { name: "4.snap", flaw: "empty" },
+      { name: "3.snap", flaw: "no-snapshot" },
+      { name: "2.snap", flaw: "cut-off" },
+    ],
   });
 });

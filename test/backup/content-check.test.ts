@@ -1,0 +1,59 @@
+import { describe, expect, it } from "@jest/globals";
+import { gzipSync } from "node:zlib";
+import { createContentCheck, FIRST_BYTES, LAST_BYTES } from "../../src/backup/content-check.ts";
+import type { BackupObject } from "../../src/backup/destination.ts";
+import { packSnapshot, snapshotParts } from "./make-snapshot.ts";
+
+const SNAPSHOT = packSnapshot(snapshotParts());
+const HALF = SNAPSHOT.subarray(0, SNAPSHOT.length / 2);
+const REFUSED = Buffer.from('{"errors":["1 error occurred:\\n\\t* permission denied\\n\\n"]}\n');
+const ENCRYPTED = Buffer.from("age-encryption.org/v1\n-> X25519 …");
+const PACKED_AGAIN = gzipSync(SNAPSHOT);
+
+/** Says which of these contents have a flaw, and how many were read. */
+async function flawsOf(contents: readonly Buffer[], { looks = 1, mayRead = true } = {}) {
+  const check = createContentCheck();
+  const objects = contents.map(({ length }, index): BackupObject => ({
+    name: String(index),
+    modifiedMs: 1,
+    sizeBytes: length,
+  }));
+  let reads = 0;
+  let flaws: ReadonlyMap<string, string> = new Map();
+  for (let look = 0; look < looks; look += 1)
+    flaws = await check(objects, async ({ name }) => {
+      reads += 1;
+      const content = contents[Number(name)] ?? Buffer.alloc(0);
+      const ends = { first: content.subarray(0, FIRST_BYTES), last: content.subarray(-LAST_BYTES) };
+      return await Promise.resolve(mayRead ? ends : undefined);
+    });
+  return { flaws: contents.map((_, index) => flaws.get(String(index))), reads };
+}
+
+describe("what is in a backup", () => {
+  it.each([
+    { name: "a snapshot", contents: [SNAPSHOT], flaws: [undefined] },
+    { name: "half of one", contents: [HALF, SNAPSHOT], flaws: ["cut-off", undefined] },
+    { name: "a refusal that was saved as a snapshot", contents: [REFUSED], flaws: ["no-snapshot"] },
+    { name: "a page of HTML", contents: [Buffer.from("<html>Bad Gateway</html>")], flaws: ["no-snapshot"] },
+    { name: "the ten bytes of a gzip's head", contents: [SNAPSHOT.subarray(0, 10)], flaws: ["no-snapshot"] },
+    {
+      name: "other text",
+      contents: [Buffer.from("Error: connection refused"), SNAPSHOT],
+      flaws: ["no-snapshot", undefined],
+    },
+    { name: "an encrypted one", contents: [ENCRYPTED, SNAPSHOT], flaws: [undefined, undefined] },
+    {
+      name: "packed once more, as all are there",
+      contents: [PACKED_AGAIN, PACKED_AGAIN],
+      flaws: [undefined, undefined],
+    },
+  ])("is known by its ends: $name", async ({ contents, flaws }) => {
+    expect((await flawsOf(contents)).flaws).toEqual(flaws);
+  });
+
+  it("is read once, and not again where we may only list", async () => {
+    expect((await flawsOf([SNAPSHOT, HALF], { looks: 3 })).reads).toBe(2);
+    expect(await flawsOf([REFUSED], { looks: 3, mayRead: false })).toEqual({ flaws: [undefined], reads: 1 });
+  });
+});
