@@ -1,0 +1,156 @@
+import type { Timestamp } from "../lib/clock.ts";
+import type { FactName, Facts } from "./facts/index.ts";
+import { leaderOf, type Lead } from "./lead.ts";
+import type { NodeView } from "./picture.ts";
+import { fill, type Finding, type Problem, type Remedy, type Seen } from "./problem.ts";
+
+/** FoundProblem is a problem that is there, in words that everybody uses. */
+export type FoundProblem = Pick<Problem, "name" | "severity" | "alert" | "runbook"> & {
+  /** Undefined: the whole cluster. */
+  readonly node: string | undefined;
+  readonly since: Timestamp;
+  /** It lasts longer than a healthy cluster may look like this. */
+  readonly isSettled: boolean;
+  readonly says: string;
+  readonly helps: string;
+  readonly detail: string | undefined;
+  /** What would do harm now, each with the reason. */
+  readonly forbids: readonly { readonly remedy: Remedy; readonly why: string }[];
+  readonly forbidsAt?: Problem["forbidsAt"];
+};
+
+/** Judgement is what is wrong with a cluster, and what cannot be said. */
+export type Judgement = {
+  readonly cluster: string;
+  readonly at: Timestamp;
+  readonly nodes: readonly NodeView[];
+  readonly lead: Lead;
+  /** Raft's members as the leader last told them; without a leader HashiCorp's nodes do not tell them. */
+  readonly members: Seen["last"]["members"];
+  /** The worst first. */
+  readonly problems: readonly FoundProblem[];
+  /** Those that are there as a consequence of one in `problems`. */
+  readonly consequences: readonly FoundProblem[];
+  /** Problems of which nothing can be said, each with the reason. */
+  readonly unknown: readonly UnknownProblem[];
+};
+
+/** UnknownProblem is one that may be there or not. */
+export type UnknownProblem = {
+  readonly name: string;
+  readonly why: string;
+  /** A second look some seconds later can tell. */
+  readonly needsSecondLook: boolean;
+  /** This product never tells it: that is nothing to mend. */
+  readonly isNeverTold?: true;
+};
+
+/** Memory is what one look leaves to the next. It is plain JSON. */
+export type Memory = {
+  readonly at: Timestamp;
+  /** Undefined when none led, or none was known. */
+  readonly leader?: string | undefined;
+  readonly last: Seen["last"];
+  /** Since when each problem is seen, by its name and node. */
+  readonly since: Readonly<Record<string, Timestamp>>;
+};
+
+/** What was seen longer ago may have been well in between: it is then there since now. */
+const SAME_TROUBLE_MS = 15 * 60_000;
+
+/** Judges one look by every problem. What cannot be said now was perhaps there before, and is then there since then. */
+export function judge(
+  problems: readonly Problem[],
+  seen: Seen,
+  before: Memory | undefined,
+): { readonly judgement: Judgement; readonly memory: Memory } {
+  const since = before === undefined || Math.abs(seen.at - before.at) > SAME_TROUBLE_MS ? {} : before.since;
+  const verdicts = problems.map((problem) => ({ problem, ...examine(problem, seen) }));
+  const unknown = verdicts.flatMap(({ problem: { name }, untold }) =>
+    untold === undefined ? [] : [{ name, ...untold }],
+  );
+  const found = verdicts
+    .flatMap(({ problem, findings }) => findings.map((finding) => toFound(problem, finding, { seen, since })))
+    .toSorted(byWeight);
+  const isConsequence = (each: FoundProblem): boolean => found.some((cause) => explains(problems, cause, each));
+  const kept = Object.entries(since).filter(([key]) => unknown.some(({ name }) => key.startsWith(`${name} `)));
+  return {
+    judgement: {
+      cluster: seen.cluster,
+      at: seen.at,
+      nodes: seen.nodes,
+      lead: seen.lead,
+      members: seen.last.members,
+      problems: found.filter((each) => !isConsequence(each)),
+      consequences: found.filter(isConsequence),
+      unknown,
+    },
+    memory: {
+      at: seen.at,
+      leader: leaderOf(seen.lead),
+      last: seen.last,
+      since: Object.fromEntries([...kept, ...found.map((each) => [keyOf(each.name, each.node), each.since] as const)]),
+    },
+  };
+}
+
+type Verdict = {
+  readonly findings: readonly Finding[];
+  readonly untold?: Omit<UnknownProblem, "name">;
+};
+
+function examine(problem: Problem, seen: Seen): Verdict {
+  const told: Partial<Record<FactName, unknown>> = {};
+  for (const name of problem.needs) {
+    const fact = seen.facts[name];
+    if ("untold" in fact) {
+      const { untold, first, isNever } = fact;
+      const never = isNever === undefined ? {} : { isNeverTold: isNever };
+      return { findings: [], untold: { why: untold.message, needsSecondLook: first !== undefined, ...never } };
+    }
+    told[name] = fact.value;
+  }
+  return { findings: problem.find({ ...seen, ...(told as Facts) }) };
+}
+
+function toFound(
+  problem: Problem,
+  finding: Finding,
+  { seen, since: known }: { readonly seen: Seen; readonly since: Memory["since"] },
+): FoundProblem {
+  const { name, severity, alert, forbids = {}, forbidsAt, settlesMs } = problem;
+  const { node, detail, runbook = problem.runbook } = finding;
+  const names = { cluster: seen.cluster, node };
+  const since = Math.min(seen.at, finding.since ?? known[keyOf(name, node)] ?? seen.at);
+  return {
+    name,
+    severity,
+    ...(alert === undefined ? {} : { alert }),
+    ...(runbook === undefined ? {} : { runbook }),
+    node,
+    since,
+    isSettled: seen.at - since >= settlesMs,
+    says: fill(problem.says, names),
+    helps: fill(problem.helps, names),
+    detail,
+    forbids: Object.entries(forbids).map(([remedy, why]) => ({ remedy: remedy as Remedy, why: fill(why, names) })),
+    ...(forbidsAt === undefined ? {} : { forbidsAt }),
+  };
+}
+
+function keyOf(name: string, node: string | undefined): string {
+  return `${name} ${node ?? ""}`;
+}
+
+/** The worst first, then the oldest. */
+function byWeight(left: FoundProblem, right: FoundProblem): number {
+  const rank = ({ severity }: FoundProblem): number => (severity === "critical" ? 0 : 1);
+  return rank(left) - rank(right) || left.since - right.since;
+}
+
+/** A cause that may still pass hides nothing that has lasted: an alert must not end for a guess. */
+function explains(problems: readonly Problem[], cause: FoundProblem, other: FoundProblem): boolean {
+  const names = problems.find(({ name }) => name === cause.name)?.explains ?? [];
+  const isSamePlace = cause.node === undefined || other.node === undefined || cause.node === other.node;
+  return names.includes(other.name) && isSamePlace && (cause.isSettled || !other.isSettled);
+}

@@ -1,0 +1,33 @@
+import { idleDevices } from "../facts/audit-devices.ts";
+import { defineProblem } from "../problem.ts";
+import { hangsAtHealth } from "../silent-leader.ts";
+
+/** While one device blocks, the others write little too. */
+const FEW_REQUESTS = 2;
+
+/** Beside a good device each request is answered after 20 s; on OpenBao, and after a SIGHUP, all wait for the device that hangs. */
+export const auditDeviceBlocks = defineProblem({
+  name: "audit-device-blocks",
+  severity: "critical",
+  says: "An audit device of {node} blocks: HashiCorp's Vault answers each request to {cluster} after 10 to 20 s, OpenBao none.",
+  helps:
+    "Bring back what reads its pipe or socket, or its disk. On HashiCorp's Vault you can also take the device away with `vault audit disable`, which then takes up to 60 s. Does a disk of {node} alone hang, under the audit log or under its data, and are two other nodes unsealed? Then end the process of {node} with SIGKILL: another node leads within seconds.",
+  forbids: {
+    sighup: "after it the device cannot be taken away any more, and only SIGKILL ends {node}",
+    "step-down":
+      "{node} lets go only when all requests that wait have ended, and the next leader may wait for the same device",
+    restart: "the next leader waits too if the nodes share the device, and then none leads",
+  },
+  explains: ["audit-device-fails", "audit-device-left-out"],
+  runbook: "audit-device-failure",
+  alert: "VaultAuditBlocked",
+  settlesMs: 60_000,
+  needs: ["auditing"],
+  find: ({ auditing: { leader, answer }, last, nodes }) => {
+    if (answer === "answered" || answer === "refused") return [];
+    // `sys/health` is not audited: where that hangs too, the whole node does.
+    if (hangsAtHealth(nodes, leader)) return [];
+    const devices = last.auditDevices === undefined ? [] : idleDevices(last.auditDevices.value, FEW_REQUESTS);
+    return [{ node: leader, ...(devices.length === 0 ? {} : { detail: `it is ${devices.join(", ")}` }) }];
+  },
+});

@@ -1,0 +1,16 @@
+import { defineProblem } from "../problem.ts";
+
+/** HashiCorp's Vault counts what a device could not write, for all devices together. OpenBao does not. */
+export const auditDeviceFails = defineProblem({
+  name: "audit-device-fails",
+  severity: "warning",
+  says: "{node} cannot write to one of its audit devices. When the last good one fails too, {cluster} refuses every request.",
+  helps:
+    "Look for `pipeline error` in the log of {node}: the lines behind it name the device and the cause, such as a full disk. It writes again by itself when the cause is gone.",
+  runbook: "audit-device-failure",
+  alert: "VaultAuditDeviceFails",
+  settlesMs: 120_000,
+  needs: ["auditDevices"],
+  find: ({ auditDevices: { leader, lost } }) =>
+    lost === undefined ? [] : [{ node: leader, since: lost.since, detail: `${lost.count} records were not written` }],
+});

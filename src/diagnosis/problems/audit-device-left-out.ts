@@ -1,0 +1,19 @@
+import { idleDevices } from "../facts/audit-devices.ts";
+import { defineProblem } from "../problem.ts";
+
+/** A device that a node cannot open when it takes over is left out without a word, as long as there is another one. */
+export const auditDeviceLeftOut = defineProblem({
+  name: "audit-device-left-out",
+  severity: "warning",
+  says: "{node} writes nothing to one of its audit devices, although `vault audit list` shows it.",
+  helps:
+    "Make its path writable on every node. Then disable the device and enable it again with the same options (`vault audit list -detailed`), or let another node lead: a device is opened only then.",
+  runbook: "audit-device-failure",
+  alert: "VaultAuditDeviceLeftOut",
+  settlesMs: 60_000,
+  needs: ["auditDevices", "auditing"],
+  find: ({ auditDevices, auditing: { answer } }) => {
+    const devices = answer === "answered" ? idleDevices(auditDevices) : [];
+    return devices.length === 0 ? [] : [{ node: auditDevices.leader, detail: `it is ${devices.join(", ")}` }];
+  },
+});

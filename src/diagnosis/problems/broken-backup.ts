@@ -1,0 +1,44 @@
+import type { Flaw } from "../../backup/destination.ts";
+import type { BackupPlace } from "../facts/backups.ts";
+import { defineProblem } from "../problem.ts";
+
+const WORDS: Readonly<Record<Flaw, string>> = {
+  empty: "is empty",
+  "cut-off": "is cut off at its end",
+  "no-snapshot": "is some text and no snapshot",
+};
+
+/** It may still be written. */
+const WRITTEN_MS = 600_000;
+
+/** Servers answer 200 and send half a snapshot, or none; many jobs save whatever came. */
+export const brokenBackup = defineProblem({
+  name: "broken-backup",
+  severity: "warning",
+  says: "The newest backup of {cluster} is no whole snapshot: it cannot be restored.",
+  helps:
+    "Look at the job that makes it. An empty file comes from a standby, which only points to the leader, a text from a token that is refused, half a snapshot from a key service that is away or a full disk. `vault operator raft snapshot save` then fails; `curl` does not.",
+  alert: "VaultBackupBroken",
+  settlesMs: 0,
+  needs: ["backups"],
+  find: ({ backups, at }) => {
+    const details = backups.flatMap((place) => describe(place, at) ?? []);
+    return details.length === 0 ? [] : [{ detail: details.join("; ") }];
+  },
+});
+
+function describe({ destination, found }: BackupPlace, at: number): string | undefined {
+  if (found === undefined || "why" in found) return undefined;
+  const broken = found.broken.filter(({ modifiedMs }) => at - modifiedMs > WRITTEN_MS);
+  const [newest] = broken;
+  if (newest === undefined) return undefined;
+  const good =
+    found.newestAt === undefined
+      ? "there is no good one"
+      : `the last good one is of ${minuteOf(found.newestAt)} UTC, ${broken.length} came since`;
+  return `${newest.name} at ${destination} ${WORDS[newest.flaw]}; ${good}`;
+}
+
+function minuteOf(at: number): string {
+  return new Date(at).toISOString().slice(0, 16).replace("T", " ");
+}

@@ -1,0 +1,23 @@
+import { endOf, withFlaw } from "../certificates.ts";
+import { defineProblem } from "../problem.ts";
+
+/** Clients that check it are refused, sealwatch too, while the cluster itself is well. */
+export const certificateEnded = defineProblem({
+  name: "certificate-ended",
+  severity: "critical",
+  says: "The certificate of {node} has ended: clients of {cluster} that check it are not served there. The node itself runs.",
+  helps:
+    "Is a new one on its disk? Send SIGHUP to the process of {node}: it then shows the new one, if certificate and key belong together. Else renew it first. No restart is needed.",
+  forbids: {
+    remove: "{node} runs and has its data",
+    "peers.json": "the nodes whose certificates ended run and have their data",
+  },
+  alert: "VaultCertificateEnded",
+  settlesMs: 0,
+  find: ({ nodes, at }) =>
+    withFlaw(nodes, "ended", at).map(({ name, certificate }) => ({
+      node: name,
+      detail: `on ${endOf(certificate)} UTC`,
+      since: certificate.chainNotAfter,
+    })),
+});

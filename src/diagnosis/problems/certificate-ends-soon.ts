@@ -1,0 +1,19 @@
+import { formatDuration } from "../../lib/duration.ts";
+import { endOf, withFlaw } from "../certificates.ts";
+import { defineProblem } from "../problem.ts";
+
+/** Often it was renewed on the disk, and the process goes on showing the old one. */
+export const certificateEndsSoon = defineProblem({
+  name: "certificate-ends-soon",
+  severity: "warning",
+  says: "The certificate that {node} of {cluster} shows ends soon.",
+  helps:
+    "Is a new one on its disk? Send SIGHUP to the process of {node}: it then shows the new one. Else renew it first. No restart is needed.",
+  alert: "VaultCertificateEndsSoon",
+  settlesMs: 0,
+  find: ({ nodes, at }) =>
+    withFlaw(nodes, "ends-soon", at).map(({ name, certificate }) => ({
+      node: name,
+      detail: `on ${endOf(certificate)} UTC, in ${formatDuration(certificate.chainNotAfter - at)}`,
+    })),
+});

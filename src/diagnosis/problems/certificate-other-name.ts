@@ -1,0 +1,14 @@
+import { withFlaw } from "../certificates.ts";
+import { defineProblem } from "../problem.ts";
+
+/** The certificate may be right for everybody else, who knows the node by another name. */
+export const certificateOtherName = defineProblem({
+  name: "certificate-other-name",
+  severity: "warning",
+  says: "The certificate of {node} is not for the name by which sealwatch knows it, so sealwatch learns nothing from it.",
+  helps:
+    "Set `tls.serverName` of {cluster} to a name that is in the certificate. Or, if clients use this name too, give {node} a certificate that has it.",
+  alert: "VaultCertificateOtherName",
+  settlesMs: 0,
+  find: ({ nodes, at }) => withFlaw(nodes, "other-name", at).map(({ name }) => ({ node: name })),
+});

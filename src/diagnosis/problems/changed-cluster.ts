@@ -1,0 +1,18 @@
+import { claimOf } from "../picture.ts";
+import { defineProblem } from "../problem.ts";
+
+/** More than half of all nodes agree on another cluster id than the remembered one. */
+export const changedCluster = defineProblem({
+  name: "changed-cluster",
+  severity: "critical",
+  says: "{cluster} is another cluster than before: it has another id, and with it other secrets and other tokens.",
+  helps:
+    "Was a snapshot of another cluster restored, or was {cluster} initialised anew? If so on purpose, set clusters[].clusterId to the new id: until then sealwatch changes nothing there. If not, restore the newest snapshot of the old cluster, and unseal with the old cluster's key shares.",
+  alert: "VaultClusterChanged",
+  settlesMs: 60_000,
+  find: ({ formerId, nodes }) => {
+    if (formerId === undefined) return [];
+    const [id] = nodes.flatMap(({ kin, word }) => (kin === "ours" && word !== undefined ? [claimOf(word)] : []));
+    return [{ detail: `its id was ${formerId} and is ${id}` }];
+  },
+});

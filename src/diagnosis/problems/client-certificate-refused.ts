@@ -1,0 +1,20 @@
+import { defineProblem } from "../problem.ts";
+
+/** The node agrees on TLS, and ends the connection when it has looked at what we show. */
+export const clientCertificateRefused = defineProblem({
+  name: "client-certificate-refused",
+  severity: "warning",
+  says: "{node} ends each connection of sealwatch as soon as it is made: it seems to want another client certificate.",
+  helps:
+    "Set `tls.certFile` and `tls.keyFile` of {cluster} to a certificate of the authority in `tls_client_ca_file` of {node}. Was that file changed? {node} reads it only at its start.",
+  alert: "VaultClientCertificateRefused",
+  // A node that restarts ends connections too.
+  settlesMs: 120_000,
+  find: ({ nodes }) =>
+    nodes
+      .filter(({ contact, certificate, refusals }) => {
+        const isEnded = refusals.length > 0 && refusals.every(({ obstacle }) => obstacle === "connection-ended");
+        return contact === "refuses-us" && certificate?.trusted === true && isEnded;
+      })
+      .map(({ name }) => ({ node: name })),
+});

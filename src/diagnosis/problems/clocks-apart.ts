@@ -1,0 +1,28 @@
+import { defineProblem } from "../problem.ts";
+
+/** Nodes tell the time in whole seconds. */
+const MOST_SECONDS = 2;
+
+/** Each node judges tokens, leases and certificates by its own clock. */
+export const clocksApart = defineProblem({
+  name: "clocks-apart",
+  severity: "warning",
+  says: "The clocks of the nodes of {cluster} differ: tokens and certificates may end too early or too late.",
+  helps: "See that every node keeps its time by NTP: `chronyc tracking`, or `timedatectl`.",
+  alert: "VaultClocksApart",
+  settlesMs: 300_000,
+  find: ({ nodes }) => {
+    const told = nodes.flatMap(({ name, clockSkewSeconds: skew }) => (skew === undefined ? [] : [{ name, skew }]));
+    const skews = told.map(({ skew }) => skew);
+    if (Math.max(...skews) - Math.min(...skews) <= MOST_SECONDS) return [];
+    return [
+      {
+        detail: `against the clock of sealwatch: ${told.map(({ name, skew }) => `${name} ${signed(skew)} s`).join(", ")}`,
+      },
+    ];
+  },
+});
+
+function signed(seconds: number): string {
+  return seconds > 0 ? `+${seconds}` : String(seconds);
+}

@@ -1,0 +1,19 @@
+import { defineProblem } from "../problem.ts";
+
+/** Every node that answers has no data. */
+export const emptyCluster = defineProblem({
+  name: "empty-cluster",
+  severity: "critical",
+  says: "No node of {cluster} has any data.",
+  helps:
+    "Is {cluster} new? Then initialise one node, and let the others join it. Was it in use? Then initialise nothing: the nodes started without their volumes, or a backup must be restored.",
+  forbids: { unseal: "there is nothing to unseal", "peers.json": "there is no data to go on with" },
+  explains: ["majority-lost", "no-leader"],
+  alert: "VaultNoActiveNode",
+  settlesMs: 60_000,
+  find: ({ nodes }) => {
+    const answering = nodes.filter(({ contact }) => contact === "answers");
+    const isEmpty = answering.length > 0 && answering.every(({ word }) => word?.state === "empty");
+    return isEmpty && answering.length === nodes.length ? [{}] : [];
+  },
+});

@@ -1,0 +1,17 @@
+import { defineProblem } from "../problem.ts";
+
+/** It runs without data while the others have some. */
+export const emptyNode = defineProblem({
+  name: "empty-node",
+  severity: "warning",
+  says: "{node} of {cluster} has no data: it has not joined the cluster.",
+  helps:
+    "Do not initialise it: that would make a second cluster. Had it data before? Give it back its volume. Is it new? It joins by itself when its `retry_join` names a node that runs.",
+  runbook: "sealed-node",
+  alert: "VaultNodeEmpty",
+  settlesMs: 120_000,
+  find: ({ nodes }) =>
+    nodes.some(({ contact, word }) => contact !== "answers" || word.state !== "empty")
+      ? nodes.flatMap(({ name, word }) => (word?.state === "empty" ? [{ node: name }] : []))
+      : [],
+});

@@ -1,0 +1,23 @@
+import { defineProblem } from "../problem.ts";
+
+/** Raft elects a leader about once a second, and each gives up while it sets itself up. */
+export const failingTakeovers = defineProblem({
+  name: "failing-takeovers",
+  severity: "critical",
+  says: "Nodes of {cluster} are elected again and again, and each gives up before it leads: no request is answered.",
+  helps:
+    "Look for `post-unseal setup failed` in the log of any unsealed node, and mend what it names. After `failed to setup audit table` make the audit log's path writable for the server's user. The nodes try again by themselves, and the first that succeeds leads.",
+  forbids: {
+    remove: "the nodes elect leaders, so the majority is there",
+    "peers.json": "the nodes elect leaders, so the majority is there",
+  },
+  explains: ["no-leader", "hanging-takeover"],
+  runbook: "no-leader",
+  alert: "VaultTakeoversFail",
+  settlesMs: 90_000,
+  needs: ["leaderless"],
+  find: ({ leaderless: { growsSince, committed } }) =>
+    growsSince === undefined
+      ? []
+      : [{ since: growsSince, detail: `raft goes on to index ${committed} although no node is active` }],
+});

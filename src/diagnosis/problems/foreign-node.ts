@@ -1,0 +1,18 @@
+import { claimOf } from "../picture.ts";
+import { defineProblem } from "../problem.ts";
+
+/** It answers for another cluster, and clients that a load balancer sends there get that cluster's answers. */
+export const foreignNode = defineProblem({
+  name: "foreign-node",
+  severity: "critical",
+  says: "{node} belongs to another cluster than {cluster}: clients that reach it are refused, or get other secrets.",
+  helps:
+    "Take {node} out of the load balancer. Was it initialised by mistake instead of joined? See that nothing needed was written to it, stop it, empty its data directory and let it join {cluster}. Is only its address in sealwatch's configuration wrong? Correct that.",
+  explains: ["quorum-at-risk"],
+  alert: "VaultForeignNode",
+  settlesMs: 60_000,
+  find: ({ nodes }) =>
+    nodes.flatMap(({ name, kin, word }) =>
+      kin === "stranger" && word !== undefined ? [{ node: name, detail: `it names cluster id ${claimOf(word)}` }] : [],
+    ),
+});

@@ -1,0 +1,13 @@
+import { defineProblem } from "../problem.ts";
+
+/** sealwatch reads them all the same; other people's rules and dashboards find nothing, and stay silent. */
+export const gaugesWithHost = defineProblem({
+  name: "gauges-with-host",
+  severity: "warning",
+  says: "{node} writes its host's name into the names of its metrics: rules and dashboards that look for `vault_core_active` find nothing.",
+  helps: "Set `disable_hostname = true` in the `telemetry` stanza of every node. It counts from the next start.",
+  settlesMs: 0,
+  needs: ["gaugeNames"],
+  find: ({ gaugeNames: { leader, host } }) =>
+    host === undefined ? [] : [{ node: leader, detail: `vault_${host}_core_active` }],
+});

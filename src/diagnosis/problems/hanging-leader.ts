@@ -1,0 +1,37 @@
+import { defineProblem, type Seen } from "../problem.ts";
+import { findSilentLeader, hangsAtHealth } from "../silent-leader.ts";
+
+/** The leader hangs altogether while its heartbeats go on, so no other node stands for election. */
+export const hangingLeader = defineProblem({
+  name: "hanging-leader",
+  severity: "critical",
+  says: "{node} leads {cluster} by its heartbeats and answers no request. No other node takes over by itself.",
+  helps:
+    "Are two other nodes unsealed? Then end the process of {node} with SIGKILL: another node leads within seconds.",
+  forbids: {
+    "step-down": "{node} would never answer it",
+    remove: "{node} is silent, not lost",
+    "peers.json": "{node} hangs, and the majority is there",
+  },
+  explains: ["silent-node", "no-leader", "leader-writes-nothing", "audit-device-blocks", "requests-fail"],
+  runbook: "no-leader",
+  alert: "VaultLeaderHangs",
+  // HashiCorp's standbys believe in a lost leader for 12 s.
+  settlesMs: 30_000,
+  needs: ["leaderless"],
+  find: (seen) => {
+    const { lead, nodes } = seen;
+    if (lead.by === "itself" && hangsAtHealth(nodes, lead.node) && letsReadWait(seen))
+      return [{ node: lead.node, detail: "it says that it leads, and answers neither its health nor a read" }];
+    const silent = findSilentLeader(seen);
+    if (silent?.does !== "hangs" || lead.by !== "others") return [];
+    const { hearing, naming } = lead;
+    const detail =
+      hearing.length > 0 ? `its heartbeat is heard by ${hearing.join(", ")}` : `it is followed by ${naming.join(", ")}`;
+    return [{ node: silent.node, detail }];
+  },
+});
+
+function letsReadWait({ facts: { auditing } }: Seen): boolean {
+  return "value" in auditing && auditing.value.answer !== "answered" && auditing.value.answer !== "refused";
+}

@@ -1,0 +1,28 @@
+import { defineProblem } from "../problem.ts";
+import { findSilentLeader } from "../silent-leader.ts";
+
+/** A node that takes over answers nothing until it leads: about a second, or for ever when it cannot open an audit device. */
+export const hangingTakeover = defineProblem({
+  name: "hanging-takeover",
+  severity: "critical",
+  says: "{node} was elected to lead {cluster} and has not begun: until it does, no request is answered.",
+  helps:
+    "Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. Is it the disk of {node} alone, and are two other nodes unsealed? Then end its process with SIGKILL: another node is elected.",
+  forbids: {
+    restart: "{node} could come back sealed, and the next node would wait for the same audit device",
+    remove: "{node} is busy, not lost",
+    "peers.json": "{node} is busy, and the majority is there",
+    sighup: "{node} would wait for the audit device once more",
+  },
+  explains: ["silent-node", "no-leader"],
+  runbook: "no-leader",
+  alert: "VaultTakeoverHangs",
+  // A node that stepped down is silent too, until its requests have ended.
+  settlesMs: 60_000,
+  needs: ["leaderless"],
+  find: (seen) => {
+    const silent = findSilentLeader(seen);
+    if (silent?.does !== "takes-over" || seen.lead.by !== "others") return [];
+    return [{ node: silent.node, detail: `it is named as leader by ${seen.lead.naming.join(", ")}` }];
+  },
+});

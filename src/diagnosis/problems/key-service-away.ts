@@ -1,0 +1,21 @@
+import { formatDuration } from "../../lib/duration.ts";
+import { defineProblem } from "../problem.ts";
+
+/** Unsealed nodes hold their key in memory, so all seems well until one restarts. */
+export const keyServiceAway = defineProblem({
+  name: "key-service-away",
+  severity: "critical",
+  says: "{cluster} cannot use the key service that unseals it: its nodes go on, but one that restarts now does not come back.",
+  helps:
+    "Bring the key service back: {cluster} sees it within a minute. If the service is well, the token or the right that the seal uses has ended: try a new one, write it into the file of every node, and only then restart one standby after the other, the leader last.",
+  forbids: { restart: "a node that restarts now stays sealed, or does not start at all" },
+  forbidsAt: "every-node",
+  runbook: "kms-unavailable",
+  alert: "VaultKmsUnavailable",
+  settlesMs: 120_000,
+  needs: ["keyService"],
+  find: ({ keyService: { isUsable, lastUsedAt }, at }) => {
+    if (isUsable) return [];
+    return [lastUsedAt === undefined ? {} : { detail: `it could last use it ${formatDuration(at - lastUsedAt)} ago` }];
+  },
+});

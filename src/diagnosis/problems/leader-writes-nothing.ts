@@ -1,0 +1,32 @@
+import { formatDuration } from "../../lib/duration.ts";
+import { SLOWEST_WRITE_MS } from "../facts/writes.ts";
+import { defineProblem } from "../problem.ts";
+
+/** The leader answers reads and health, and no write comes to its end: mostly its disk hangs. */
+export const leaderWritesNothing = defineProblem({
+  name: "leader-writes-nothing",
+  severity: "critical",
+  says: "{node} leads {cluster} and answers, but no write comes to its end: its disk seems to hang. No other node takes over by itself.",
+  helps:
+    "Are two other nodes unsealed? Then end the process of {node} with SIGKILL: another node leads within seconds. Look at the disk of {node} before it comes back.",
+  forbids: {
+    "step-down": "{node} would hang as well, and no longer answer reads",
+    "peers.json": "the majority is there",
+  },
+  explains: ["audit-device-blocks", "quorum-at-risk", "requests-fail", "stalled-standby"],
+  runbook: "no-leader",
+  alert: "VaultLeaderWritesNothing",
+  settlesMs: 30_000,
+  needs: ["writes", "progress"],
+  find: ({ writes: { leader, waitingSince, begun, begunAtLastEnd, unfinished = 0, underWay }, progress, at }) => {
+    const since = progress.nodes[leader]?.standsSince;
+    // The disk may hang under the data too, while raft's log goes on.
+    if (since !== undefined && at - since >= SLOWEST_WRITE_MS && underWay !== 0)
+      return [{ node: leader, since, detail: "it does not store what raft has committed" }];
+    if (waitingSince === undefined) return [];
+    const lasted = at > waitingSince ? `, none has ended for ${formatDuration(at - waitingSince)}` : "";
+    return [
+      { node: leader, since: waitingSince, detail: `${begun - begunAtLastEnd + unfinished} writes wait${lasted}` },
+    ];
+  },
+});

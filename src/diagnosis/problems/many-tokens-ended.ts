@@ -1,0 +1,23 @@
+import { MANY_TOKENS } from "../facts/revocations.ts";
+import { defineProblem } from "../problem.ts";
+
+/** Vault ends some tens a second. Longer than this without one, and it is done. */
+const PAUSE_MS = 90_000;
+
+/** A token that is revoked takes all that it made with it, and is the last to end itself. */
+export const manyTokensEnded = defineProblem({
+  name: "many-tokens-ended",
+  severity: "warning",
+  says: "A token of {cluster} has ended, and with it the many that it made: their applications are refused.",
+  helps:
+    "Repeat nothing: Vault works it off, and the token that was revoked is the last to end. Was it stolen? `vault token revoke -mode=orphan` ends it at once. Applications that are refused must log in again.",
+  alert: "VaultManyTokensEnded",
+  settlesMs: 0,
+  needs: ["revocations"],
+  find: ({ revocations: { lately, leases }, at }) => {
+    if (lately === undefined || lately.count < MANY_TOKENS) return [];
+    const left = leases === undefined ? "" : `, ${leases} leases are left`;
+    const state = at - lately.until < PAUSE_MS ? `and it goes on${left}` : "and it has come to its end";
+    return [{ since: lately.since, detail: `${lately.count} tokens ended with it, ${state}` }];
+  },
+});

@@ -1,0 +1,60 @@
+import { hostAndPort, isSameHost } from "../../lib/raft-members.ts";
+import { viewOf } from "../lead.ts";
+import type { NodeView } from "../picture.ts";
+import { defineProblem, type Seen } from "../problem.ts";
+
+/** A node joined with another `cluster_addr` than it has now, or a second process has the same node id. */
+export const misplacedMember = defineProblem({
+  name: "misplaced-member",
+  severity: "warning",
+  says: "Raft of {cluster} looks for {node} at another address than its own: after the next change of leader, if not before, it gets no data.",
+  helps:
+    "Does another process run with the node id of {node}? Stop that one first. Then stop {node}, empty its data directory, start it and unseal it: it joins again, under its own address. Is it the leader? Then do it at a quiet hour, because another node must take over.",
+  forbids: {
+    "step-down": "{node} would get no data from the next leader",
+  },
+  forbidsAt: "every-node",
+  explains: ["cut-off-standby", "stalled-standby"],
+  runbook: "lost-peer",
+  alert: "VaultMemberMisplaced",
+  settlesMs: 60_000,
+  needs: ["members"],
+  find: (seen) => {
+    const own = ownAddresses(seen);
+    return seen.members.flatMap(({ node, address }) => {
+      const told = node === undefined ? undefined : own[node];
+      if (node === undefined || told === undefined || !isElsewhere(address, told)) return [];
+      return [{ node, detail: `raft has ${address}, the node itself ${told}` }];
+    });
+  },
+});
+
+/**
+ * Of unsealed nodes. Only the leader tells its own without a token; the others' come from `sys/ha-status`, when the token may read that. There
+ * the leader lists a node only while it hears it, so what it told last counts too.
+ */
+function ownAddresses({ nodes, lead, last }: Seen): Readonly<Record<string, string>> {
+  const leader = lead.by === "itself" ? viewOf(nodes, lead.node) : undefined;
+  const address = leader?.word?.leader?.leaderClusterAddress ?? "";
+  const told = {
+    ...last.addresses?.value.own,
+    ...(leader === undefined || address === "" ? {} : { [leader.name]: hostAndPort(address) }),
+  };
+  return Object.fromEntries(Object.entries(told).filter(([name]) => isUnsealed(viewOf(nodes, name))));
+}
+
+function isUnsealed(node: NodeView | undefined): boolean {
+  return node?.word?.state === "active" || node?.word?.state === "standby";
+}
+
+/** A name and an IP address may be the same place. */
+function isElsewhere(listed: string, own: string): boolean {
+  const [left, right] = [listed, own].map((address) => URL.parse(`https://${address}`));
+  if (left == null || right == null) return false;
+  if (left.port !== right.port) return true;
+  return !isSameHost(left.hostname, right.hostname) && isIp(left.hostname) === isIp(right.hostname);
+}
+
+function isIp(host: string): boolean {
+  return /^\[|^[\d.]+$/u.test(host);
+}

@@ -1,0 +1,19 @@
+import { defineProblem } from "../problem.ts";
+
+/** During an upgrade it is as it should be. */
+export const mixedVersions = defineProblem({
+  name: "mixed-versions",
+  severity: "warning",
+  says: "The nodes of {cluster} run different versions: that is right during an upgrade, and not for days.",
+  helps: "Finish the upgrade: the standbys first, one at a time, and the leader last.",
+  runbook: "upgrade",
+  alert: "VaultVersionsDiffer",
+  settlesMs: 24 * 3_600_000,
+  find: ({ nodes }) => {
+    const told = nodes.flatMap(({ name, kin, word }) =>
+      kin === "stranger" || word === undefined || word.version === "" ? [] : [{ name, version: word.version }],
+    );
+    if (new Set(told.map(({ version }) => version)).size < 2) return [];
+    return [{ detail: told.map(({ name, version }) => `${name} ${version}`).join(", ") }];
+  },
+});

@@ -1,0 +1,20 @@
+import { defineProblem } from "../problem.ts";
+
+/** What cannot be written down is not done: not even taking the device away. */
+export const noAuditDeviceWrites = defineProblem({
+  name: "no-audit-device-writes",
+  severity: "critical",
+  says: "{node} can write to no audit device, so {cluster} refuses every request.",
+  helps:
+    "Make room on its disk, or bring back what reads its pipe or socket: {node} then goes on by itself. Is it the disk of {node} alone, and are two other nodes unsealed and well? Then end its process: another node leads within seconds.",
+  forbids: {
+    sighup: "it does not help, and when a device blocks only SIGKILL ends {node} after it",
+    "step-down": "{node} refuses that too, since it cannot write it down",
+  },
+  explains: ["audit-device-fails", "audit-device-left-out", "requests-fail"],
+  runbook: "audit-device-failure",
+  alert: "VaultAuditBlocked",
+  settlesMs: 30_000,
+  needs: ["auditing"],
+  find: ({ auditing: { leader, answer } }) => (answer === "refused" ? [{ node: leader }] : []),
+});

@@ -1,0 +1,21 @@
+import { defineProblem } from "../problem.ts";
+import { findSilentLeader } from "../silent-leader.ts";
+
+/** Nothing else is known to be the cause: a cause of its own hides this one. */
+export const noLeader = defineProblem({
+  name: "no-leader",
+  severity: "critical",
+  says: "No node leads {cluster}: it answers no request.",
+  helps:
+    "Start the runbook: it tells sealed nodes, a lost majority and a node that still takes over apart. Restart nothing that is unsealed.",
+  runbook: "no-leader",
+  alert: "VaultNoActiveNode",
+  settlesMs: 60_000,
+  needs: ["leaderless"],
+  find: (seen) => {
+    if (seen.lead.by === "nobody") return [{}];
+    const silent = findSilentLeader(seen);
+    if (silent?.does !== "may-be-dead") return [];
+    return [{ detail: `${silent.node} led last and answers nothing, and too few others are left to elect another` }];
+  },
+});

@@ -1,0 +1,17 @@
+import { isLed } from "../lead.ts";
+import { defineProblem } from "../problem.ts";
+
+/** Vault as it is installed has no `telemetry` stanza. Much can then only be unknown. */
+export const noTelemetry = defineProblem({
+  name: "no-telemetry",
+  severity: "warning",
+  says: "{node} has its metrics switched off, so sealwatch cannot see whether writes, leases, limits and audit devices of {cluster} are well.",
+  helps:
+    "Add a `telemetry` stanza with `prometheus_retention_time` (24 hours) and `disable_hostname` to the file of every node, and restart one after the other, the leader last.",
+  alert: "VaultTelemetryOff",
+  settlesMs: 0,
+  find: ({ facts, lead }) => {
+    const isOff = Object.values(facts).some((fact) => "untold" in fact && fact.untold.reason === "disabled");
+    return isOff && isLed(lead) ? [{ node: lead.node }] : [];
+  },
+});

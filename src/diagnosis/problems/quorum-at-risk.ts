@@ -1,0 +1,49 @@
+import { margin } from "../../lib/quorum.ts";
+import type { Facts } from "../facts/index.ts";
+import type { Member } from "../facts/members.ts";
+import { defineProblem, type Seen } from "../problem.ts";
+
+/** One more lost voter stops the cluster. One or two voters never have one to spare: that is `too-few-voters`, or no incident. */
+export const quorumAtRisk = defineProblem({
+  name: "quorum-at-risk",
+  severity: "critical",
+  says: "{cluster} still serves, and stops if it loses one more voter.",
+  helps:
+    "Stop every planned restart and upgrade of it. Bring back the node that is lost, with its data; remove it from raft only when its machine is gone for good.",
+  forbids: { restart: "{cluster} stops while one more node is away" },
+  forbidsAt: "others",
+  explains: ["silent-node", "stopped-node", "unreached-node"],
+  runbook: "lost-peer",
+  alert: "VaultQuorumAtRisk",
+  settlesMs: 120_000,
+  needs: ["members", "progress"],
+  find: (seen) => {
+    const voters = seen.members.filter(({ voter }) => voter);
+    const lost = voters.filter((member) => isLost(member, seen));
+    const healthy = voters.length - lost.length;
+    if (voters.length < 3) return [];
+    if (margin({ voters: voters.length, healthy }) > 0) return [];
+    const detail = `${healthy} of ${voters.length} voters are healthy, and ${seen.expectedNodes} nodes are expected`;
+    const names = lost.flatMap(({ node }) => node ?? []);
+    if (names.length > 0) return names.map((node) => ({ node, detail }));
+    // `lost-peer` takes configured nodes only.
+    return [{ detail: `${detail}; lost is ${lost.map(({ id }) => id).join(", ")}`, runbook: "diagnose" }];
+  },
+});
+
+/** Autopilot hears of a standby every 5 s, and looks every 10 s. */
+const UNHEARD_MS = 30_000;
+
+/**
+ * What an unsealed node tells of its index is surer than autopilot, which goes by reports that may fail or come late. Where nothing is written,
+ * the index tells nothing.
+ */
+function isLost(
+  { node, healthy, lastContactMs = 0 }: Member,
+  { progress, at }: Seen & Pick<Facts, "progress">,
+): boolean {
+  const own = node === undefined ? undefined : progress.nodes[node];
+  if (own === undefined) return healthy !== true;
+  const isUnheard = healthy === false && lastContactMs > UNHEARD_MS;
+  return own.standsSince !== undefined || (isUnheard && at - (own.movedAt ?? 0) > UNHEARD_MS);
+}

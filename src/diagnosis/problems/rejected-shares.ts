@@ -1,0 +1,22 @@
+import { defineProblem } from "../problem.ts";
+
+/** After the last share Vault tries the key, and begins to count anew when it does not fit. */
+export const rejectedShares = defineProblem({
+  name: "rejected-shares",
+  severity: "warning",
+  says: "Enough key shares were entered at {node} of {cluster}, and it is still sealed: they seem not to fit.",
+  helps:
+    "Did somebody begin anew, or restart the node, just then? Then go on. If not, entering the same shares again changes nothing. Was a snapshot restored? Restart {node}, which is sealed anyway, and use the key shares of the cluster that the snapshot is from.",
+  runbook: "sealed-node",
+  alert: "VaultKeySharesRejected",
+  settlesMs: 0,
+  needs: ["shares"],
+  find: ({ shares, at }) =>
+    Object.entries(shares).flatMap(([node, { fellBackAt, needed }]) =>
+      fellBackAt === undefined || at - fellBackAt > LASTS_MS
+        ? []
+        : [{ node, since: fellBackAt, detail: `the count fell back to 0 of ${needed}` }],
+    ),
+});
+
+const LASTS_MS = 30 * 60_000;

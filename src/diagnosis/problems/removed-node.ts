@@ -1,0 +1,29 @@
+import { memberOf } from "../membership.ts";
+import { defineProblem } from "../problem.ts";
+
+/** Raft does not count it any more: by hand, or because autopilot removes dead nodes (`cleanup_dead_servers`). */
+export const removedNode = defineProblem({
+  name: "removed-node",
+  severity: "warning",
+  says: "{node} was removed from {cluster}: no key share unseals it.",
+  helps:
+    "Shall it come back? Stop it, empty its data directory, start it and unseal it: it joins as a new node. If not, stop it and take it out of sealwatch's configuration.",
+  forbids: { unseal: "{node} was removed, and Vault refuses every key share" },
+  runbook: "sealed-node",
+  alert: "VaultNodeRemoved",
+  settlesMs: 60_000,
+  find: (seen) =>
+    seen.nodes.flatMap(({ name, word }) => {
+      if (word?.state !== "removed") return [];
+      // It read in an old piece of the log that it is no member.
+      const isListed = memberOf(seen, name) !== undefined;
+      return [
+        isListed
+          ? {
+              node: name,
+              detail: "the leader lists it: it was too slow while it joined, so give it more processor time",
+            }
+          : { node: name },
+      ];
+    }),
+});

@@ -1,0 +1,20 @@
+import { defineProblem } from "../problem.ts";
+
+/** Limits count by address, and refuse what tells of the cluster, too: without leader, members and metrics it looks lost. */
+export const requestLimit = defineProblem({
+  name: "request-limit",
+  severity: "warning",
+  says: "A request limit of {cluster} refuses sealwatch, and all who come from the same address. That is no failure of its nodes.",
+  helps:
+    "Raise the limit from another address: read `sys/quotas/rate-limit/NAME` first and write back all of its fields, because those that are missing are lost. Or exempt what sealwatch reads: `rate_limit_exempt_paths` in `sys/quotas/config`.",
+  alert: "VaultRequestLimit",
+  settlesMs: 60_000,
+  find: ({ nodes, last }) => {
+    const refusing = nodes.filter(({ refusals }) => refusals.some(({ reason }) => reason === "rate-limited"));
+    if (refusing.length === 0) return [];
+    const { names = [], lately = {} } = last.limits?.value ?? {};
+    const suspects = names.length > 1 ? Object.keys(lately) : names;
+    const which = suspects.length === 0 ? "" : `it is ${suspects.join(" or ")}, `;
+    return [{ detail: `${which}at ${refusing.map(({ name }) => name).join(", ")}` }];
+  },
+});

@@ -1,0 +1,21 @@
+import { FEWEST_ERRORS } from "../facts/answers.ts";
+import { defineProblem } from "../problem.ts";
+
+const LEAST_SHARE = 0.02;
+
+/** Health and old tokens may be well meanwhile, as when only first logins fail. */
+export const requestsFail = defineProblem({
+  name: "requests-fail",
+  severity: "warning",
+  says: "{node} leads {cluster} and answers many requests with a server error.",
+  helps: "Look for `error` in the audit log of {node}: it names the path and the cause of each.",
+  alert: "VaultRequestsFail",
+  settlesMs: 120_000,
+  needs: ["answers"],
+  find: ({ answers: { leader, now, from } }) => {
+    const failed = now.failed - from.failed;
+    const share = failed / (now.all - from.all);
+    if (failed < FEWEST_ERRORS || share < LEAST_SHARE) return [];
+    return [{ node: leader, detail: `${Math.round(share * 100)} % of the last ${now.all - from.all}` }];
+  },
+});

@@ -1,0 +1,30 @@
+import { isUnlisted } from "../membership.ts";
+import type { Word } from "../picture.ts";
+import { defineProblem } from "../problem.ts";
+
+/** It has its data, and needs key shares or its key service to use it. */
+export const sealedNode = defineProblem({
+  name: "sealed-node",
+  severity: "critical",
+  says: "{node} of {cluster} is sealed: it serves no request and cannot take over.",
+  helps:
+    "Start the runbook before you restart anything. With key shares, their holders enter them at {node}; with auto-unseal the cause is mostly the key service.",
+  explains: ["quorum-at-risk"],
+  runbook: "sealed-node",
+  alert: "VaultNodeSealed",
+  settlesMs: 60_000,
+  find: (seen) =>
+    seen.nodes.flatMap(({ name, word }) => {
+      if (word?.state !== "sealed") return [];
+      // One that joins is listed only after it was unsealed. So is one that was removed while its process ended: it does not know of it.
+      const joins = isUnlisted(seen, name) ? "; the leader does not list it, so it joins anew or was removed" : "";
+      return [{ node: name, detail: `${describeSeal(word)}${joins}` }];
+    }),
+});
+
+function describeSeal({ seal }: Word): string {
+  if (seal === undefined) return "it does not tell its seal";
+  return seal.type === "shamir"
+    ? `${seal.progress} of ${seal.threshold} key shares entered`
+    : `auto-unseal by ${seal.type}`;
+}

@@ -1,0 +1,25 @@
+import { claimOf } from "../picture.ts";
+import { defineProblem } from "../problem.ts";
+
+/** The nodes name different cluster ids, and neither a majority nor a known id tells which is ours. */
+export const severalClusters = defineProblem({
+  name: "several-clusters",
+  severity: "critical",
+  says: "The nodes of {cluster} are several clusters instead of one, and nothing tells which of them is {cluster}.",
+  helps:
+    "Nodes were probably initialised one by one instead of joined. Keep the one that has your data; stop the others, empty their data directories and let them join it. To have sealwatch know the right one at once, set clusters[].clusterId to its id.",
+  forbids: {
+    "step-down": "it is not known which node leads {cluster}",
+    remove: "it is not known which node has the data",
+    "peers.json": "the nodes do not have the same data",
+  },
+  explains: ["no-leader", "two-leaders"],
+  alert: "VaultSeveralClusters",
+  settlesMs: 60_000,
+  find: ({ nodes }) => {
+    const disputed = nodes.flatMap(({ name, kin, word }) =>
+      kin === "disputed" && word !== undefined ? [`${name} is of ${claimOf(word)}`] : [],
+    );
+    return disputed.length === 0 ? [] : [{ detail: disputed.join(", ") }];
+  },
+});

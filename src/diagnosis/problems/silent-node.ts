@@ -1,0 +1,14 @@
+import { defineProblem } from "../problem.ts";
+
+/** It takes connections and says nothing. */
+export const silentNode = defineProblem({
+  name: "silent-node",
+  severity: "warning",
+  says: "{node} of {cluster} takes connections and does not answer: it is busy or hangs, and still has its data.",
+  helps: "Look at its log, its disk and its processor. Do not remove it.",
+  forbids: { remove: "{node} is silent, not lost", "peers.json": "{node} is silent, not lost" },
+  runbook: "lost-peer",
+  alert: "VaultNodeUnreachable",
+  settlesMs: 300_000,
+  find: ({ nodes }) => nodes.flatMap(({ name, contact }) => (contact === "silent" ? [{ node: name }] : [])),
+});

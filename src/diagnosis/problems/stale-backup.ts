@@ -1,0 +1,32 @@
+import { formatDuration } from "../../lib/duration.ts";
+import type { BackupPlace } from "../facts/backups.ts";
+import { defineProblem } from "../problem.ts";
+
+/** As the alert: one that is missed is made up for by the next. */
+const MISSED = 2;
+
+/** A place that cannot be listed counts too: there may be none. */
+export const staleBackup = defineProblem({
+  name: "stale-backup",
+  severity: "warning",
+  says: "{cluster} has no recent backup: what was written since the last one is lost when its storage is.",
+  helps:
+    "Look at the job that makes the backups and at its last output, then at whether sealwatch can list the place where they land.",
+  runbook: "stale-backup",
+  alert: "VaultBackupStale",
+  settlesMs: 900_000,
+  needs: ["backups"],
+  find: ({ backups, at }) => {
+    const details = backups.flatMap((place) => whyStale(place, at) ?? []);
+    return details.length === 0 ? [] : [{ detail: details.join("; ") }];
+  },
+});
+
+function whyStale({ destination, intervalMs, found }: BackupPlace, at: number): string | undefined {
+  if (found === undefined) return undefined;
+  if ("why" in found) return `${destination} cannot be listed`;
+  if (found.newestAt === undefined) return `there is none at ${destination}`;
+  // One from the future would be the newest until then, whatever came after it.
+  const age = Math.abs(at - found.newestAt);
+  return age <= MISSED * intervalMs ? undefined : `the last one at ${destination} is ${formatDuration(age)} old`;
+}

@@ -1,0 +1,20 @@
+import { isUnlisted } from "../membership.ts";
+import { defineProblem } from "../problem.ts";
+
+/** OpenBao does not seal a node that was removed, and its standbys answer reads themselves. */
+export const staleNode = defineProblem({
+  name: "stale-node",
+  severity: "critical",
+  says: "{node} was removed from {cluster} and still answers reads, with the secrets of that time.",
+  helps:
+    "Stop {node} at once, or take it out of the load balancer. If it is to come back, empty its data directory before it starts: it joins as a new node.",
+  explains: ["stalled-standby"],
+  alert: "VaultNodeServesOldSecrets",
+  settlesMs: 30_000,
+  find: (seen) =>
+    seen.nodes.flatMap(({ name, word }) =>
+      word?.state === "standby" && word.health?.hasVaultOnlyKeys === false && isUnlisted(seen, name)
+        ? [{ node: name }]
+        : [],
+    ),
+});

@@ -1,0 +1,26 @@
+import { defineProblem } from "../problem.ts";
+
+/** Its index does not move while the leader's does. */
+export const stalledStandby = defineProblem({
+  name: "stalled-standby",
+  severity: "warning",
+  says: "{node} of {cluster} gets no new data, although the leader writes.",
+  helps:
+    "Look at the disk and the log of {node}, and whether it and the leader reach each other's cluster port (8201). Does it copy a large snapshot from the leader? Its log says so: then let it finish.",
+  runbook: "lost-peer",
+  alert: "VaultStandbyStalled",
+  settlesMs: 300_000,
+  needs: ["progress"],
+  find: ({ progress: { nodes, leaderIndex } }) =>
+    Object.entries(nodes).flatMap(([node, { index, standsSince }]) =>
+      standsSince === undefined
+        ? []
+        : [
+            {
+              node,
+              since: standsSince,
+              detail: `it stands at index ${index}, the leader is at ${leaderIndex ?? "an unknown one"}`,
+            },
+          ],
+    ),
+});

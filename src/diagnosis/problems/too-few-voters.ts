@@ -1,0 +1,23 @@
+import { defineProblem } from "../problem.ts";
+
+/** Fewer voters have none to spare. */
+const FEWEST = 3;
+
+/** A member was removed, and no other took its place. A cluster that is meant to have one or two nodes is no incident. */
+export const tooFewVoters = defineProblem({
+  name: "too-few-voters",
+  severity: "critical",
+  says: "{cluster} has fewer voters than it should, and stops if it loses one.",
+  helps:
+    "Stop every planned restart and upgrade of it. Let a node join in place of the one that was removed: start it with an empty data directory, and unseal it.",
+  forbids: { restart: "{cluster} stops while one of its voters is away" },
+  alert: "VaultTooFewVoters",
+  // The time in which a node is replaced.
+  settlesMs: 900_000,
+  needs: ["members"],
+  find: ({ members, expectedNodes }) => {
+    const voters = members.filter(({ voter }) => voter).map(({ id, node }) => node ?? id);
+    if (voters.length === 0 || voters.length >= FEWEST || expectedNodes < FEWEST) return [];
+    return [{ detail: `${expectedNodes} nodes are expected; with a vote: ${voters.join(", ")}` }];
+  },
+});

@@ -1,0 +1,20 @@
+import { defineProblem } from "../problem.ts";
+
+/** An old leader gives up within seconds. Two that last have each a raft of their own. */
+export const twoLeaders = defineProblem({
+  name: "two-leaders",
+  severity: "critical",
+  says: "Several nodes lead {cluster} at the same time: what is written to one, the others do not get.",
+  helps:
+    "They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer, stop them, empty their data directories and let them join again.",
+  forbids: {
+    "step-down": "the nodes do not follow one leader",
+    remove: "it is not known which side has the data that is needed",
+    "peers.json": "it would hide what was written on the other side",
+  },
+  explains: ["cut-off-standby", "misplaced-member", "quorum-at-risk", "stalled-standby", "too-few-voters"],
+  alert: "VaultTwoLeaders",
+  settlesMs: 60_000,
+  find: ({ lead }) =>
+    lead.by === "itself" && lead.rivals.length > 0 ? [{ detail: [lead.node, ...lead.rivals].join(", ") }] : [],
+});

@@ -1,0 +1,40 @@
+import { parseVersion } from "../../lib/compare-versions.ts";
+import type { Word } from "../picture.ts";
+import { defineProblem } from "../problem.ts";
+
+/** The day on which this table was true: afterwards more lines may have ended, and newer ones are not in it. */
+const AS_OF = "2026-12-22";
+
+/** The oldest line that gets fixes, and older ones that customers of Enterprise still get them for. */
+const FIXES = {
+  vault: { from: [2, 2], enterprise: { "1.19": "2027-04-30", "1.21": "2027-04-30" } },
+  openbao: { from: [2, 6], enterprise: {} },
+} as const;
+
+/** Holes in the server are not mended any more. It wakes nobody and has no alert: it is true for months. */
+export const unfixedVersion = defineProblem({
+  name: "unfixed-version",
+  severity: "warning",
+  says: "{cluster} runs a version that gets no security fixes any more.",
+  helps: "Plan an upgrade to the newest version; the runbook carries it out node by node.",
+  runbook: "upgrade",
+  settlesMs: 0,
+  find: ({ nodes, at }) => {
+    const versions = nodes.flatMap(({ kin, word }) =>
+      kin !== "stranger" && word !== undefined && isUnfixed(word, at) ? [word.version] : [],
+    );
+    return versions.length === 0 ? [] : [{ detail: `${[...new Set(versions)].join(", ")}, as of ${AS_OF}` }];
+  },
+});
+
+function isUnfixed({ version: text, health }: Word, at: number): boolean {
+  const version = parseVersion(text);
+  if (version === undefined || health === undefined) return false;
+  const { from, enterprise } = health.hasVaultOnlyKeys ? FIXES.vault : FIXES.openbao;
+  const [major, minor] = version.numbers;
+  if (major > from[0] || (major === from[0] && minor >= from[1])) return false;
+  const until = health.enterprise
+    ? Object.entries(enterprise).find(([line]) => line === `${major}.${minor}`)?.[1]
+    : undefined;
+  return until === undefined || at > Date.parse(until);
+}

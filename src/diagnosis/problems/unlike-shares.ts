@@ -1,0 +1,23 @@
+import { defineProblem } from "../problem.ts";
+
+/** Nodes of one cluster store the same rule for their key shares. */
+export const unlikeShares = defineProblem({
+  name: "unlike-shares",
+  severity: "warning",
+  says: "Nodes of {cluster} ask for different numbers of key shares: they do not have the same data.",
+  helps:
+    "Was a snapshot of another cluster restored? Restart the sealed nodes that still ask for the old number, and unseal them with the key shares of the cluster that the snapshot is from.",
+  alert: "VaultKeySharesDiffer",
+  settlesMs: 60_000,
+  find: ({ nodes }) => {
+    const told = nodes.flatMap(({ name, kin, word }) => {
+      const { seal } = word ?? {};
+      if (kin === "stranger" || seal?.type !== "shamir" || seal.threshold === 0) return [];
+      return [{ name, sealed: seal.sealed, rule: `${seal.threshold} of ${seal.shares}` }];
+    });
+    // An unsealed standby may repeat what was true before the key shares were renewed.
+    const rules = new Set(told.map(({ rule }) => rule));
+    if (rules.size < 2 || told.every(({ sealed }) => !sealed)) return [];
+    return [{ detail: told.map(({ name, rule }) => `${name} ${rule}`).join(", ") }];
+  },
+});

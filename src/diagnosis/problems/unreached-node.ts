@@ -1,0 +1,15 @@
+import { defineProblem } from "../problem.ts";
+
+/** No connection comes about: its machine is gone, or only the way to it. */
+export const unreachedNode = defineProblem({
+  name: "unreached-node",
+  severity: "warning",
+  says: "sealwatch cannot connect to {node} of {cluster}: its machine is down, or the way to it.",
+  helps:
+    "Look whether its machine runs. If it does, look at the network, the firewall and the name between sealwatch and {node}.",
+  runbook: "lost-peer",
+  alert: "VaultNodeUnreachable",
+  settlesMs: 300_000,
+  find: ({ nodes }) =>
+    nodes.flatMap((node) => (node.contact === "unreached" ? [{ node: node.name, detail: node.why.message }] : [])),
+});

@@ -1,0 +1,33 @@
+import { findElectors } from "../electors.ts";
+import { viewOf } from "../lead.ts";
+import { defineProblem } from "../problem.ts";
+
+/** A standby that got new data within this time has a leader. */
+const LATELY_MS = 30_000;
+
+/** Too few nodes answer to say that there is no leader, and none of them hears one. */
+export const unseenLeader = defineProblem({
+  name: "unseen-leader",
+  severity: "critical",
+  says: "It is not known whether {cluster} has a leader: too few of its nodes answer sealwatch.",
+  helps:
+    "Ask each node from another machine: `vault status -address=…`. If one says that it is active, mend the way from sealwatch to the nodes. If none answers there either, bring back the nodes with the data that they have.",
+  runbook: "no-leader",
+  alert: "VaultNoActiveNode",
+  settlesMs: 60_000,
+  needs: ["progress"],
+  find: (seen) => {
+    const { lead, nodes, progress, at } = seen;
+    if (lead.by === "unknown") return [{}];
+    if (lead.by !== "others" || lead.hearing.length > 0) return [];
+    const contact = viewOf(nodes, lead.node)?.contact;
+    if (contact === "silent") return [];
+    const naming = lead.naming.join(", ");
+    if (lead.naming.every((name) => viewOf(nodes, name)?.word?.health?.haConnectionHealthy === false))
+      return [{ detail: `${naming} do not hear ${lead.node}, which refuses sealwatch` }];
+    // Standbys go on naming a dead leader, for which a proxy may answer. Enough of them would have elected another.
+    if (contact === "refuses-us" && lead.naming.length >= findElectors(seen).needed) return [];
+    const getsData = (name: string): boolean => at - (progress.nodes[name]?.movedAt ?? 0) < LATELY_MS;
+    return lead.naming.some(getsData) ? [] : [{ detail: `${lead.node} cannot be asked, and is named by ${naming}` }];
+  },
+});

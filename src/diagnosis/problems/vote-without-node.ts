@@ -1,0 +1,17 @@
+import { defineProblem } from "../problem.ts";
+
+/** Mostly a machine that was replaced: its successor joined, and the old member was never removed. */
+export const voteWithoutNode = defineProblem({
+  name: "vote-without-node",
+  severity: "warning",
+  says: "Raft of {cluster} counts the vote of a member that does not answer and is no configured node.",
+  helps:
+    "Is its machine gone for good? Remove the member from raft: `vault operator raft remove-peer ID`, on OpenBao `bao …`. If not, bring it back, and name it in clusters[].nodes.",
+  alert: "VaultVoteWithoutNode",
+  settlesMs: 300_000,
+  needs: ["members"],
+  find: ({ members }) => {
+    const lost = members.filter(({ node, voter, healthy }) => node === undefined && voter && healthy !== true);
+    return lost.length === 0 ? [] : [{ detail: lost.map(({ id, address }) => `${id} at ${address}`).join(", ") }];
+  },
+});

@@ -1,0 +1,43 @@
+import { describe, expect, it } from "@jest/globals";
+import { createDiagnosis, createDiagnosisMemory } from "../../src/diagnosis/diagnosis.ts";
+import { nameAddresses } from "../../src/diagnosis/facts/addresses.ts";
+import { createReads } from "../../src/exporter/collect.ts";
+import { fakeCluster, NOW } from "../exporter/fake-cluster.ts";
+import { seen } from "./seen.ts";
+
+describe("the nodes' own cluster addresses", () => {
+  it("are asked for again after ten minutes, or when raft has a node elsewhere", async () => {
+    const cluster = fakeCluster({
+      nodes: [
+        { name: "vault-0", state: "active" },
+        { name: "vault-1", state: "standby" },
+      ],
+      answers: {
+        "sys/ha-status": {
+          data: {
+            nodes: ["vault-0", "vault-1"].map((name) => ({
+              api_address: `https://${name}:8200`,
+              cluster_address: `https://${name}:8201`,
+            })),
+          },
+        },
+      },
+    });
+    const diagnosis = createDiagnosis(createDiagnosisMemory());
+    const asked = async (minute: number): Promise<boolean> => {
+      cluster.calls.length = 0;
+      const clock = { now: () => NOW + minute * 60_000 };
+      const { signal } = new AbortController();
+      await diagnosis.look(createReads(cluster, { clock, signal, timeoutMs: 5000, native: [] }));
+      return cluster.calls.some(({ path }) => path === "sys/ha-status");
+    };
+
+    expect([await asked(0), await asked(1), await asked(9), await asked(10)]).toEqual([true, false, false, true]);
+  });
+
+  it("are found by the nodes' hosts where each names its API by the address of its pod", () => {
+    const told = [{ apiAddress: "https://10.0.0.7:8200", clusterAddress: "https://vault-1.vault-internal:8201" }];
+
+    expect(nameAddresses(seen().nodes, told)).toEqual({ "vault-1": "vault-1.vault-internal:8201" });
+  });
+});

@@ -1,0 +1,77 @@
+import { describe, expect, it } from "@jest/globals";
+import { createDiagnosis, createDiagnosisMemory, DIAGNOSIS_NATIVE } from "../../src/diagnosis/diagnosis.ts";
+import type { Memory } from "../../src/diagnosis/judge.ts";
+import { defineProblem } from "../../src/diagnosis/problem.ts";
+import { createReads } from "../../src/exporter/collect.ts";
+import { fakeCluster, NOW, type FakeClusterOptions } from "../exporter/fake-cluster.ts";
+
+/** Is there when writes wait. */
+const waits = defineProblem({
+  name: "waits",
+  severity: "critical",
+  says: "Writes wait on {node}.",
+  helps: "Help them.",
+  alert: "VaultWaits",
+  settlesMs: 0,
+  needs: ["writes"],
+  find: ({ writes }) => (writes.waitingSince === undefined ? [] : [{ node: writes.leader }]),
+});
+
+/** What the leader's metrics say of writes. */
+function metricsOf(begun: number, { underWay, endedJustNow }: { underWay: number; endedJustNow: boolean }): string {
+  return `vault_core_in_flight_requests ${underWay}
+vault_raft_apply ${begun}
+vault_raft_commitTime{quantile="0.5"} ${endedJustNow ? 5 : "NaN"}
+vault_raft_commitTime_count 7
+`;
+}
+
+/** Looks at a cluster so many seconds after `NOW`. */
+function createLook(memory = createDiagnosisMemory()) {
+  const diagnosis = createDiagnosis(memory, [waits]);
+  return async (metrics: string, seconds = 0, nodes: FakeClusterOptions["nodes"] = LED) => {
+    const clock = { now: () => NOW + seconds * 1000 };
+    const { signal } = new AbortController();
+    const reads = { clock, signal, timeoutMs: 5000, native: DIAGNOSIS_NATIVE };
+    return await diagnosis.look(createReads(fakeCluster({ nodes, metrics }), reads));
+  };
+}
+
+const LED = [
+  { name: "vault-0", state: "active" },
+  { name: "vault-1", state: "standby" },
+] as const;
+
+describe("one look", () => {
+  it.each([
+    { name: "a write ended just now", underWay: 3, endedJustNow: true, isKnown: true },
+    { name: "no request is under way", underWay: 0, endedJustNow: false, isKnown: true },
+    { name: "requests are under way, and none was seen to end", underWay: 3, endedJustNow: false, isKnown: false },
+  ])("tells whether writes end when $name: $isKnown", async ({ isKnown, ...signs }) => {
+    const look = createLook();
+    const { problems, unknown } = await look(metricsOf(5, signs));
+    expect({ problems, unknown }).toMatchObject({
+      problems: [],
+      unknown: isKnown ? [] : [{ name: "waits", needsSecondLook: true }],
+    });
+    expect((await look(metricsOf(6, signs), 2)).problems).toMatchObject([{ name: "waits", node: "vault-0" }]);
+  });
+});
+
+describe("a look without the right to read the leader's metrics", () => {
+  const writes = { leader: "vault-0", begun: 6, ended: 7, begunAtLastEnd: 5, waitingSince: NOW - 90_000 };
+  const left: Memory = { at: NOW, leader: "vault-0", last: { writes: { value: writes, at: NOW } }, since: {} };
+  const DENIED = [{ name: "vault-0", state: "denied" }, LED[1]] as const;
+
+  it.each([
+    { name: "believes what the server read just now", seconds: 30, leader: "vault-0", there: ["waits"] },
+    { name: "does not believe what is older than a minute", seconds: 61, leader: "vault-0", there: [] },
+    { name: "does not believe what another leader said", seconds: 30, leader: "vault-1", there: [] },
+  ])("$name", async ({ seconds, leader, there }) => {
+    const memory = createDiagnosisMemory();
+    memory.save("prod", { ...left, leader });
+    const { problems, unknown } = await createLook(memory)("", seconds, DENIED);
+    expect(problems.map(({ name }) => name)).toEqual(there);
+    expect(unknown).toHaveLength(1 - there.length);
+  });
+});

@@ -1,0 +1,64 @@
+import { describe, expect, it } from "@jest/globals";
+import { judge } from "../../src/diagnosis/judge.ts";
+import { defineProblem } from "../../src/diagnosis/problem.ts";
+import { judged, NOW, seen } from "./seen.ts";
+
+const SAYS = {
+  severity: "warning",
+  says: "{node} of {cluster} limps",
+  helps: "Help it.",
+  alert: "VaultLimps",
+} as const;
+const limps = defineProblem({ ...SAYS, name: "limps", settlesMs: 10_000, find: () => [{ node: "vault-1" }] });
+const falls = defineProblem({
+  ...SAYS,
+  name: "falls",
+  severity: "critical",
+  settlesMs: 0,
+  explains: ["limps"],
+  forbids: { restart: "{node} would not get up" },
+  find: ({ nodes }) => nodes.filter(({ contact }) => contact === "closed").map(({ name }) => ({ node: name })),
+});
+const counts = defineProblem({ ...SAYS, name: "counts", settlesMs: 0, needs: ["writes"], find: () => [{}] });
+
+describe("judging a look", () => {
+  it("fills in the names, and remembers since when each problem is seen", () => {
+    const first = judge([limps], seen(), undefined);
+    const second = judge([limps], seen({ at: NOW + 10_000 }), first.memory);
+
+    expect(first.judgement.problems).toMatchObject([{ says: "vault-1 of prod limps", since: NOW, isSettled: false }]);
+    expect(second.judgement.problems).toMatchObject([{ since: NOW, isSettled: true }]);
+  });
+
+  it("does not take a trouble for one that lasted when nobody looked in between", () => {
+    const { memory } = judge([limps], seen(), undefined);
+    const later = (minutes: number) => judge([limps], seen({ at: NOW + minutes * 60_000 }), memory).judgement;
+
+    expect(later(15).problems).toMatchObject([{ since: NOW }]);
+    expect(later(16).problems).toMatchObject([{ since: NOW + 16 * 60_000, isSettled: false }]);
+  });
+
+  it("leaves out what is only the consequence of another at the same node", () => {
+    const at = (node: string) => judge([limps, falls], seen({ nodes: { [node]: "closed" } }), undefined).judgement;
+
+    expect(at("vault-1").problems.map(({ name }) => name)).toEqual(["falls"]);
+    expect(at("vault-1").consequences.map(({ name }) => name)).toEqual(["limps"]);
+    expect(at("vault-2").problems.map(({ name }) => name)).toEqual(["falls", "limps"]);
+  });
+
+  it("says why a remedy would do harm, with the node's name", () => {
+    const { problems } = judged({ nodes: { "vault-2": "closed" } }, { problem: falls });
+
+    expect(problems[0]?.forbids).toEqual([{ remedy: "restart", why: "vault-2 would not get up" }]);
+  });
+
+  it("calls unknown what needs a fact that was not told, and keeps since when it was there", () => {
+    const writes = { leader: "vault-0", begun: 1, ended: 1, begunAtLastEnd: 1, waitingSince: undefined };
+    const first = judge([counts], seen({ facts: { writes } }), undefined);
+    const second = judge([counts], seen({ at: NOW + 5000 }), first.memory);
+    const third = judge([counts], seen({ at: NOW + 9000, facts: { writes } }), second.memory);
+
+    expect(second.judgement).toMatchObject({ problems: [], unknown: [{ name: "counts", why: "writes was not told" }] });
+    expect(third.judgement.problems).toMatchObject([{ since: NOW }]);
+  });
+});

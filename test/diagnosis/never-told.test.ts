@@ -1,0 +1,20 @@
+import { expect, it } from "@jest/globals";
+import { createDiagnosis, DIAGNOSIS_NATIVE } from "../../src/diagnosis/diagnosis.ts";
+import { requestsFail } from "../../src/diagnosis/problems/requests-fail.ts";
+import { unknownLines } from "../../src/diagnosis/words.ts";
+import { createReads } from "../../src/exporter/collect.ts";
+import { fakeCluster } from "../exporter/fake-cluster.ts";
+import { clock } from "../exporter/scrape.ts";
+
+it.each([
+  { product: "OpenBao", hasVaultOnlyKeys: false, lines: 0 },
+  { product: "HashiCorp's Vault", hasVaultOnlyKeys: true, lines: 1 },
+])("names what $product does not tell in $lines lines: what it never tells is nothing to mend", async (its) => {
+  const { hasVaultOnlyKeys, lines } = its;
+  const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "active", health: { hasVaultOnlyKeys } }] });
+  const reads = { clock, signal: new AbortController().signal, timeoutMs: 1000, native: DIAGNOSIS_NATIVE };
+  const { unknown } = await createDiagnosis(undefined, [requestsFail]).look(createReads(cluster, reads));
+
+  expect(unknown).toMatchObject([{ name: "requests-fail" }]);
+  expect(unknownLines(unknown)).toHaveLength(lines);
+});

@@ -1,0 +1,102 @@
+import { describe, expect, it } from "@jest/globals";
+import { problems } from "../../src/actions/cluster/problems.ts";
+import { startWholeApp } from "../../src/app/app.ts";
+import { openClusters } from "../../src/app/clusters.ts";
+import { loadSettings } from "../../src/app/load-settings.ts";
+import { createLookAtCluster } from "../../src/app/look-at-cluster.ts";
+import { createSlackInsight } from "../../src/app/slack-insight.ts";
+import { systemClock as clock, systemTimers as timers } from "../../src/app/system.ts";
+import type { ReportRow } from "../../src/cli/doctor/report.ts";
+import type { StatusReport } from "../../src/cli/status/report.ts";
+import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
+import { silentLogger as logger } from "../../src/lib/logger.ts";
+import type { SimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
+import type { VaultCluster } from "../../src/vault/cluster.ts";
+import { call } from "../cli/captured-io.ts";
+import { startClusterFiles } from "../cli/cluster-files.ts";
+import { fakeBot, type } from "../slack/slash/fake-bot.ts";
+
+const TROUBLES: readonly { readonly name: string; readonly make: (cluster: SimulatedCluster) => unknown }[] = [
+  { name: "a sealed node", make: (cluster) => cluster.seal("vault-2") },
+  { name: "a node whose process does not run", make: async (cluster) => await cluster.stop("vault-2") },
+  { name: "a node that does not answer", make: (cluster) => cluster.freeze("vault-2") },
+  {
+    name: "a majority that is sealed",
+    make: (cluster) => {
+      for (const name of ["vault-1", "vault-2"]) cluster.seal(name);
+    },
+  },
+];
+
+describe("one trouble has one story", () => {
+  it.each(TROUBLES)("about $name, wherever it is told", async ({ make }) => {
+    await using files = await startClusterFiles({ listen: "127.0.0.1:0" });
+    await make(files.cluster);
+    const says = await saidByStatus(files.config);
+    expect(says.length).toBeGreaterThan(0);
+    const told = {
+      doctor: await saidByDoctor(files.config),
+      web: await saidByWeb(files.config),
+      ...(await withCluster(files.config, async (cluster) => ({
+        slack: await saidBySlack(cluster),
+        check: await saidByCheck(cluster),
+      }))),
+    };
+    for (const [place, text] of Object.entries(told))
+      expect({ place, missing: says.filter((sentence) => !text.includes(sentence)) }).toEqual({ place, missing: [] });
+  });
+});
+
+async function saidByStatus(config: string): Promise<readonly string[]> {
+  const { out } = await call(["status", "--json", "--config", config]);
+  return (JSON.parse(out) as readonly StatusReport[]).flatMap(({ problems: found }) => found.map(({ says }) => says));
+}
+
+async function saidByDoctor(config: string): Promise<string> {
+  const { out } = await call(["doctor", "--json", "--config", config]);
+  return (JSON.parse(out) as readonly ReportRow[]).map(({ seen }) => seen).join("\n");
+}
+
+async function saidByWeb(config: string): Promise<string> {
+  const loading = await loadSettings(config, {});
+  if (!loading.ok) throw new Error("the configuration is not good");
+  const app = await startWholeApp({ settings: loading.settings, env: {}, logger });
+  const page = await (await fetch(app.address)).text();
+  await app.stop();
+  return page.replaceAll("&#39;", "'").replaceAll("&quot;", '"');
+}
+
+async function saidBySlack(cluster: VaultCluster): Promise<string> {
+  const insight = createSlackInsight({
+    clusters: [cluster],
+    look: createLookAtCluster(createDiagnosis(), clock),
+    backups: [],
+    collectors: [],
+    isOn: () => false,
+    runs: { summaries: async () => [] },
+    catalog: () => new Map(),
+    clock,
+    timers,
+    logger,
+  });
+  return await type(fakeBot({ clusters: [cluster], insight }), "status prod");
+}
+
+async function saidByCheck(cluster: VaultCluster): Promise<string> {
+  const { signal } = new AbortController();
+  const services = { diagnose: createLookAtCluster(createDiagnosis(), clock) };
+  const { says } = await problems.read({ cluster, services, signal, clock }, {});
+  return says as string;
+}
+
+async function withCluster<T>(config: string, work: (cluster: VaultCluster) => Promise<T>): Promise<T> {
+  const loading = await loadSettings(config, {});
+  if (!loading.ok) throw new Error("the configuration is not good");
+  const identityMemory = { load: () => undefined, save: () => {} };
+  const clusters = openClusters(loading.settings.config.clusters, { env: {}, identityMemory, logger });
+  const [cluster] = clusters.all;
+  if (cluster === undefined) throw new Error("no cluster is configured");
+  const result = await work(cluster);
+  await clusters.close();
+  return result;
+}

@@ -1,0 +1,46 @@
+import { describe, expect, it } from "@jest/globals";
+import type { BackupPlace } from "../../../src/diagnosis/facts/backups.ts";
+import { brokenBackup } from "../../../src/diagnosis/problems/broken-backup.ts";
+import { staleBackup } from "../../../src/diagnosis/problems/stale-backup.ts";
+import { found, NOW } from "../seen.ts";
+
+const HOUR_MS = 3_600_000;
+const ago = (hours: number): number => NOW - hours * HOUR_MS;
+
+const nightly = (place: BackupPlace["found"]) => ({
+  facts: { backups: [{ destination: "nfs", intervalMs: 24 * HOUR_MS, found: place }] },
+});
+
+describe("a place where backups land", () => {
+  it.each([
+    { name: "has one of last night", place: { newestAt: ago(20), broken: [] }, stale: [] },
+    {
+      name: "has none since two days",
+      place: { newestAt: ago(50), broken: [] },
+      stale: [["", "the last one at nfs is 2d 2h old"]],
+    },
+    { name: "has none", place: { newestAt: undefined, broken: [] }, stale: [["", "there is none at nfs"]] },
+    { name: "cannot be listed", place: { why: "denied" }, stale: [["", "nfs cannot be listed"]] },
+    { name: "was not listed yet", place: undefined, stale: [] },
+  ])("that $name", ({ place, stale }) => {
+    expect(found(staleBackup, nightly(place))).toEqual(stale);
+    expect(found(brokenBackup, nightly(place))).toEqual([]);
+  });
+
+  it("that got files that are no snapshots names the newest, and the last good one", () => {
+    const broken = [
+      { name: "2.snap", modifiedMs: ago(2), flaw: "no-snapshot" },
+      { name: "1.snap", modifiedMs: ago(26), flaw: "empty" },
+    ] as const;
+
+    expect(found(brokenBackup, nightly({ newestAt: ago(50), broken }))).toEqual([
+      ["", "2.snap at nfs is some text and no snapshot; the last good one is of 2026-11-20 01:02 UTC, 2 came since"],
+    ]);
+  });
+
+  it("that gets one just now is not called broken", () => {
+    const broken = [{ name: "now.snap", modifiedMs: NOW - 60_000, flaw: "cut-off" }] as const;
+
+    expect(found(brokenBackup, nightly({ newestAt: ago(20), broken }))).toEqual([]);
+  });
+});

@@ -1,0 +1,65 @@
+import { expect, it } from "@jest/globals";
+import { failingTakeovers } from "../../../src/diagnosis/problems/failing-takeovers.ts";
+import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
+import { NOW, seen } from "../seen.ts";
+import { judge, type Memory } from "../../../src/diagnosis/judge.ts";
+
+/** Looks every 10 s at two standbys that know no leader, while raft's index is this. */
+function follow(indexes: readonly number[]) {
+  let before: Memory | undefined;
+  for (const [index, committed] of indexes.entries()) {
+    const standby = {
+      health: { haConnectionHealthy: false },
+      leader: { leaderAddress: "", raftCommittedIndex: committed },
+    };
+    const at = NOW + index * 10_000;
+    const look = seen({
+      at,
+      nodes: { "vault-0": "closed", "vault-1": standby, "vault-2": standby },
+      last: before?.last ?? {},
+    });
+    const judged = judge([failingTakeovers], look, before);
+    before = judged.memory;
+    if (index === indexes.length - 1) return judged.judgement.problems;
+  }
+  return [];
+}
+
+it("is there while raft goes on and no node leads", () => {
+  expect(follow([85, 129, 170, 210])).toMatchObject([
+    { since: NOW + 10_000, detail: "raft goes on to index 210 although no node is active" },
+  ]);
+});
+
+it("lasts through the pauses that OpenBao makes between two tries, and ends after half a minute without one", () => {
+  expect(follow([47, 124, 142, 142, 142, 145])).toMatchObject([{ since: NOW + 10_000 }]);
+  expect(follow([47, 124, 142, 142, 142, 142])).toEqual([]);
+});
+
+it("is not there without a majority, when the index stands still, nor after the first election", () => {
+  expect(follow([85, 85, 85])).toEqual([]);
+  expect(follow([85, 87, 87])).toEqual([]);
+});
+
+it.each(["refuses-us", "unreached"] as const)(
+  "is not there while OpenBao's standbys follow a leader that we cannot ask: %s",
+  (leader) => {
+    let before: Memory | undefined;
+    const told = [100, 120, 140].map((index, turn) => {
+      const standby = {
+        health: { haConnectionHealthy: undefined },
+        leader: { raftCommittedIndex: index, raftAppliedIndex: index },
+      };
+      const nodes = { "vault-0": leader, "vault-1": standby, "vault-2": standby };
+      const { judgement, memory } = judge(
+        PROBLEMS,
+        seen({ at: NOW + turn * 10_000, nodes, last: before?.last ?? {} }),
+        before,
+      );
+      before = memory;
+      return judgement.problems.filter(({ severity }) => severity === "critical");
+    });
+
+    expect(told.at(-1)).toEqual([]);
+  },
+);

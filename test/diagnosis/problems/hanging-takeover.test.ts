@@ -1,0 +1,20 @@
+import { expect, it } from "@jest/globals";
+import { hangingTakeover } from "../../../src/diagnosis/problems/hanging-takeover.ts";
+import { found, NOW } from "../seen.ts";
+
+const ledBy = (lastLeader: string) => ({
+  leaderless: {
+    value: { lastLeader, wasReplaced: false, committed: 100, isLed: true, growsSince: undefined, grewAt: NOW },
+    at: NOW,
+  },
+});
+const ALONE = { health: { statusCode: 474, haConnectionHealthy: false } };
+
+it("is there when the others name a silent node that did not lead before", () => {
+  const nodes = { "vault-0": "silent", "vault-1": "closed", "vault-2": ALONE } as const;
+
+  expect(found(hangingTakeover, { nodes, last: ledBy("vault-1") })).toEqual([
+    ["vault-0", "it is named as leader by vault-2"],
+  ]);
+  expect(found(hangingTakeover, { nodes, last: ledBy("vault-0") })).toEqual([]);
+});

@@ -1,0 +1,19 @@
+import { expect, it } from "@jest/globals";
+import { unreachableMs } from "../../../src/diagnosis/facts/key-service.ts";
+import { keyServiceAway } from "../../../src/diagnosis/problems/key-service-away.ts";
+import { found, judged, NOW } from "../seen.ts";
+
+const away = { facts: { keyService: { leader: "vault-0", isUsable: false, lastUsedAt: NOW - 95_000 } } };
+
+it("says when the key service could last be used, and lets no node be restarted", () => {
+  expect(found(keyServiceAway, away)).toEqual([["", "it could last use it 1m 35s ago"]]);
+  expect(judged(away, { problem: keyServiceAway }).problems).toMatchObject([{ forbids: [{ remedy: "restart" }] }]);
+});
+
+it("goes by the series of all seals: that of a single one tells an outage that is over", () => {
+  const name = "seal_unreachable_time";
+  const single = { name, labels: { cluster: "c", seal_wrapper_name: "transit" }, value: 92_531 };
+
+  expect(unreachableMs([single, { name, labels: { cluster: "c" }, value: 0 }])).toBe(0);
+  expect(unreachableMs([single])).toBeUndefined();
+});

@@ -1,0 +1,15 @@
+import { expect, it } from "@jest/globals";
+import { majorityLost } from "../../../src/diagnosis/problems/majority-lost.ts";
+import { found } from "../seen.ts";
+
+it("counts only nodes whose process does not run, or which have no data", () => {
+  const alone = { health: { haConnectionHealthy: false }, leader: { leaderAddress: "" } };
+
+  expect(
+    found(majorityLost, { nodes: { "vault-0": "closed", "vault-1": { state: "empty" }, "vault-2": alone } }),
+  ).toEqual([["", "needed: 2; not running, or without data: vault-0, vault-1"]]);
+  expect(found(majorityLost, { nodes: { "vault-0": "closed", "vault-1": "silent", "vault-2": alone } })).toEqual([]);
+  expect(found(majorityLost, { nodes: { "vault-0": "unreached", "vault-1": "unreached", "vault-2": alone } })).toEqual(
+    [],
+  );
+});

@@ -1,0 +1,21 @@
+import { expect, it } from "@jest/globals";
+import { manyTokensEnded } from "../../../src/diagnosis/problems/many-tokens-ended.ts";
+import { found, NOW } from "../seen.ts";
+
+const ended = (count: number, secondsAgo: number) => {
+  const lately = { count, since: NOW - 300_000, until: NOW - secondsAgo * 1000 };
+  return { facts: { revocations: { leader: "vault-0", children: 0, lately, leases: 4786 } } };
+};
+
+it("says whether Vault is still at it", () => {
+  expect(found(manyTokensEnded, ended(3214, 10))).toEqual([
+    ["", "3214 tokens ended with it, and it goes on, 4786 leases are left"],
+  ]);
+  expect(found(manyTokensEnded, ended(8000, 200))).toEqual([
+    ["", "8000 tokens ended with it, and it has come to its end"],
+  ]);
+});
+
+it("is not there for the few that a job's token takes with it", () => {
+  expect(found(manyTokensEnded, ended(40, 10))).toEqual([]);
+});

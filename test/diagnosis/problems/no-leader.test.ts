@@ -1,0 +1,26 @@
+import { expect, it } from "@jest/globals";
+import { noLeader } from "../../../src/diagnosis/problems/no-leader.ts";
+import { found, NOW } from "../seen.ts";
+
+const ALONE = { health: { statusCode: 474, haConnectionHealthy: false } };
+
+it("is there when enough nodes answer and none leads", () => {
+  expect(found(noLeader, { nodes: { "vault-0": "closed", "vault-1": ALONE, "vault-2": ALONE } })).toEqual([[""]]);
+  expect(found(noLeader, { nodes: { "vault-0": "refuses-us" } })).toEqual([]);
+});
+
+it("is there when the last leader is silent and too few others are left to elect another", () => {
+  const value = {
+    lastLeader: "vault-0",
+    wasReplaced: false,
+    committed: 100,
+    isLed: true,
+    growsSince: undefined,
+    grewAt: NOW,
+  };
+  const nodes = { "vault-0": "silent", "vault-1": "closed", "vault-2": ALONE } as const;
+
+  expect(found(noLeader, { nodes, last: { leaderless: { value, at: NOW } } })).toEqual([
+    ["", "vault-0 led last and answers nothing, and too few others are left to elect another"],
+  ]);
+});

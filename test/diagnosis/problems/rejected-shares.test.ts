@@ -1,0 +1,15 @@
+import { expect, it } from "@jest/globals";
+import { rejectedShares } from "../../../src/diagnosis/problems/rejected-shares.ts";
+import { found, NOW } from "../seen.ts";
+
+const sealed = (progress: number) =>
+  ({ nodes: { "vault-2": { state: "sealed", seal: { progress, threshold: 3 } } } }) as const;
+const before = (given: number) => ({
+  last: { shares: { value: { "vault-2": { given, needed: 3, fellBackAt: undefined } }, at: NOW - 15_000 } },
+});
+
+it("is there when the count fell back after the last share", () => {
+  expect(found(rejectedShares, { ...sealed(0), ...before(2) })).toEqual([["vault-2", "the count fell back to 0 of 3"]]);
+  expect(found(rejectedShares, { ...sealed(2), ...before(1) })).toEqual([]);
+  expect(found(rejectedShares, { ...sealed(0), ...before(1) })).toEqual([]);
+});

@@ -1,0 +1,20 @@
+import { expect, it } from "@jest/globals";
+import { sealedNode } from "../../../src/diagnosis/problems/sealed-node.ts";
+import { found, member } from "../seen.ts";
+
+const nodes = { "vault-2": { state: "sealed", seal: { progress: 1 } } } as const;
+
+it("tells how far the key shares are", () => {
+  expect(found(sealedNode, { nodes })).toEqual([["vault-2", "1 of 2 key shares entered"]]);
+  expect(found(sealedNode, { nodes: { "vault-2": { state: "sealed", seal: { type: "awskms" } } } })).toEqual([
+    ["vault-2", "auto-unseal by awskms"],
+  ]);
+});
+
+it("says when the leader does not list the node", () => {
+  const facts = { members: [member("vault-0"), member("vault-1")] };
+
+  expect(found(sealedNode, { nodes, facts })).toEqual([
+    ["vault-2", expect.stringContaining("joins anew or was removed")],
+  ]);
+});

@@ -1,0 +1,11 @@
+import { expect, it } from "@jest/globals";
+import { voteWithoutNode } from "../../../src/diagnosis/problems/vote-without-node.ts";
+import { found, member } from "../seen.ts";
+
+it("names the members that answer no one and are no node of ours", () => {
+  const old = member("vault-9", { node: undefined, healthy: false });
+
+  expect(found(voteWithoutNode, { facts: { members: [member("vault-0"), old] } })).toEqual([
+    ["", "vault-9 at vault-9:8201"],
+  ]);
+});

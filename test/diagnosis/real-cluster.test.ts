@@ -1,0 +1,101 @@
+import { execFileSync, spawn } from "node:child_process";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "@jest/globals";
+import { createLookAtCluster } from "../../src/app/look-at-cluster.ts";
+import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
+import type { Judgement } from "../../src/diagnosis/judge.ts";
+import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { createMemoryStore } from "../../src/store/memory.ts";
+import { createVaultCluster } from "../../src/vault/create-cluster.ts";
+import { openBaoForTest } from "../support/openbao.ts";
+import { describeWith } from "../support/real.ts";
+
+/** A removed node of HashiCorp's says so and serves nothing; OpenBao's goes on with its old data. */
+const REMOVED: Readonly<Record<ServerProduct, string>> = { vault: "removed-node", openbao: "stale-node" };
+
+describeWith(["vault", "openssl"], "a real HashiCorp Vault", () => troubles("vault"));
+describeWith(["openbao", "openssl"], "a real OpenBao", () => troubles("openbao"));
+
+function troubles(product: ServerProduct): void {
+  let servers: OpenBaoCluster;
+  let look: () => Promise<Judgement>;
+  const started = new AsyncDisposableStack();
+
+  beforeAll(async () => {
+    servers = started.use(await openBaoForTest({ product, nodes: 3 }));
+    const nodes = servers.nodes.map(({ name, address }) => ({ name, address }));
+    const config = { name: "prod", product: "auto", clusterId: undefined, nodes, token: { env: "TOKEN" } } as const;
+    const cluster = started.adopt(
+      createVaultCluster(
+        { ...config, tls: { caFile: servers.caFile } },
+        { identityMemory: createMemoryStore().identities, env: { TOKEN: servers.rootToken } },
+      ),
+      async ({ close }) => await close(),
+    );
+    const lookAt = createLookAtCluster(createDiagnosis(), { now: () => Date.now() });
+    look = async () => await lookAt(cluster, { signal: AbortSignal.timeout(30_000) });
+  });
+
+  afterAll(async () => {
+    await started.disposeAsync();
+  });
+
+  /** The problems that have an alert, each with its node. */
+  const namesOf = ({ problems }: Judgement): readonly string[] =>
+    problems.flatMap(({ name, node, alert }) => (alert === undefined ? [] : [[name, node ?? ""].join(" ").trim()]));
+  const untilThere = async (wanted: string): Promise<readonly string[]> =>
+    await waitFor(wanted, async () => {
+      const names = namesOf(await look());
+      return names.includes(wanted) ? names : undefined;
+    });
+  const untilWell = async (): Promise<void> => {
+    await waitFor("no problem", async () => {
+      const judgement = await look();
+      const isTold = judgement.unknown.every(({ name }) => name !== "quorum-at-risk");
+      return isTold && namesOf(judgement).length === 0 ? true : undefined;
+    });
+  };
+  const standbys = async (): Promise<readonly OpenBaoNode[]> => {
+    const active = await servers.activeNode();
+    return servers.nodes.filter(({ name }) => name !== active.name);
+  };
+
+  it("has no problem when it is well", async () => {
+    await untilWell();
+  });
+
+  it("has a node that hangs while it takes over, and leads as soon as its audit device has a reader", async () => {
+    const leader = await servers.activeNode();
+    const pipes = (await standbys()).map(({ directory }) => join(directory, "audit-file-a.log"));
+    for (const pipe of pipes) execFileSync("sh", ["-c", 'rm -f "$1" && mkfifo "$1"', "sh", pipe]);
+
+    await leader.kill();
+    const hanging = await waitFor("a node that takes over", async () => {
+      const { problems } = await look();
+      return problems.find(({ name }) => name === "hanging-takeover")?.node;
+    });
+
+    expect(hanging).not.toBe(leader.name);
+    for (const pipe of pipes)
+      started.adopt(spawn("cat", [pipe], { stdio: "ignore" }), (reader) => void reader.kill("SIGKILL"));
+    await waitFor("a leader", async () => ((await look()).lead.by === "itself" ? true : undefined));
+    await leader.start();
+    await leader.unseal();
+    await untilWell();
+  });
+
+  it("has a removed node, which joins again with an empty data directory", async () => {
+    const [node] = await standbys();
+    if (node === undefined) throw new Error("a cluster of three has a standby");
+
+    await servers.call(await servers.activeNode(), "PUT", "sys/storage/raft/remove-peer", { server_id: node.name });
+
+    expect(await untilThere(`${REMOVED[product]} ${node.name}`)).toContain("too-few-voters");
+    await node.kill();
+    await node.removeData();
+    await node.start();
+    await node.unseal();
+    await untilWell();
+  });
+}

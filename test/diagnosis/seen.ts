@@ -1,0 +1,195 @@
+import type { Dated, Told } from "../../src/diagnosis/fact.ts";
+import type { FactName, Facts } from "../../src/diagnosis/facts/index.ts";
+import { FACTS } from "../../src/diagnosis/facts/index.ts";
+import { followLeaderless } from "../../src/diagnosis/facts/leaderless.ts";
+import type { Member } from "../../src/diagnosis/facts/members.ts";
+import { followProgress } from "../../src/diagnosis/facts/progress.ts";
+import { followShares } from "../../src/diagnosis/facts/shares.ts";
+import { judge, type FoundProblem, type Judgement, type Memory } from "../../src/diagnosis/judge.ts";
+import { findLead, type Lead } from "../../src/diagnosis/lead.ts";
+import type { NodeView, Silence, Word } from "../../src/diagnosis/picture.ts";
+import type { Problem, Seen } from "../../src/diagnosis/problem.ts";
+import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
+import type { ListenerCertificate } from "../../src/vault/listener.ts";
+import type { SysHealth } from "../../src/vault/endpoints/sys-health.ts";
+import type { SysLeader } from "../../src/vault/endpoints/sys-leader.ts";
+import type { SysSealStatus } from "../../src/vault/endpoints/sys-seal-status.ts";
+
+/** When every look takes place: 2026-11-22 03:02:00 UTC. */
+export const NOW = Date.UTC(2026, 10, 22, 3, 2, 0);
+
+export const OUR_ID = "11111111-2222-3333-4444-555555555555";
+
+/** A node as a test tells it: why it is silent, or what it says other than a healthy node of its state. */
+export type NodeSketch =
+  | Silence
+  | { readonly silence: Silence; readonly view: ViewSketch }
+  | (Partial<Pick<Word, "state" | "version">> & {
+      readonly health?: Partial<SysHealth>;
+      readonly seal?: Partial<SysSealStatus>;
+      readonly leader?: Partial<SysLeader>;
+      /** Other things that are seen of it, such as its certificate. */
+      readonly view?: ViewSketch;
+    });
+
+type ViewSketch = Partial<Omit<NodeView, "contact" | "word" | "why">>;
+
+/** A certificate that is good for two months, and what differs. */
+export const certificate = (differs: Partial<ListenerCertificate> = {}): ListenerCertificate => {
+  const notAfter = differs.notAfter ?? NOW + 60 * 86_400_000;
+  const good = { notBefore: NOW - 30 * 86_400_000, chainNotAfter: notAfter, nameMismatch: false, trusted: true };
+  return { ...good, ...differs, notAfter };
+};
+
+/** What differs from three healthy nodes of HashiCorp's Vault of which vault-0 leads. */
+export type Sketch = {
+  /** By name; `vault-0`, `vault-1` and `vault-2` are there unless `only` says otherwise. */
+  readonly nodes?: Readonly<Record<string, NodeSketch>>;
+  readonly only?: readonly string[];
+  readonly lead?: Lead;
+  /** Facts that the leader tells; the others are not told. What comes from the nodes' own words always is. */
+  readonly facts?: Partial<Facts>;
+  /** What each fact was at an earlier look. */
+  readonly last?: { readonly [F in FactName]?: Dated<Facts[F]> };
+  readonly at?: number;
+  /** Default: as many as there are. */
+  readonly expectedNodes?: number;
+  readonly formerId?: string;
+};
+
+/** Makes what problems are judged by. */
+export function seen({ nodes = {}, only = ["vault-0", "vault-1", "vault-2"], ...sketch }: Sketch = {}): Seen {
+  const { facts = {}, last = {}, at = NOW } = sketch;
+  const names = [...new Set([...only, ...Object.keys(nodes)])];
+  const views = names.map((name) => nodeView(name, nodes[name] ?? {}));
+  const look = {
+    cluster: "prod",
+    at,
+    nodes: views,
+    expectedNodes: sketch.expectedNodes ?? views.length,
+    formerId: sketch.formerId,
+    lead: sketch.lead ?? findLead(views),
+  };
+  const known: Partial<Facts> = {
+    leaderless: followLeaderless(look, last.leaderless),
+    progress: followProgress(look, last.progress),
+    shares: followShares(look, last.shares),
+    ...facts,
+  };
+  const told = Object.keys(FACTS).map((name): [string, Told<unknown>] => [
+    name,
+    name in known
+      ? { value: known[name as FactName], at }
+      : { untold: { reason: "no-leader", retryable: true, message: `${name} was not told` } },
+  ]);
+  const now = Object.entries(known).map(([name, value]) => [name, { value, at }] as const);
+  return {
+    ...look,
+    facts: Object.fromEntries(told) as Seen["facts"],
+    last: { ...last, ...Object.fromEntries(now) },
+  };
+}
+
+/** Judges a sketch by every problem, or by one alone. */
+export function judged(sketch: Sketch, { problem, before }: { problem?: Problem; before?: Memory } = {}): Judgement {
+  return judge(problem === undefined ? PROBLEMS : [problem], seen(sketch), before).judgement;
+}
+
+/** What one problem finds: the nodes (or `""` for the whole cluster), each with its detail. `undefined`: it cannot say. */
+export function found(problem: Problem, sketch: Sketch = {}): readonly (readonly [string, string?])[] | undefined {
+  const { problems, consequences, unknown } = judged(sketch, { problem });
+  if (unknown.length > 0) return undefined;
+  return [...problems, ...consequences].map(({ node = "", detail }: FoundProblem) =>
+    detail === undefined ? [node] : [node, detail],
+  );
+}
+
+/** A healthy voter as the leader lists it, and what differs. */
+export function member(node: string, differs: Partial<Member> = {}): Member {
+  const place = { id: node, node, address: `${node}:8201`, leader: node === "vault-0" };
+  return { ...place, voter: true, healthy: true, lastContactMs: 1000, ...differs };
+}
+
+function nodeView(name: string, sketch: NodeSketch): NodeView {
+  const seenOfIt = {
+    name,
+    address: `https://${name}:8200`,
+    raftNodeId: name,
+    kin: "ours",
+    certificate: undefined,
+    clockSkewSeconds: 0,
+    refusals: [],
+  } as const;
+  if (typeof sketch === "string" || "silence" in sketch) {
+    const { silence, view } = typeof sketch === "string" ? { silence: sketch, view: {} } : sketch;
+    const why = { reason: "timeout", retryable: true, message: `${name} is ${silence}` } as const;
+    return { ...seenOfIt, kin: "unsaid", ...view, contact: silence, why };
+  }
+  const state = sketch.state ?? (name === "vault-0" ? "active" : "standby");
+  const version = sketch.version ?? "2.2.2";
+  const word: Word = {
+    state,
+    version,
+    health: { ...healthOf(state, version), ...sketch.health },
+    seal: { ...sealOf(state, version), ...sketch.seal },
+    leader: isUnsealed(state) ? { ...leaderOf(state), ...sketch.leader } : undefined,
+  };
+  const kin = isUnsealed(state) ? "ours" : "unsaid";
+  return { ...seenOfIt, kin, ...sketch.view, contact: "answers", word };
+}
+
+function isUnsealed(state: Word["state"]): boolean {
+  return state === "active" || state === "standby" || state === "unsealed";
+}
+
+const CODES = { active: 200, standby: 429, unsealed: 429, sealed: 503, empty: 501, removed: 530 } as const;
+
+function healthOf(state: Word["state"], version: string): SysHealth {
+  return {
+    statusCode: CODES[state],
+    initialized: state !== "empty",
+    sealed: !isUnsealed(state),
+    standby: state !== "active",
+    serverTimeSeconds: NOW / 1000,
+    version,
+    clusterName: isUnsealed(state) ? "prod" : undefined,
+    clusterId: isUnsealed(state) ? OUR_ID : undefined,
+    removedFromCluster: state === "removed",
+    haConnectionHealthy: state === "standby" ? true : undefined,
+    heartbeatAgeMs: state === "standby" ? 1000 : undefined,
+    performanceStandby: false,
+    enterprise: false,
+    hasVaultOnlyKeys: true,
+  };
+}
+
+function sealOf(state: Word["state"], version: string): SysSealStatus {
+  return {
+    type: "shamir",
+    initialized: state !== "empty",
+    sealed: !isUnsealed(state),
+    threshold: 2,
+    shares: 3,
+    progress: 0,
+    nonce: "",
+    version,
+    migration: false,
+    recoverySeal: false,
+    storageType: "raft",
+    clusterName: isUnsealed(state) ? "prod" : undefined,
+    clusterId: isUnsealed(state) ? OUR_ID : undefined,
+    removedFromCluster: state === "removed",
+  };
+}
+
+function leaderOf(state: Word["state"]): SysLeader {
+  return {
+    haEnabled: true,
+    isSelf: state === "active",
+    activeTime: state === "active" ? new Date(NOW - 3_600_000).toISOString() : undefined,
+    leaderAddress: "https://vault-0:8200",
+    leaderClusterAddress: "https://vault-0:8201",
+    raftCommittedIndex: 100,
+    raftAppliedIndex: 100,
+  };
+}

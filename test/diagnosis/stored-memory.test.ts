@@ -1,0 +1,106 @@
+import { describe, expect, it } from "@jest/globals";
+import type { Memory } from "../../src/diagnosis/judge.ts";
+import { createStoredMemory, readMemory, writeMemory } from "../../src/diagnosis/stored-memory.ts";
+import { silentLogger as logger } from "../../src/lib/logger.ts";
+import { createMemoryStore } from "../../src/store/memory.ts";
+import { createManualTime, T0 } from "../runner/manual-time.ts";
+
+const MEMBERS = { value: [], at: T0 };
+
+function memoryAt(seconds: number, since: Memory["since"] = {}): Memory {
+  return { at: T0 + seconds * 1000, last: {}, since };
+}
+
+/** A store that counts, and the memory of a program that uses it. */
+function startWorld() {
+  const time = createManualTime();
+  const { diagnoses } = createMemoryStore();
+  const saved: number[] = [];
+  const store = {
+    list: diagnoses.list,
+    save: async (cluster: string, text: string) => {
+      saved.push(readMemory(text, "1")?.at ?? 0);
+      await diagnoses.save(cluster, text);
+    },
+  };
+  const start = (version = "1") => createStoredMemory({ store, version, timers: time.timers, logger });
+  return { time, diagnoses, saved, start, memory: start() };
+}
+
+describe("what looks leave to the next ones", () => {
+  it("outlives the program", async () => {
+    const { memory, start } = startWorld();
+    const left: Memory = { at: T0, last: { members: MEMBERS }, since: { "silent-node vault-2": T0 } };
+    memory.save("prod", left);
+    await memory.flush();
+
+    const next = start();
+    expect(next.load("prod")).toBeUndefined();
+    await next.recall();
+    expect(next.load("prod")).toEqual(left);
+  });
+
+  it("is stored after the scrape, every 15 s, and sooner when the problems changed", async () => {
+    const { memory, saved, time } = startWorld();
+    memory.save("prod", memoryAt(0));
+    expect(saved).toEqual([]);
+    await time.advance(1000);
+    for (const second of [5, 10, 14]) memory.save("prod", memoryAt(second));
+    await time.advance(1000);
+    expect(saved).toEqual([T0]);
+
+    memory.save("prod", memoryAt(15));
+    await time.advance(1000);
+    memory.save("prod", memoryAt(17, { "no-leader ": T0 }));
+    await time.advance(1000);
+    memory.save("prod", memoryAt(19, { "no-leader ": T0 }));
+    await time.advance(1000);
+    expect(saved).toEqual([T0, T0 + 15_000, T0 + 17_000]);
+  });
+
+  it("knows a trouble's beginning also when a look came before the store was open", async () => {
+    const { memory, start } = startWorld();
+    memory.save("prod", { ...memoryAt(0, { "no-leader ": T0, "over ": T0 }), last: { members: MEMBERS } });
+    await memory.flush();
+
+    const next = start();
+    next.save("prod", memoryAt(60, { "no-leader ": T0 + 60_000, "new ": T0 + 60_000 }));
+    await next.recall();
+    expect(next.load("prod")).toEqual({
+      at: T0 + 60_000,
+      last: { members: MEMBERS },
+      since: { "no-leader ": T0, "new ": T0 + 60_000 },
+    });
+  });
+
+  it("goes on without a store, and stores everything when there is one", async () => {
+    const { diagnoses, time } = startWorld();
+    let isThere = false;
+    const save: typeof diagnoses.save = async (...given) => {
+      if (!isThere) throw new Error("there is no store yet");
+      await diagnoses.save(...given);
+    };
+    const memory = createStoredMemory({ store: { ...diagnoses, save }, version: "1", timers: time.timers, logger });
+    memory.save("prod", memoryAt(0));
+    await time.advance(1000);
+    expect(memory.load("prod")).toEqual(memoryAt(0));
+
+    isThere = true;
+    memory.save("prod", memoryAt(5));
+    await time.advance(1000);
+    expect(await diagnoses.list()).toEqual([{ cluster: "prod", memory: writeMemory(memoryAt(5), "1") }]);
+  });
+
+  it.each([
+    { name: "of another version", text: writeMemory(memoryAt(0), "2") },
+    { name: "of another form", text: '{"version":"1","at":"today"}' },
+    { name: "that is no JSON", text: "{" },
+  ])("takes a memory $name for none", async ({ text }) => {
+    const { memory, diagnoses } = startWorld();
+    await diagnoses.save("prod", text);
+    await diagnoses.save("staging", writeMemory(memoryAt(0), "1"));
+    await memory.recall();
+    expect(memory.load("prod")).toBeUndefined();
+    expect(memory.load("staging")).toEqual(memoryAt(0));
+  });
+});
