@@ -1,5 +1,5 @@
 import type { CollectContext } from "./collector.ts";
-import type { NodeProbe } from "./probe-nodes.ts";
+import type { NodeProbe } from "../diagnosis/probe-nodes.ts";
 
 /** ActiveProbe is the active node with what it says of itself without a token; an answer is undefined when that call failed. */
 export type ActiveProbe = Pick<NodeProbe, "node" | "health" | "seal">;

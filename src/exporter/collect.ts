@@ -1,19 +1,24 @@
 import type { Clock } from "../lib/clock.ts";
 import { toFailure, type Failure } from "../lib/failure.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
-import type { Deadline } from "./call-budget.ts";
+import type { Deadline } from "../diagnosis/call-budget.ts";
 import type { CollectContext, Collector, Family } from "./collector.ts";
 import { activeNode } from "./active-node.ts";
-import { nativeSamples } from "./native-samples.ts";
-import { probeNodes, type ProbeOptions } from "./probe-nodes.ts";
+import { nativeSamples, samplesWithin } from "./native-samples.ts";
+import type { PassthroughMemory } from "./passthrough/passthrough-memory.ts";
+import type { Reads } from "../diagnosis/reads.ts";
+import { createSharedReads, probeNodes, type ProbeOptions } from "../diagnosis/probe-nodes.ts";
+import { shareReads } from "./share-reads.ts";
 import { untilAborted } from "./until-aborted.ts";
-import { withoutStrangers } from "./without-strangers.ts";
+import { withoutStrangers } from "../diagnosis/without-strangers.ts";
 
 /** What a scrape needs: who is asked, by what, and until when its answer must be written, whatever is still missing. */
 export type CollectOptions = Deadline & {
   readonly clusters: readonly VaultCluster[];
   readonly collectors: readonly Collector[];
   readonly clock: Clock;
+  /** What earlier scrapes left, by which this one is quicker; default: nothing. */
+  readonly memory?: PassthroughMemory;
 };
 
 /** What one collector gave for one cluster; with a failure it may still have given some of its families. */
@@ -26,18 +31,41 @@ export type Outcome = {
 };
 
 /** ClusterReads is what several parts of a scrape want of one cluster: each is asked once, when the first of them wants it. */
-export type ClusterReads = Pick<CollectContext, "cluster" | "probes" | "active" | "native">;
+export type ClusterReads = Pick<
+  CollectContext,
+  "cluster" | "everyProbe" | "probes" | "active" | "native" | "slowNative"
+>;
 
 /** Creates the shared reads of one scrape, a cluster each; nobody is asked yet. */
 export function createClusterReads(options: CollectOptions): readonly ClusterReads[] {
   const names = wantedNatives(options.collectors);
-  return options.clusters.map((cluster) => {
-    const asked = { ...options, cluster };
-    const probes = onceOnly(async () => withoutStrangers(cluster, await probeNodes(asked)));
-    const active = onceOnly(async () => await activeNode({ ...asked, probes }));
-    const native = onceOnly(async () => await nativeSamples(await active(), names, options));
-    return { cluster, probes, active, native };
+  return options.clusters.map((cluster) => clusterReads(cluster, names, options));
+}
+
+function clusterReads(
+  cluster: VaultCluster,
+  names: readonly string[],
+  options: Pick<CollectOptions, "clock" | "memory" | "signal" | "timeoutMs">,
+): ClusterReads {
+  const asked = { ...options, cluster, ...createSharedReads(options) };
+  const everyProbe = onceOnly(async () => await probeNodes(asked));
+  const probes = onceOnly(async () => withoutStrangers(cluster, await everyProbe()));
+  const found = onceOnly(async () => await activeNode({ ...asked, probes }));
+  const active = onceOnly(async () => shareReads(await found()));
+  const native = onceOnly(async () => {
+    const node = await found();
+    return await nativeSamples(node, names, { ...options, remembered: options.memory?.pageOf(node) });
   });
+  const slowNative: Reads["slowNative"] = async (call) => await samplesWithin(await found(), names, call);
+  return { cluster, everyProbe, probes, active, native, slowNative };
+}
+
+/** Creates the reads of one look at one cluster, for those who look outside of a scrape. */
+export function createReads(
+  cluster: VaultCluster,
+  { native, ...options }: Deadline & { readonly clock: Clock; readonly native: readonly string[] },
+): Reads {
+  return { ...options, ...clusterReads(cluster, native, options) };
 }
 
 /** Names of Vault's own metrics, without the prefix, that these collectors want. */

@@ -1,6 +1,6 @@
 import type { Collector, Family, FamilyDeclaration, Sample } from "./collector.ts";
 import { withSamples } from "./family.ts";
-import type { NodeProbe } from "./probe-nodes.ts";
+import type { NodeProbe } from "../diagnosis/probe-nodes.ts";
 
 type Health = NonNullable<NodeProbe["health"]>;
 type Reading = { readonly family: FamilyDeclaration; readonly read: (health: Health) => Sample };

@@ -37,17 +37,19 @@ function writeFamily(family: ExposedFamily, format: PageFormat): string {
   // A series that a bug gives twice is written once: Prometheus would drop one of the two, nobody knows which.
   const lines = new Map<string, number>();
   for (const { name: own = family.name, labels = {}, value } of family.samples) lines.set(series(own, labels), value);
-  const head = `# HELP ${name} ${escapeHelp(help, format)}\n# TYPE ${name} ${type}\n`;
-  return head + [...lines].map(([left, value]) => `${left} ${numberText(value)}\n`).join("");
+  let text = `# HELP ${name} ${escapeHelp(help, format)}\n# TYPE ${name} ${type}\n`;
+  for (const [left, value] of lines) text += `${left} ${numberText(value)}\n`;
+  return text;
 }
 
 function series(name: string, labels: Readonly<Record<string, string>>): string {
   if (!METRIC_NAME.test(name)) throw new Error(`"${name}" is no name of a metric`);
-  const pairs = Object.entries(labels).map(([label, value]) => {
+  let pairs = "";
+  for (const label of Object.keys(labels)) {
     if (!LABEL_NAME.test(label)) throw new Error(`"${label}" is no name of a label of ${name}`);
-    return `${label}="${escapeValue(value)}"`;
-  });
-  return pairs.length === 0 ? name : `${name}{${pairs.join(",")}}`;
+    pairs += `${pairs === "" ? "" : ","}${label}="${escapeValue(labels[label] ?? "")}"`;
+  }
+  return pairs === "" ? name : `${name}{${pairs}}`;
 }
 
 /** Prometheus writes infinities as Go does. */

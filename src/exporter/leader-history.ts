@@ -1,6 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
+import { leadsSince, rankLeaders } from "../lib/leadership.ts";
 import { askedBefore } from "./asked-before.ts";
-import type { NodeProbe } from "./probe-nodes.ts";
+import type { NodeProbe } from "../diagnosis/probe-nodes.ts";
 
 /** Leader is the node that leads a cluster; `since` is undefined when it does not tell. */
 export type Leader = { readonly node: string; readonly since: Timestamp | undefined };
@@ -33,16 +34,9 @@ export function createLeaderHistory(): LeaderHistory {
   };
 }
 
-/** Of two that call themselves active the later one: a leader that was cut off says so until it notices. */
 function leaderOf(probes: readonly NodeProbe[]): Leader | undefined {
-  const claims = probes
-    .filter(({ state }) => state === "active")
-    .map(({ node, leader }) => ({ node: node.name, since: sinceOf(leader?.activeTime) }));
-  return claims.toSorted((left, right) => (right.since ?? 0) - (left.since ?? 0))[0];
-}
-
-function sinceOf(activeTime: string | undefined): Timestamp | undefined {
-  return activeTime === undefined ? undefined : Date.parse(activeTime);
+  const [leader] = rankLeaders(probes);
+  return leader === undefined ? undefined : { node: leader.node.name, since: leadsSince(leader) };
 }
 
 function askedAt(probes: readonly NodeProbe[]): Timestamp {

@@ -1,7 +1,7 @@
 import { sysAuthMethods } from "../vault/endpoints/sys-auth-methods.ts";
 import { sysMounts } from "../vault/endpoints/sys-mounts.ts";
 import type { VaultNode } from "../vault/cluster.ts";
-import { callBudget } from "./call-budget.ts";
+import { callBudget } from "../diagnosis/call-budget.ts";
 import type { CollectContext } from "./collector.ts";
 import { orNoted } from "./or-noted.ts";
 

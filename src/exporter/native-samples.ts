@@ -1,10 +1,12 @@
 import { FailureError } from "../lib/failure.ts";
 import type { VaultNode } from "../vault/cluster.ts";
 import { sysMetrics } from "../vault/endpoints/sys-metrics.ts";
-import { callBudget, type Deadline } from "./call-budget.ts";
+import type { CallOptions } from "../vault/transport.ts";
+import { callBudget, type Deadline } from "../diagnosis/call-budget.ts";
 import type { NativeSample } from "./collector.ts";
 import { createNativeCapture } from "./native-capture.ts";
-import { PageReader } from "./passthrough/page-reader.ts";
+import { wantedFamilies } from "./passthrough/family-rules.ts";
+import { PageReader, type RememberedPage } from "./passthrough/page-reader.ts";
 
 /** What is left after a frozen node was given up. */
 const SHARE = 0.4;
@@ -13,15 +15,25 @@ const SHARE = 0.4;
 export async function nativeSamples(
   node: VaultNode,
   names: readonly string[],
-  deadline: Deadline,
+  { remembered, ...deadline }: Deadline & { readonly remembered?: RememberedPage | undefined },
 ): Promise<readonly NativeSample[]> {
-  const { body } = await node.stream(sysMetrics, callBudget(deadline, SHARE));
+  return await samplesWithin(node, names, { ...callBudget(deadline, SHARE), remembered });
+}
+
+/** The same for a node that is waited for longer than a scrape may take. */
+export async function samplesWithin(
+  node: VaultNode,
+  names: readonly string[],
+  { remembered, ...call }: Required<CallOptions> & { readonly remembered?: RememberedPage | undefined },
+): Promise<readonly NativeSample[]> {
+  const { body } = await node.stream(sysMetrics, call);
   const capture = createNativeCapture(names);
-  const reader = new PageReader(body, () => {});
-  await reader.fill();
-  while (reader.family !== undefined || reader.starving) {
-    if (reader.family !== undefined) reader.take(capture.of(reader.family) ?? (() => {}));
+  const isWanted = wantedFamilies(names);
+  const reader = new PageReader(body, () => {}, remembered);
+  while (!reader.ended) {
     if (reader.starving) await reader.fill();
+    for (; !reader.starving && reader.family !== undefined; reader.next())
+      if (isWanted(reader.family.name)) capture.take(reader.sample, reader.family);
   }
   if (reader.failure !== undefined) throw new FailureError(reader.failure);
   return capture.samples;

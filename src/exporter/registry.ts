@@ -1,4 +1,5 @@
 import type { BackupWatch } from "../backup/watch.ts";
+import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import type { Collector } from "./collector.ts";
 import { audit } from "./collectors/audit.ts";
 import { createBackupCollector } from "./collectors/backup.ts";
@@ -10,6 +11,7 @@ import { createLeaseWalkCollector, type LeaseWalkOptions } from "./collectors/le
 import { createLeasesCollector } from "./collectors/leases.ts";
 import { createNodeCollector } from "./collectors/node.ts";
 import { license } from "./collectors/license.ts";
+import { createProblemsCollector } from "./collectors/problems.ts";
 import { ownToken } from "./collectors/own-token.ts";
 import { quotas } from "./collectors/quotas.ts";
 import { raft } from "./collectors/raft.ts";
@@ -22,12 +24,14 @@ export type RegistryOptions = {
   readonly backups: readonly BackupWatch[];
   /** What walking the leases takes; without it nobody walks, as for the docs and the policy. */
   readonly leaseWalk?: LeaseWalkOptions;
+  /** The program's diagnosis, which others use too; default: one of its own. */
+  readonly diagnosis?: Diagnosis;
   /** Names of the collectors in use (`exporter.collectors`); default: all. */
   readonly enabled?: readonly string[];
 };
 
 /** Creates the collectors in use, in the order of the page; a test compares this list with the folder `collectors/`. */
-export function createCollectors({ backups, leaseWalk, enabled }: RegistryOptions): readonly Collector[] {
+export function createCollectors({ backups, leaseWalk, diagnosis, enabled }: RegistryOptions): readonly Collector[] {
   const all = [
     createNodeCollector(),
     createLeadershipCollector(),
@@ -44,6 +48,7 @@ export function createCollectors({ backups, leaseWalk, enabled }: RegistryOption
     license,
     replication,
     ownToken,
+    createProblemsCollector(diagnosis),
   ];
   return enabled === undefined ? all : all.filter(({ name }) => enabled.includes(name));
 }

@@ -9,6 +9,7 @@ import { expose, type PageFormat } from "./expose.ts";
 import { DEFAULT_MODULE, type ExporterSetup } from "./exporter-setup.ts";
 import { createFailureLog } from "./failure-log.ts";
 import { createLastSuccess } from "./last-success.ts";
+import { createPassthroughMemory } from "./passthrough/passthrough-memory.ts";
 import type { ProbeHistory } from "./probe-history.ts";
 import { readProbeRequest, type ProbeRequest } from "./probe-request.ts";
 import { everyTarget } from "./probe-target.ts";
@@ -51,6 +52,7 @@ export function createMetricsRouter(options: MetricsRouterOptions): Router {
     logger,
     deadline,
     lastSuccess: createLastSuccess(options.clock),
+    memory: createPassthroughMemory(),
     logFailures: createFailureLog(logger),
     turnstile: createTurnstile(AT_ONCE),
   };

@@ -19,6 +19,20 @@ export function isNumber(bytes: Buffer, from: number, to: number): boolean {
   return short || Number.isFinite(Number(bytes.toString("latin1", from, to)));
 }
 
+/** Finds the end of a decimal as Go writes it, `12`, `-0.5` or `1.5e+07`; -1 when there is none. What comes behind it is not looked at. */
+export function decimalEnd(bytes: Buffer, from: number): number {
+  const whole = byteAt(bytes, from) === ASCII.minus ? from + 1 : from;
+  let at = digitsEnd(bytes, whole);
+  if (at === whole) return -1;
+  if (bytes[at] === ASCII.dot) at = digitsEnd(bytes, at + 1);
+  if (bytes[at] === ASCII.lowerE) {
+    const exponent = signEnd(bytes, at + 1);
+    at = exponent + SHORT_EXPONENT;
+    if (digitsEnd(bytes, exponent) !== at) return -1;
+  }
+  return at - from < SHORT ? at : -1;
+}
+
 function signEnd(bytes: Buffer, from: number): number {
   const sign = byteAt(bytes, from);
   return sign === ASCII.plus || sign === ASCII.minus ? from + 1 : from;

@@ -2,6 +2,7 @@ import { collect, createClusterReads, wantedNatives, type CollectOptions, type O
 import type { Family } from "./collector.ts";
 import type { PassthroughConfig } from "./passthrough/family-filter.ts";
 import { createPassthrough } from "./passthrough/passthrough.ts";
+import { createPassthroughMemory } from "./passthrough/passthrough-memory.ts";
 import { passthroughFamilies } from "./passthrough/passthrough-families.ts";
 
 /** What a scrape with Vault's own metrics needs. */
@@ -27,12 +28,14 @@ export type ScrapePage = {
 
 /** Creates a scrape in which each node's own metrics are read once, for the page and for the collectors; nobody is asked yet. */
 export function createScrapePage(options: ScrapePageOptions): ScrapePage {
-  const { passthrough: config, collectors } = options;
+  const { passthrough: config, collectors, clock, memory = createPassthroughMemory() } = options;
   const reads = createClusterReads(options);
   if (config === undefined || config.mode === "off")
     return { native: undefined, collect: async () => collect(options, reads), nativeFamilies: () => [] };
   const passthrough = createPassthrough({
     ...options,
+    startedAt: clock.now(),
+    memory,
     clusters: reads,
     config,
     wanted: wantedNatives(collectors),

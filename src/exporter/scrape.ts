@@ -1,9 +1,10 @@
 import type { Clock } from "../lib/clock.ts";
-import type { Deadline } from "./call-budget.ts";
+import type { Deadline } from "../diagnosis/call-budget.ts";
 import type { CallRecorder } from "./call-recorder.ts";
 import type { Outcome } from "./collect.ts";
 import type { Collector, Family } from "./collector.ts";
 import type { LastSuccess } from "./last-success.ts";
+import type { PassthroughMemory } from "./passthrough/passthrough-memory.ts";
 import type { ProbeHistory, ProbeRecord } from "./probe-history.ts";
 import type { ProbeRequest } from "./probe-request.ts";
 import { nodeFamilies, scrapeFamilies } from "./scrape-families.ts";
@@ -15,6 +16,7 @@ export type ScrapeDependencies = {
   readonly recorder: CallRecorder;
   readonly history: ProbeHistory;
   readonly lastSuccess: LastSuccess;
+  readonly memory: PassthroughMemory;
   readonly logFailures: (outcomes: readonly Outcome[]) => void;
 };
 
@@ -42,6 +44,7 @@ export function beginScrape(
     clusters: target.clusters,
     collectors: module.collectors,
     clock: dependencies.clock,
+    memory: dependencies.memory,
     signal,
     timeoutMs,
     passthrough: withNative ? module.passthrough : undefined,

@@ -11,13 +11,21 @@ const MISNAMED = ["nodejs_active_resources_total", "nodejs_active_handles_total"
 /** A number that the program knows of itself, read at each scrape. */
 export type SelfGauge = { readonly name: `sealwatch_${string}`; readonly help: string; readonly read: () => number };
 
+/** A gauge that is 1 for each thing that there is at a scrape, named in its only label, and absent without one. */
+export type SelfList = {
+  readonly name: `sealwatch_${string}`;
+  readonly help: string;
+  readonly label: string;
+  readonly list: () => readonly string[];
+};
+
 /** What the program's own page is made of. */
 export type SelfOptions = {
   readonly version: string;
   readonly nodeVersion: string;
   /** Of the source; empty when it is not known. */
   readonly revision?: string;
-  readonly gauges?: readonly SelfGauge[];
+  readonly gauges?: readonly (SelfGauge | SelfList)[];
 };
 
 /** Creates the program's own metrics; from the first scrape on they live as long as the process, unlike those of a scrape. */
@@ -38,8 +46,16 @@ async function openRegistry({ version, nodeVersion, revision = "", gauges = [] }
     labelNames: ["version", "node_version", "revision"],
     registers: [registry],
   }).set({ version, node_version: nodeVersion, revision }, 1);
-  for (const { name, help, read } of gauges) {
-    const gauge: Gauge = new Gauge({ name, help, registers: [registry], collect: () => gauge.set(read()) });
+  for (const { name, help, ...what } of gauges) {
+    const labelNames = "label" in what ? [what.label] : [];
+    const collect = (): void => {
+      if ("read" in what) gauge.set(what.read());
+      else {
+        gauge.reset();
+        for (const each of what.list()) gauge.set({ [what.label]: each }, 1);
+      }
+    };
+    const gauge: Gauge = new Gauge({ name, help, labelNames, registers: [registry], collect });
   }
   return registry;
 }

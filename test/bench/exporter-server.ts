@@ -1,17 +1,22 @@
 /*
  * The nodes of test/bench/exporter.ts: `node exporter-server.ts BYTES` serves five fake nodes from memory, each with a recorded page of metrics
- * made so large, prints their addresses as JSON, and goes on until it is killed.
+ * made so large, prints their addresses as JSON, and goes on until it is killed. `/requests` tells what was asked since it was last read.
  */
-import { createServer, type ServerResponse } from "node:http";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { once } from "node:events";
 import { SYSTEM_ANSWERS } from "../exporter/system-answers.ts";
-import { nativePages } from "./native-pages.ts";
+import { changingPages } from "./native-pages.ts";
 
 const ACTIVE = 1;
 
-const pages = nativePages(Number(process.argv[2]));
+/** Both sides of a round are told the same page; the next round finds other values on it. */
+const READS_OF_A_PAGE = 2;
+
+const pages = changingPages(Number(process.argv[2]));
 const names = pages.map((_page, index) => `vault-${index}`);
+const reads = names.map(() => 0);
+let requests: { readonly url: string; readonly token: boolean }[] = [];
 
 const servers = names.map((id, index) => ({
   id,
@@ -60,7 +65,7 @@ function answer(index: number, path: string): readonly [number, unknown] {
   const isActive = index === ACTIVE;
   switch (path) {
     case "sys/health": {
-      const now = Math.floor(performance.timeOrigin / 1000);
+      const now = Math.floor(Date.now() / 1000);
       return [isActive ? 200 : 429, { ...identity, standby: !isActive, server_time_utc: now }];
     }
     case "sys/seal-status": {
@@ -76,11 +81,20 @@ function answer(index: number, path: string): readonly [number, unknown] {
   }
 }
 
-function serve(index: number, url: URL, response: ServerResponse): void {
-  const list = url.searchParams.get("list") === "true" ? "?list=true" : "";
-  const path = url.pathname.replace("/v1/", "") + list;
+function serve(index: number, request: IncomingMessage, response: ServerResponse): void {
+  const { pathname, searchParams } = new URL(request.url ?? "", "http://node");
+  if (pathname === "/requests") {
+    response.end(JSON.stringify(requests));
+    requests = [];
+    return;
+  }
+  requests.push({ url: `${addresses[index]}${request.url}`, token: request.headers["x-vault-token"] !== undefined });
+  const path = pathname.replace("/v1/", "") + (searchParams.get("list") === "true" ? "?list=true" : "");
   if (path === "sys/metrics") {
-    response.writeHead(200, { "Content-Type": "text/plain; version=0.0.4" }).end(pages[index]);
+    const versions = pages[index] ?? [];
+    const read = Math.floor((reads[index] ?? 0) / READS_OF_A_PAGE);
+    reads[index] = (reads[index] ?? 0) + 1;
+    response.writeHead(200, { "Content-Type": "text/plain; version=0.0.4" }).end(versions[read % versions.length]);
     return;
   }
   const [code, body] = answer(index, path);
@@ -89,9 +103,7 @@ function serve(index: number, url: URL, response: ServerResponse): void {
 
 const addresses = await Promise.all(
   names.map(async (_name, index) => {
-    const server = createServer((request, response) =>
-      serve(index, new URL(request.url ?? "", "http://node"), response),
-    );
+    const server = createServer((request, response) => serve(index, request, response));
     server.keepAliveTimeout = 60_000;
     await once(server.listen(0, "127.0.0.1"), "listening");
     return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

@@ -1,39 +1,85 @@
 /*
- * Scrapes `/metrics` of five nodes with every collector and all of their own metrics merged, beside bare undici requests for the very same answers,
- * all at once. Nodes, exporter and client are processes of their own; the two sides take turns, so that a busy machine slows both.
+ * Scrapes `/metrics` of a running `sealwatch serve` with five nodes, the usual collectors and all of the nodes' own metrics merged, beside bare undici
+ * requests for the very same answers, all at once. Nodes, program and client are processes of their own; the two sides take turns, so that a busy
+ * machine slows both. Processor time is that of the program and that of the bare client.
  */
-import { spawn } from "node:child_process";
+import { spawn, type ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { createServer, type AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { Agent } from "undici";
+import { percentile, tell } from "./report.ts";
 
-const WARM_UP = 100;
-const ROUNDS = 400;
-const TARGETS = [
-  { part: 0.5, target: 1.3 },
-  { part: 0.99, target: 2 },
-];
+const WARM_UP = 60;
+const ROUNDS = 300;
+const TOKEN = "a token of the bench";
+/** Of the kernel's clock in /proc, in milliseconds. */
+const TICK_MS = 10;
 
-async function start(file: string, argument: string): Promise<{ readonly said: string } & Disposable> {
-  const child = spawn(process.execPath, [fileURLToPath(new URL(file, import.meta.url)), argument]);
-  child.stderr.pipe(process.stderr);
-  const said = String((await createInterface({ input: child.stdout })[Symbol.asyncIterator]().next()).value);
-  return { said, [Symbol.dispose]: () => void child.kill() };
-}
-
+const fileOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const agent = new Agent({ allowH2: false });
 
-async function get(url: string): Promise<number> {
+type Asked = { readonly url: string; readonly token: boolean };
+
+async function get({ url, token }: Asked): Promise<Buffer> {
   const { origin, pathname, search } = new URL(url);
-  const { body } = await agent.request({
-    origin,
-    path: pathname + search,
-    method: "GET",
-    headers: { "x-vault-token": "none" },
+  const headers = token ? { "x-vault-token": TOKEN } : {};
+  const { body } = await agent.request({ origin, path: pathname + search, method: "GET", headers });
+  const pieces: Buffer[] = [];
+  for await (const piece of body as AsyncIterable<Buffer>) pieces.push(piece);
+  return Buffer.concat(pieces);
+}
+
+async function startNodes(pageBytes: number): Promise<{ readonly child: ChildProcess; readonly addresses: string[] }> {
+  const child = spawn(process.execPath, [fileOf("exporter-server.ts"), String(pageBytes)]);
+  child.stderr.pipe(process.stderr);
+  const said = await createInterface({ input: child.stdout })[Symbol.asyncIterator]().next();
+  return { child, addresses: JSON.parse(String(said.value)) as string[] };
+}
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  server.close();
+  await once(server, "close");
+  return port;
+}
+
+async function startProgram(directory: string, addresses: readonly string[]) {
+  const port = await freePort();
+  const config = {
+    listen: `127.0.0.1:${port}`,
+    store: { path: join(directory, `${port}.db`) },
+    exporter: { passthrough: { mode: "all" } },
+    clusters: [
+      {
+        name: "prod",
+        token: { env: "BENCH_TOKEN" },
+        nodes: addresses.map((address, index) => ({ name: `vault-${index}`, address })),
+      },
+    ],
+  };
+  const file = join(directory, `${port}.json`);
+  await writeFile(file, JSON.stringify(config));
+  const child = spawn(process.execPath, [fileOf("../../src/main.ts"), "serve", "--config", file], {
+    stdio: "ignore",
+    env: { PATH: process.env["PATH"], BENCH_TOKEN: TOKEN },
   });
-  let bytes = 0;
-  for await (const piece of body as AsyncIterable<Buffer>) bytes += piece.length;
-  return bytes;
+  const page = { url: `http://127.0.0.1:${port}/metrics`, token: false };
+  while (child.exitCode === null && (await get(page).catch(() => undefined)) === undefined) await pause(100);
+  return { child, page };
+}
+
+async function processorMs({ pid }: ChildProcess): Promise<number> {
+  const [, behindName = ""] = (await readFile(`/proc/${pid}/stat`, "utf8")).split(") ");
+  const [user, system] = behindName.split(" ").slice(11, 13);
+  return (Number(user) + Number(system)) * TICK_MS;
 }
 
 async function timed(work: () => Promise<unknown>): Promise<number> {
@@ -42,44 +88,46 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - startedAt;
 }
 
-function percentile(rounds: readonly number[], part: number): number {
-  return rounds.toSorted((one, other) => one - other)[Math.floor(rounds.length * part)] ?? Number.NaN;
-}
-
-async function compare(pageBytes: number): Promise<void> {
-  using nodes = await start("exporter-server.ts", String(pageBytes));
-  using exporter = await start("exporter-side.ts", nodes.said);
-  const scrape = async (): Promise<number> => await get(`${exporter.said}/metrics`);
-  const page = await scrape();
-  const { calls } = await status(exporter.said);
-  const bare = async (): Promise<number> => (await Promise.all(calls.map(get))).reduce((sum, bytes) => sum + bytes, 0);
-  const answers = await bare();
+async function compare(directory: string, pageBytes: number): Promise<void> {
+  const nodes = await startNodes(pageBytes);
+  const program = await startProgram(directory, nodes.addresses);
+  const requests = { url: `${nodes.addresses[0]}/requests`, token: false };
+  await get(requests);
+  await get(program.page);
+  const asked = JSON.parse((await get(requests)).toString()) as readonly Asked[];
+  const bare = async (): Promise<unknown> => await Promise.all(asked.map(get));
+  const scrape = async (): Promise<unknown> => await get(program.page);
   const [floor, ours]: [number[], number[]] = [[], []];
+  const spent = { floor: 0, ours: 0 };
   for (let round = -WARM_UP; round < ROUNDS; round++) {
-    const [one, other] = [await timed(bare), await timed(scrape)];
+    if (round === 0) spent.ours = -(await processorMs(program.child));
+    const before = process.cpuUsage();
+    const one = await timed(bare);
+    const { user, system } = process.cpuUsage(before);
+    const other = await timed(scrape);
     if (round < 0) continue;
     floor.push(one);
     ours.push(other);
+    spent.floor += (user + system) / 1000;
   }
-  const { rssMb } = await status(exporter.said);
-  const sizes = `${calls.length} calls, ${(answers / 1000).toFixed(0)} kB read, ${(page / 1000).toFixed(0)} kB written`;
-  process.stdout.write(
-    `/metrics of 5 nodes with pages of ${pageBytes / 1000} kB (${sizes}); exporter ${rssMb.toFixed(0)} MB RSS\n`,
-  );
-  for (const { part, target } of TARGETS) {
-    const [bareMs, oursMs] = [percentile(floor, part), percentile(ours, part)];
-    const verdict = oursMs / bareMs <= target ? "met" : "MISSED";
-    process.stdout.write(
-      `  p${part * 100}: ${(oursMs / bareMs).toFixed(2)} x (target <= ${target}: ${verdict}); floor ${bareMs.toFixed(1)} ms, ours ${oursMs.toFixed(1)} ms\n`,
-    );
+  spent.ours += await processorMs(program.child);
+  const status = await readFile(`/proc/${program.child.pid}/status`, "utf8");
+  const rssMb = Number(/^VmRSS:\s+(\d+) kB$/mu.exec(status)?.[1]) / 1000;
+  const what = `/metrics, 5 nodes, ${pageBytes / 1000} kB of their own each`;
+  const sides = (part: number) => ({ unit: "ms", ours: percentile(ours, part), floor: percentile(floor, part) });
+  tell({ what: `${what}: p50`, ...sides(0.5), target: { atMost: 1.3 } });
+  tell({ what: `${what}: p99`, ...sides(0.99), target: { atMost: 2 } });
+  tell({ what: `${what}: processor`, unit: "ms", ours: spent.ours / ROUNDS, floor: spent.floor / ROUNDS });
+  process.stdout.write(`${asked.length} requests a scrape; the program has ${rssMb.toFixed(0)} MB RSS\n`);
+  for (const child of [program.child, nodes.child]) {
+    const ended = once(child, "exit");
+    child.kill("SIGTERM");
+    await ended;
   }
 }
 
-async function status(address: string): Promise<{ readonly calls: readonly string[]; readonly rssMb: number }> {
-  const { body } = await agent.request({ origin: address, path: "/calls", method: "GET" });
-  return (await body.json()) as { calls: string[]; rssMb: number };
-}
-
-await compare(50_000);
-await compare(1_000_000);
+const directory = await mkdtemp(join(tmpdir(), "sealwatch-scrape-"));
+await compare(directory, 50_000);
+await compare(directory, 1_000_000);
 await agent.close();
+await rm(directory, { recursive: true });

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Actor } from "../../src/access/person.ts";
 import type { RunEvent } from "../../src/engine/events.ts";
-import { startApp } from "../../src/app/app.ts";
+import { startWholeApp } from "../../src/app/app.ts";
 import { loadSettings } from "../../src/app/load-settings.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 
@@ -77,7 +77,7 @@ await writeFile(
 const env = { APP: "xapp-bench", BOT: "xoxb-bench" };
 const settings = await loadSettings(file, env);
 if (!settings.ok) throw new Error(settings.findings.map(({ message }) => message).join("\n"));
-const app = await startApp({ settings: settings.settings, env, logger: silentLogger });
+const app = await startWholeApp({ settings: settings.settings, env, logger: silentLogger });
 const { runs } = app.core;
 
 for (let index = 0; index < RUNS; index += 1) {

@@ -1,49 +1,61 @@
 /*
- * One side of test/bench/passthrough.ts: `node passthrough-side.ts SIDE BYTES` merges five pages of so many bytes each (`merge`), or only
- * looks at every byte of them once (`look`, what this machine can do now), and prints the throughputs and the most memory that it needed.
+ * One side of test/bench/passthrough.ts: `node passthrough-side.ts SIDE BYTES` merges five pages of so many bytes each as scrape after scrape does
+ * (`merge`), as a first scrape does (`first`), or only looks at every byte of them once (`look`, what this machine can do now), and prints the
+ * throughputs and the most memory that it needed.
  */
 import { createFamilyFilter } from "../../src/exporter/passthrough/family-filter.ts";
+import { createFamilyRules } from "../../src/exporter/passthrough/family-rules.ts";
 import { mergePages } from "../../src/exporter/passthrough/merge-pages.ts";
-import { createNodePage } from "../../src/exporter/passthrough/node-page.ts";
-import { nativePages } from "./native-pages.ts";
+import { NodePage } from "../../src/exporter/passthrough/node-page.ts";
+import { PageMemory } from "../../src/exporter/passthrough/page-memory.ts";
+import { changingPages } from "./native-pages.ts";
 
 const PIECE = 64 * 1024;
 const LINE_FEED = 10;
-const WARM_UP_BYTES = 60e6;
-const ROUND_BYTES = 60e6;
+const WARM_UP_BYTES = 100e6;
+const ROUND_BYTES = 100e6;
 const ROUNDS = 5;
 
 const [, , side = "merge", size = "1000000"] = process.argv;
-const pages = nativePages(Number(size));
-const total = pages.reduce((sum, { length }) => sum + length, 0);
-const isShown = createFamilyFilter({ include: [], exclude: [] });
+const pages = changingPages(Number(size));
+const total = pages.reduce((sum, [page]) => sum + (page?.length ?? 0), 0);
+const rules = createFamilyRules({ isShown: createFamilyFilter({ include: [], exclude: [] }), reserved: new Set() });
+const remembered = pages.map(() => ({ memory: PageMemory.empty }));
+let scrapes = 0;
 
 async function* inPieces(page: Buffer): AsyncGenerator<Buffer> {
   for (let at = 0; at < page.length; at += PIECE) yield page.subarray(at, at + PIECE);
 }
 
+const pagesNow = (): readonly Buffer[] => pages.map((versions) => versions[scrapes % versions.length] ?? Buffer.of());
+
 async function merge(): Promise<number> {
-  const nodes = pages.map((page, index) =>
-    createNodePage({
-      cluster: "prod",
-      node: `vault-${index}`,
-      body: inPieces(page),
-      active: index === 1,
-      unsealed: true,
-    }),
+  const nodes = pagesNow().map(
+    (page, index) =>
+      new NodePage({
+        cluster: "prod",
+        node: `vault-${index}`,
+        body: inPieces(page),
+        active: index === 1,
+        unsealed: true,
+        remembered: side === "merge" ? remembered[index] : undefined,
+      }),
   );
   let bytes = 0;
-  for await (const piece of mergePages(nodes, { isShown, reserved: new Set() })) bytes += piece.length;
+  for await (const piece of mergePages(nodes, rules)) bytes += piece.length;
   return bytes;
 }
 
 async function look(): Promise<number> {
   let lines = 0;
-  for (const page of pages) for (const byte of page) lines += Number(byte === LINE_FEED);
+  for (const page of pagesNow()) for (let at = 0; at < page.length; at += 1) lines += Number(page[at] === LINE_FEED);
   return lines;
 }
 
-const work = side === "merge" ? merge : look;
+const work = async (): Promise<void> => {
+  scrapes += 1;
+  await (side === "look" ? look() : merge());
+};
 for (let bytes = 0; bytes < WARM_UP_BYTES; bytes += total) await work();
 const before = process.memoryUsage.rss();
 let rss = before;

@@ -5,32 +5,29 @@
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { median } from "./report.ts";
+import { median, tell } from "./report.ts";
 
 type Side = { readonly rounds: readonly number[]; readonly rssMb: number; readonly growthMb: number };
 
-const TARGET = 100;
 const MEGABYTE = 1_000_000;
+const TARGET = { atLeast: 200, of: "ours" } as const;
 
-async function measure(side: string, bytes: number): Promise<Side> {
+async function measure(side: "look" | "merge" | "first", bytes: number): Promise<Side> {
   const file = fileURLToPath(new URL("passthrough-side.ts", import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [file, side, String(bytes)]);
   return JSON.parse(stdout) as Side;
 }
 
-const figures = ({ rounds, rssMb, growthMb }: Side): string =>
-  `${median(rounds).toFixed(0)} MB/s (${Math.min(...rounds).toFixed(0)} to ${Math.max(...rounds).toFixed(0)}), ${rssMb.toFixed(0)} MB RSS, of which ${growthMb.toFixed(0)} MB while merging`;
-
-const write = (line: string): void => void process.stdout.write(`${line}\n`);
-
 for (const bytes of [50_000, MEGABYTE]) {
   const look = await measure("look", bytes);
   const merge = await measure("merge", bytes);
-  const met = median(merge.rounds) >= TARGET ? "met" : "MISSED";
-  write(`merge of 5 pages of ${bytes / 1000} kB: ${figures(merge)}; target >= ${TARGET} MB/s: ${met}`);
-  write(
-    `  looking at every byte of the same pages: ${median(look.rounds).toFixed(0)} MB/s, ${(median(merge.rounds) / median(look.rounds)).toFixed(2)} x`,
-  );
+  const sides = { unit: "MB/s", ours: median(merge.rounds), floor: median(look.rounds) };
+  tell({ what: `merging 5 pages of ${bytes / 1000} kB; floor: look at each byte`, ...sides, target: TARGET });
 }
+const [look, first] = [await measure("look", MEGABYTE), await measure("first", MEGABYTE)];
+const sides = { unit: "MB/s", ours: median(first.rounds), floor: median(look.rounds) };
+tell({ what: "merging them for the first time", ...sides });
 const large = await measure("merge", 10 * MEGABYTE);
-write(`merge of 5 pages of 10 MB, held in memory by the bench itself: ${figures(large)}`);
+process.stdout.write(
+  `5 pages of 10 MB, which the bench itself holds: ${large.growthMb.toFixed(0)} MB more while merging\n`,
+);

@@ -10,16 +10,66 @@ export type Comparison = {
   readonly ours: Measured;
 };
 
+/** Row is a line of the table that `npm run bench` shows: both sides of a comparison from the same run, and what is demanded of it. */
+export type Row = {
+  readonly what: string;
+  readonly unit: string;
+  readonly ours: number;
+  readonly floor: number;
+  /** What is demanded; of the ratio, unless it is `ours` itself that must reach it. */
+  readonly target?: { readonly atMost: number } | { readonly atLeast: number; readonly of: "ours" };
+};
+
+/** Tells the table's next line to whoever started the bench, and writes it. */
+export function tell(row: Row): void {
+  if (process.send === undefined) process.stdout.write(`${lineOf(row).join("  ")}\n`);
+  else process.send(row);
+}
+
+/** Says whether a comparison is as good as it must be; undefined when nothing is demanded. */
+export function isMet({ ours, floor, target }: Row): boolean | undefined {
+  if (target === undefined) return undefined;
+  return "atMost" in target ? ours / floor <= target.atMost : ours >= target.atLeast;
+}
+
+/** Gives a line of the table as words. */
+export function lineOf(row: Row): readonly string[] {
+  const { what, unit, ours, floor, target } = row;
+  const wanted =
+    target === undefined ? "" : "atMost" in target ? `<= ${target.atMost} x` : `>= ${target.atLeast} ${unit}`;
+  const met = isMet(row);
+  const verdict = met === undefined ? "" : met ? "met" : "MISSED";
+  return [
+    what,
+    `${digits(ours)} ${unit}`,
+    `${digits(floor)} ${unit}`,
+    `${(ours / floor).toFixed(2)} x`,
+    wanted,
+    verdict,
+  ];
+}
+
 /** Writes one comparison as a line: the ratio of the medians, its target, both medians and both peaks of memory. */
 export function report({ what, target, floor, ours }: Comparison): string {
   const ratio = median(ours.rounds) / median(floor.rounds);
   const verdict = target === undefined ? "" : ` (target <= ${target}: ${ratio <= target ? "met" : "MISSED"})`;
+  const wanted = target === undefined ? {} : { target: { atMost: target } };
+  process.send?.({ what, unit: "ms", ours: median(ours.rounds), floor: median(floor.rounds), ...wanted } satisfies Row);
   return `${what}: ${ratio.toFixed(2)} x${verdict}; floor ${figures(floor)}, ours ${figures(ours)}`;
 }
 
 /** The middle one of some numbers. */
 export function median(numbers: readonly number[]): number {
-  return [...numbers].sort((left, right) => left - right)[Math.floor(numbers.length / 2)] ?? Number.NaN;
+  return percentile(numbers, 0.5);
+}
+
+/** The number below which such a part of them is. */
+export function percentile(numbers: readonly number[], part: number): number {
+  return numbers.toSorted((left, right) => left - right)[Math.floor(numbers.length * part)] ?? Number.NaN;
+}
+
+function digits(value: number): string {
+  return value < 10 ? value.toFixed(1) : value.toFixed(0);
 }
 
 function figures({ rounds, rssMb }: Measured): string {

@@ -1,10 +1,12 @@
 /*
- * `npm run bench -- [NAME …]`: runs the benches of this folder one after the other, each in a process of its own. `exporter` stands for all
- * that the exporter has; without a name, all there are. Every bench prints the ratio to its floor, measured side by side in the same run.
+ * `npm run bench -- [NAME …] [--json]`: runs the benches of this folder one after the other, each in a process of its own, and shows one table: ours, its
+ * floor from the same run, the ratio, and what is demanded. Without a name it runs `exporter`, which stands for all that the exporter has.
  */
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { isMet, lineOf, type Row } from "./report.ts";
 
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   exporter: ["exporter", "passthrough", "lease-walk", "backup-listing", "start"],
@@ -14,19 +16,43 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   slack: ["slack-ack", "alert-card", "open-runs"],
 };
 
+const HEADS = ["what", "ours", "floor", "ratio", "target", ""];
+
 const fileOf = (name: string): string => fileURLToPath(new URL(`${name}.ts`, import.meta.url));
 
-const asked = process.argv.slice(2);
-const names = (asked.length === 0 ? Object.keys(GROUPS) : asked).flatMap((name) => GROUPS[name] ?? [name]);
+const asked = process.argv.slice(2).filter((argument) => argument !== "--json");
+const json = process.argv.includes("--json");
+const names = (asked.length === 0 ? ["exporter"] : asked).flatMap((name) => GROUPS[name] ?? [name]);
 const unknown = names.filter((name) => !existsSync(fileOf(name)));
 if (unknown.length > 0) {
   process.stderr.write(`cannot run the bench ${unknown.join(", ")}: there is no test/bench/${unknown[0]}.ts\n`);
   process.exit(2);
 }
+
+const rows: Row[] = [];
 let failed = false;
 for (const name of names) {
-  process.stdout.write(`\n== ${name}\n`);
-  const { status } = spawnSync(process.execPath, [fileOf(name)], { stdio: "inherit" });
-  failed ||= status !== 0;
+  process.stderr.write(`== ${name}\n`);
+  // What a bench says besides its lines of the table goes where it does not disturb the JSON.
+  const bench = spawn(process.execPath, [fileOf(name)], { stdio: ["ignore", process.stderr, process.stderr, "ipc"] });
+  bench.on("message", (row) => rows.push(row as Row));
+  const [code] = (await once(bench, "exit")) as [number | null];
+  failed ||= code !== 0;
+}
+
+if (json)
+  process.stdout.write(
+    `${JSON.stringify(rows.map((row) => ({ ...row, ratio: row.ours / row.floor, met: isMet(row) })))}\n`,
+  );
+else {
+  const lines = [HEADS, ...rows.map(lineOf)];
+  const widths = HEADS.map((_head, column) => Math.max(...lines.map((line) => line[column]?.length ?? 0)));
+  for (const line of lines)
+    process.stdout.write(
+      `${line
+        .map((word, column) => word.padEnd(widths[column] ?? 0))
+        .join("  ")
+        .trimEnd()}\n`,
+    );
 }
 process.exit(failed ? 1 : 0);

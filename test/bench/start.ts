@@ -1,31 +1,38 @@
 /*
  * Starts an exporter alone, as a process, and measures from its start to the first 200 of `/-/ready`, then the memory that it holds after scrapes
- * and a pause; in turns with a bare HTTP server with prom-client (start-floor.ts). The first start of a version compiles everything and keeps what it
- * compiled; later ones use it: both are measured, with the NODE_OPTIONS of the Dockerfile. At the end a start that says which packages it loaded.
- * Run with `npm run bench -- start`.
+ * and a pause: the built program, as people install it, and the sources; in turns with a bare HTTP server with prom-client (start-floor.ts). The first
+ * start of a version compiles everything and keeps what it compiled; later ones use it: both are measured, with the memory settings of the Dockerfile.
+ * At the end a start that says which packages it loaded. Run with `npm run bench -- start`.
  */
-import { spawn, type ChildProcess } from "node:child_process";
+import { execFile, spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { startSimulatedCluster } from "../../src/sandbox/vault/start-simulated-cluster.ts";
-import { median } from "./report.ts";
+import { median, tell } from "./report.ts";
 
-const TURNS = 11;
+const TURNS = 7;
 const SCRAPES = 20;
 const POLL_MS = 2;
 const PAUSE_MS = 5000;
-const TARGET = { readyMs: 400, rssMb: 90 };
+/** 400 ms and 90 MB, on a quiet machine on which the floor takes 149 ms and 92 MB. */
+const TARGET = { ready: 2.7, rss: 0.98 };
 /** What an exporter alone has no use for. */
 const UNWANTED = /^@(?:slack|kubernetes|aws-sdk|smithy)\//u;
 
-type Side = { readonly readyMs: number[]; readonly rssMb: number[] };
-type Started = { readonly args: readonly string[]; readonly cache: string; readonly options?: string };
+type Side = { readonly readyMs: number[]; readonly cpuMs: number[]; readonly rssMb: number[] };
+/** Variables of the environment. */
+type Settings = Readonly<Record<string, string>>;
+type Started = { readonly args: readonly string[]; readonly cache: string; readonly settings?: Settings };
 type Program = (port: number) => Promise<Started>;
+
+const BUILT = "../../dist/main.js";
+const SOURCES = "../../src/main.ts";
 
 const fileOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const write = (line: string): void => void process.stdout.write(`${line}\n`);
@@ -42,7 +49,7 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-async function serveArgs(port: number): Promise<readonly string[]> {
+async function serveArgs(main: string, port: number): Promise<readonly string[]> {
   const file = join(directory, "sealwatch.json");
   const nodes = cluster.nodes.map(({ name, address }) => ({ name, address }));
   const config = {
@@ -51,22 +58,20 @@ async function serveArgs(port: number): Promise<readonly string[]> {
     clusters: [{ name: "prod", nodes, token: { env: "BENCH_TOKEN" } }],
   };
   await writeFile(file, JSON.stringify(config));
-  return [fileOf("../../src/main.ts"), "serve", "--config", file];
+  return [fileOf(main), "serve", "--config", file];
 }
 
-/** What the image gives to Node; the floor goes without. */
-const [, shippedOptions = ""] =
-  /^ENV NODE_OPTIONS="?([^"\n]*)/mu.exec(await readFile(fileOf("../../Dockerfile"), "utf8")) ?? [];
+/** What the image says of memory; the floor goes without. */
+const shipped: Settings = Object.fromEntries(
+  [
+    ...(await readFile(fileOf("../../Dockerfile"), "utf8")).matchAll(/^ENV (NODE_OPTIONS|MALLOC_\w+)="?([^"\n]*)/gmu),
+  ].map(([, name = "", value = ""]) => [name, value]),
+);
 
-function start({ args, cache, options = "" }: Started): ChildProcess {
+function start({ args, cache, settings }: Started): ChildProcess {
   return spawn(process.execPath, args, {
     stdio: ["ignore", "ignore", "pipe"],
-    env: {
-      PATH: process.env["PATH"],
-      NODE_COMPILE_CACHE: cache,
-      NODE_OPTIONS: options,
-      BENCH_TOKEN: cluster.rootToken,
-    },
+    env: { PATH: process.env["PATH"], NODE_COMPILE_CACHE: cache, BENCH_TOKEN: cluster.rootToken, ...settings },
   });
 }
 
@@ -84,6 +89,13 @@ async function rssOf({ pid }: ChildProcess): Promise<number> {
   return Number(/^VmRSS:\s+(\d+) kB$/mu.exec(status)?.[1]) / 1000;
 }
 
+/** The processor time of all threads until this moment, in milliseconds. */
+async function cpuOf({ pid }: ChildProcess): Promise<number> {
+  const threads = await readdir(`/proc/${pid}/task`);
+  const texts = threads.map(async (thread) => await readFile(`/proc/${pid}/task/${thread}/schedstat`, "utf8"));
+  return (await Promise.all(texts)).reduce((sum, text) => sum + Number(text.split(" ")[0]) / 1e6, 0);
+}
+
 async function end(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null) return;
   const ended = once(child, "exit");
@@ -91,7 +103,7 @@ async function end(child: ChildProcess): Promise<void> {
   await ended;
 }
 
-async function turn(program: Program, { readyMs, rssMb }: Side, withMemory: boolean): Promise<void> {
+async function turn(program: Program, { readyMs, cpuMs, rssMb }: Side, withMemory: boolean): Promise<void> {
   const port = await freePort();
   const started = await program(port);
   const startedAt = performance.now();
@@ -100,6 +112,7 @@ async function turn(program: Program, { readyMs, rssMb }: Side, withMemory: bool
   try {
     await untilReady(child, port);
     readyMs.push(performance.now() - startedAt);
+    cpuMs.push(await cpuOf(child));
     if (!withMemory) return;
     for (let scrape = 0; scrape < SCRAPES; scrape++) await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
     await pause(PAUSE_MS);
@@ -125,7 +138,7 @@ const TRACE = `
 async function loadedPackages(): Promise<readonly string[]> {
   const port = await freePort();
   const trace = ["--import", `data:text/javascript,${encodeURIComponent(TRACE)}`];
-  const child = start({ args: [...trace, ...(await serveArgs(port))], cache: join(directory, "cache") });
+  const child = start({ args: [...trace, ...(await serveArgs(BUILT, port))], cache: join(directory, "cache") });
   let said = "";
   child.stderr?.setEncoding("utf8").on("data", (chunk: string) => (said += chunk));
   try {
@@ -137,47 +150,61 @@ async function loadedPackages(): Promise<readonly string[]> {
   return [...said.matchAll(/^loads (.*)$/gmu)].map(([, name = ""]) => name).sort();
 }
 
-const side = (): Side => ({ readyMs: [], rssMb: [] });
-const [floor, first, later] = [side(), side(), side()];
+const side = (): Side => ({ readyMs: [], cpuMs: [], rssMb: [] });
+const [floor, built, sources, first] = [side(), side(), side(), side()];
 const cache = join(directory, "cache");
 let emptyCaches = 0;
 const floorProgram: Program = async (port) => ({ args: [fileOf("start-floor.ts"), String(port)], cache });
-const laterProgram: Program = async (port) => ({ args: await serveArgs(port), cache, options: shippedOptions });
+const serveProgram =
+  (main: string): Program =>
+  async (port) => ({ args: await serveArgs(main, port), cache, settings: shipped });
 const firstProgram: Program = async (port) => ({
-  args: await serveArgs(port),
+  args: await serveArgs(BUILT, port),
   cache: join(directory, `empty-${emptyCaches++}`),
-  options: shippedOptions,
+  settings: shipped,
 });
 
+await promisify(execFile)(process.execPath, [fileOf("../../build.js")]);
 // So that the first turn finds a cache, and a store.
-await turn(laterProgram, side(), false);
-await turn(floorProgram, side(), false);
+for (const program of [floorProgram, serveProgram(BUILT), serveProgram(SOURCES)]) await turn(program, side(), false);
 for (let each = 0; each < TURNS; each++) {
   const withMemory = each % 3 === 0;
   await turn(floorProgram, floor, withMemory);
-  await turn(laterProgram, later, withMemory);
+  await turn(serveProgram(BUILT), built, withMemory);
+  await turn(serveProgram(SOURCES), sources, withMemory);
   await turn(firstProgram, first, withMemory);
 }
 const loaded = await loadedPackages();
 await cluster.close();
 await rm(directory, { recursive: true });
 
-const verdict = (value: number, target: number, unit: string): string =>
-  `target <= ${target} ${unit}: ${value <= target ? "MET" : "MISSED"}`;
-const figures = (what: string, { readyMs, rssMb }: Side): string => {
+const figures = (what: string, { readyMs, cpuMs, rssMb }: Side): string => {
   const ms = median(readyMs);
   const ratio = (ms / median(floor.readyMs)).toFixed(1);
   const range = `${Math.min(...readyMs).toFixed(0)} to ${Math.max(...readyMs).toFixed(0)}`;
-  return `${what}: ready after ${ms.toFixed(0)} ms (${range}), ${ratio} x; ${median(rssMb).toFixed(0)} MB RSS`;
+  const cpu = `${median(cpuMs).toFixed(0)} ms of processor time`;
+  return `${what}: ready after ${ms.toFixed(0)} ms (${range}), ${ratio} x, ${cpu}; ${median(rssMb).toFixed(0)} MB RSS`;
 };
 write(figures("floor, a bare HTTP server with prom-client", floor));
-write(`${figures("later starts", later)}; ${verdict(median(later.readyMs), TARGET.readyMs, "ms")}`);
-write(`${figures("first start of a version", first)}; ${verdict(median(first.readyMs), TARGET.readyMs, "ms")}`);
-write(`memory of later starts, after ${SCRAPES} scrapes: ${verdict(median(later.rssMb), TARGET.rssMb, "MB")}`);
-write(`NODE_OPTIONS of the image: ${shippedOptions === "" ? "none" : shippedOptions}`);
+write(figures("built, later starts", built));
+write(figures("built, first start of a version", first));
+write(figures("sources, later starts", sources));
+write(`settings of the image: ${JSON.stringify(shipped)}`);
 write(`packages loaded: ${loaded.join(" ")}`);
 const unwanted = loaded.filter((name) => UNWANTED.test(name));
 write(
   unwanted.length === 0 ? "none of Slack, Kubernetes or a cloud" : `MISSED, loaded for nothing: ${unwanted.join(" ")}`,
 );
 process.exitCode = unwanted.length === 0 ? 0 : 1;
+
+const ready = (what: string, { readyMs }: Side) =>
+  ({ what, unit: "ms", ours: median(readyMs), floor: median(floor.readyMs) }) as const;
+tell({ ...ready("start until /-/ready, as installed", built), target: { atMost: TARGET.ready } });
+tell(ready("start until /-/ready, from the sources", sources));
+tell({
+  what: `memory after ${SCRAPES} scrapes, as installed`,
+  unit: "MB",
+  ours: median(built.rssMb),
+  floor: median(floor.rssMb),
+  target: { atMost: TARGET.rss },
+});

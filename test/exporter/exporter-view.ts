@@ -10,7 +10,7 @@ export async function exporterView(bao: OpenBaoCluster, collectors: readonly Col
   return createVaultCluster(
     {
       name: "prod",
-      product: "openbao",
+      product: bao.product,
       clusterId: undefined,
       nodes: bao.nodes.map(({ name, address }) => ({ name, address })),
       tls: { caFile: bao.caFile },

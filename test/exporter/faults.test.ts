@@ -36,7 +36,8 @@ const scrape = async (cluster: VaultCluster, mode: "off" | "all"): Promise<strin
     clock: { now: () => Date.now() },
   });
   const headers = { "X-Prometheus-Scrape-Timeout-Seconds": "4", Accept: "text/plain" };
-  const response = await fetch(`${served.url}/metrics`, { headers, signal: AbortSignal.timeout(4000) });
+  // A busy machine may add to the 4 s. A scrape that does not keep to them takes 9 s, its default.
+  const response = await fetch(`${served.url}/metrics`, { headers, signal: AbortSignal.timeout(8000) });
   expect(response.status).toBe(200);
   return await response.text();
 };

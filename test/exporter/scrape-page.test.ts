@@ -168,6 +168,41 @@ describe("createScrapePage", () => {
     expect(samplesIn(families)).toEqual(expect.arrayContaining([success(0, 0), success(1, 1)]));
   });
 
+  it("cuts off a node whose page has no end, and has the others' and the collectors' whole", async () => {
+    let block = 0;
+    const long = "x".repeat(10_000);
+    const endless: AnswerMetrics = (response) => {
+      const lines = (): string =>
+        Array.from({ length: 10 }, (_line, index) => `vault_core_bytes{a="${block}-${index}${long}"} 1\n`).join("");
+      const more = (): void => {
+        do block += 1;
+        while (response.write(lines()));
+      };
+      response.on("drain", more);
+      more();
+    };
+    await using nodes = await nativeCluster([standby, active, { state: "standby", metrics: endless }, standby]);
+
+    const { native, families, outcomes } = await readPage([nodes.cluster], { collectors: [reader], timeoutMs: 60_000 });
+
+    expect(samplesIn(native)).toEqual(expect.arrayContaining([series(0), series(1), series(3), leasesOf(1)]));
+    expect(samplesIn(families)).toEqual(
+      expect.arrayContaining([success(0, 1), success(1, 1), success(2, 0), success(3, 1)]),
+    );
+    expect(outcomes[0]).toMatchObject({ failure: undefined, families: [{ samples: [{ value: 42 }] }] });
+  });
+
+  it("has the series of the others when several nodes stop in the middle of their pages", async () => {
+    const stopping: NativeServerOptions = { state: "standby", metrics: stalling };
+    await using nodes = await nativeCluster([stopping, stopping, stopping, stopping, stopping, active]);
+
+    const { native, families, outcomes } = await readPage([nodes.cluster], { collectors: [reader], timeoutMs: 2000 });
+
+    expect(samplesIn(native)).toEqual(expect.arrayContaining([series(0), series(5), leasesOf(5)]));
+    expect(samplesIn(families)).toEqual(expect.arrayContaining([success(0, 0), success(4, 0), success(5, 1)]));
+    expect(outcomes[0]?.failure).toBeUndefined();
+  });
+
   it("tells the collectors why the active node's metrics are missing", async () => {
     await using nodes = await nativeCluster([{ ...active, metrics: dying }, standby]);
     await using leaderless = await nativeCluster([standby]);

@@ -13,6 +13,7 @@ export function recorded(name: string): Record<string, unknown> {
  * contract suite's subject, on real servers.
  */
 export const SYSTEM_ANSWERS: Readonly<Record<string, unknown>> = {
+  "sys/ha-status": { data: { nodes: [] } },
   "sys/audit": recorded("openbao-audit"),
   "sys/mounts": { data: { "database/": { accessor: "database_3c4d", type: "database" } } },
   "sys/auth": { data: { "userpass/": { accessor: "auth_userpass_1a2b", type: "userpass" } } },

@@ -88,7 +88,7 @@ const MEASURES: readonly Measure[] = [
   found(
     gauge(
       "sealwatch_backup_objects",
-      "Finished backups: files or objects, not empty, whose name ends in the configured suffix. They are not opened; symbolic links and names whose last word is `latest` are not counted, unless `latest` is all there is.",
+      "Finished backups: files or objects, not empty, whose name ends in the configured suffix. Of the newest eight the first and last bytes are read, where that is permitted (`s3:GetObject`), and what is no whole snapshot is not counted; symbolic links and names whose last word is `latest` are not counted, unless `latest` is all there is.",
       LABELS,
     ),
     ({ objects }) => objects,
@@ -96,7 +96,7 @@ const MEASURES: readonly Measure[] = [
   found(
     gauge(
       "sealwatch_backup_partial_objects",
-      "Files or objects that are being written or were left half-written: empty ones, .tmp, .part, .partial and the like.",
+      "Files or objects that are being written or were left half-written: empty ones, .tmp, .part, .partial and the like, and those of the newest eight that are no whole snapshots.",
       LABELS,
     ),
     ({ partialObjects }) => partialObjects,

@@ -1,5 +1,5 @@
 import { sysKeyStatus } from "../../vault/endpoints/sys-key-status.ts";
-import { callBudget } from "../call-budget.ts";
+import { callBudget } from "../../diagnosis/call-budget.ts";
 import type { Collector } from "../collector.ts";
 import { gauge, withValue } from "../family.ts";
 

@@ -3,7 +3,8 @@ import type { VaultNode } from "../../vault/cluster.ts";
 import { sealBackendStatus, type SealBackendStatus } from "../../vault/endpoints/sys-seal-backend-status.ts";
 import type { CallOptions } from "../../vault/transport.ts";
 import { activeProbe } from "../active-probe.ts";
-import { callBudget } from "../call-budget.ts";
+import { callBudget } from "../../diagnosis/call-budget.ts";
+import { unreachableMs } from "../../diagnosis/facts/key-service.ts";
 import type { Collector, NativeSample } from "../collector.ts";
 import { gauge, withSamples, withValue } from "../family.ts";
 import { orNoted } from "../or-noted.ts";
@@ -70,8 +71,7 @@ async function backendStatus(
   }
 }
 
-/** Vault counts it in milliseconds. */
 function unreachableSeconds(native: readonly NativeSample[]): number | undefined {
-  const sample = native.find(({ name }) => name === NATIVE);
-  return sample === undefined ? undefined : sample.value / 1000;
+  const milliseconds = unreachableMs(native);
+  return milliseconds === undefined ? undefined : milliseconds / 1000;
 }

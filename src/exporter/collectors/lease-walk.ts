@@ -1,7 +1,13 @@
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { Collector, Family, Sample } from "../collector.ts";
 import { gauge, withSamples, withValue } from "../family.ts";
-import { createLeaseWalker, NOTHING_KNOWN, type WalkerOptions, type WalkView } from "../lease-walk/lease-walker.ts";
+import {
+  createLeaseWalker,
+  NOTHING_KNOWN,
+  type LeaseWalker,
+  type WalkerOptions,
+  type WalkView,
+} from "../lease-walk/lease-walker.ts";
 import type { MountTally } from "../lease-walk/tally.ts";
 import type { Shortfall } from "../lease-walk/walk-leases.ts";
 
@@ -44,13 +50,14 @@ const walker = gauge(
 );
 
 /** What walking the leases takes: the clusters, what it may cost, and what keeps replicas from walking twice. */
-export type LeaseWalkOptions = Omit<WalkerOptions, "cluster"> & { readonly clusters: readonly VaultCluster[] };
+export type LeaseWalkOptions = Omit<WalkerOptions, "cluster"> & {
+  /** Read at each start, since a reload may change what is in it. */
+  readonly clusters: readonly VaultCluster[];
+};
 
 /** Creates the collector of leases by mount: it walks on its own clock, and a scrape only reads what the walks found. */
 export function createLeaseWalkCollector(options?: LeaseWalkOptions): Collector {
-  const walkers = new Map(
-    options?.clusters.map((cluster) => [cluster.name, createLeaseWalker({ ...options, cluster })] as const),
-  );
+  const walkers = new Map<string, { readonly cluster: VaultCluster; readonly walker: LeaseWalker }>();
   return {
     name: "lease-walk",
     help: "Leases by mount, counted by listing them on the active node, rarely and slowly, by one replica. Off unless it is named in the configuration.",
@@ -62,14 +69,24 @@ export function createLeaseWalkCollector(options?: LeaseWalkOptions): Collector 
     ],
     background: {
       start: () => {
-        for (const each of walkers.values()) each.start();
+        if (options === undefined) return;
+        for (const [name, { cluster, walker }] of walkers) {
+          if (options.clusters.includes(cluster)) continue;
+          walkers.delete(name);
+          void walker.stop();
+        }
+        for (const cluster of options.clusters) {
+          const held = walkers.get(cluster.name) ?? { cluster, walker: createLeaseWalker({ ...options, cluster }) };
+          walkers.set(cluster.name, held);
+          held.walker.start();
+        }
       },
       stop: async () => {
-        await Promise.all([...walkers.values()].map(async (each) => await each.stop()));
+        await Promise.all([...walkers.values()].map(async ({ walker }) => await walker.stop()));
       },
     },
     async collect({ cluster, note }) {
-      const view = walkers.get(cluster.name)?.view() ?? NOTHING_KNOWN;
+      const view = walkers.get(cluster.name)?.walker.view() ?? NOTHING_KNOWN;
       const missing = view.last?.shortfall;
       // A limit that was reached is for an alert on `complete`; a call that failed is a failure like any collector's.
       if (typeof missing === "object") note(missing);

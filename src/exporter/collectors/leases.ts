@@ -1,7 +1,7 @@
 import type { Failure } from "../../lib/failure.ts";
 import type { IrrevocableLeases } from "../../vault/endpoints/leases-irrevocable.ts";
 import type { VaultNode } from "../../vault/cluster.ts";
-import { callBudget } from "../call-budget.ts";
+import { callBudget } from "../../diagnosis/call-budget.ts";
 import type { CollectContext, Collector, Family, NativeSample } from "../collector.ts";
 import { expiringWithin, expiryBuckets } from "../expiring-leases.ts";
 import { gauge, withSamples, withValue } from "../family.ts";

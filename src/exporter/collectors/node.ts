@@ -1,13 +1,13 @@
+import { leaderNamed } from "../../lib/leadership.ts";
 import type { Collector, Sample } from "../collector.ts";
 import { counter, gauge, withSamples } from "../family.ts";
 import { CLUSTER_FAMILIES, clusterFamilies } from "../node/cluster-families.ts";
-import { leaderNamed } from "../node/leader-named.ts";
 import { LISTENER_READINGS } from "../node/listener-readings.ts";
 import { readFamily } from "../node/reading.ts";
 import { SEAL_READINGS } from "../node/seal-readings.ts";
 import { STATE_READINGS } from "../node/state-readings.ts";
 import { createUnsealRestarts } from "../node/unseal-restarts.ts";
-import type { NodeProbe } from "../probe-nodes.ts";
+import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
 
 const READINGS = [...STATE_READINGS, ...SEAL_READINGS, ...LISTENER_READINGS];
 

@@ -1,5 +1,5 @@
 import { tokenLookupSelf } from "../../vault/endpoints/token-lookup-self.ts";
-import { callBudget } from "../call-budget.ts";
+import { callBudget } from "../../diagnosis/call-budget.ts";
 import type { Collector } from "../collector.ts";
 import { gauge, withValue } from "../family.ts";
 

@@ -1,3 +1,4 @@
+import { countsAsHealthy } from "../../diagnosis/membership.ts";
 import { quorum as majority } from "../../lib/quorum.ts";
 import { FailureError, type Failure } from "../../lib/failure.ts";
 import { matchRaftMembers } from "../../lib/raft-members.ts";
@@ -7,11 +8,11 @@ import type { RaftServer } from "../../vault/endpoints/raft-configuration.ts";
 import type { SysSealStatus } from "../../vault/endpoints/sys-seal-status.ts";
 import type { CallOptions } from "../../vault/transport.ts";
 import { activeProbe } from "../active-probe.ts";
-import { callBudget } from "../call-budget.ts";
+import { callBudget } from "../../diagnosis/call-budget.ts";
 import type { Collector, Family, Sample } from "../collector.ts";
 import { gauge, withSamples, withValue } from "../family.ts";
 import { orNoted } from "../or-noted.ts";
-import { isUnsealed, type NodeProbe } from "../probe-nodes.ts";
+import { isUnsealed, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
 
 /** What is left after the active node was found. */
 const SHARE = 0.4;
@@ -230,7 +231,7 @@ function isVoter({ server }: Peer): boolean {
 }
 
 function isHealthy({ autopilot, probe }: Peer): boolean {
-  return autopilot?.healthy === true && (probe === undefined || isUnsealed(probe.state));
+  return countsAsHealthy(autopilot?.healthy, probe && isUnsealed(probe.state));
 }
 
 /** A follower's echo may be younger than the leader's own number; it is not ahead of its leader. */

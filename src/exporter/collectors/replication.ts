@@ -1,5 +1,5 @@
 import { replicationStatus, type Replication } from "../../vault/endpoints/sys-replication-status.ts";
-import { callBudget } from "../call-budget.ts";
+import { callBudget } from "../../diagnosis/call-budget.ts";
 import type { Collector, Family, FamilyDeclaration, Sample } from "../collector.ts";
 import { gauge, withSamples } from "../family.ts";
 

@@ -3,8 +3,8 @@ import type { VaultCluster, VaultNode } from "../../vault/cluster.ts";
 import { sysAuthMethods } from "../../vault/endpoints/sys-auth-methods.ts";
 import { sysMounts } from "../../vault/endpoints/sys-mounts.ts";
 import { activeNode } from "../active-node.ts";
-import { probeNodes } from "../probe-nodes.ts";
-import { withoutStrangers } from "../without-strangers.ts";
+import { createSharedReads, probeNodes } from "../../diagnosis/probe-nodes.ts";
+import { withoutStrangers } from "../../diagnosis/without-strangers.ts";
 import type { Tally } from "./tally.ts";
 import { walkLeases, type Walk, type WalkOptions } from "./walk-leases.ts";
 
@@ -33,8 +33,9 @@ export async function walkActiveNode(options: ClusterWalkOptions): Promise<Walk>
 
 async function findActiveNode({ cluster, clock, signal }: ClusterWalkOptions): Promise<VaultNode> {
   const deadline = { timeoutMs: CALL_MS, signal: AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]) };
-  const probes = async () => withoutStrangers(cluster, await probeNodes({ cluster, clock, ...deadline }));
-  return await activeNode({ cluster, probes, ...deadline });
+  const reads = createSharedReads(deadline);
+  const probes = async () => withoutStrangers(cluster, await probeNodes({ cluster, clock, ...reads, ...deadline }));
+  return await activeNode({ cluster, probes, ...reads, ...deadline });
 }
 
 async function readMounts(node: VaultNode, signal: AbortSignal): Promise<readonly string[]> {

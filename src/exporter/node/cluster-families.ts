@@ -1,7 +1,7 @@
+import { leaderNamed } from "../../lib/leadership.ts";
 import type { Family } from "../collector.ts";
 import { gauge, withValue } from "../family.ts";
-import { isUnsealed, type NodeProbe } from "../probe-nodes.ts";
-import { leaderNamed } from "./leader-named.ts";
+import { isUnsealed, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import { versionOf } from "./version-of.ts";
 
 const reachable = gauge("sealwatch_cluster_reachable_nodes", "Configured nodes that answered.");

@@ -1,6 +1,6 @@
 import type { Sample } from "../collector.ts";
 import { gauge } from "../family.ts";
-import type { NodeProbe } from "../probe-nodes.ts";
+import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import type { ListenerCertificate } from "../../vault/listener.ts";
 import { reading, type Reading } from "./reading.ts";
 

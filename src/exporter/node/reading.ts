@@ -1,6 +1,6 @@
 import type { Family, FamilyDeclaration, Sample } from "../collector.ts";
 import { gauge, withSamples } from "../family.ts";
-import type { NodeProbe } from "../probe-nodes.ts";
+import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
 
 /** Reading is how one family is read from a node's probe; no sample is "not known". */
 export type Reading = { readonly family: FamilyDeclaration; readonly read: (probe: NodeProbe) => readonly Sample[] };

@@ -1,5 +1,5 @@
 import { gauge } from "../family.ts";
-import { NODE_STATES, type NodeProbe } from "../probe-nodes.ts";
+import { NODE_STATES, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import { info, ONLY_UNSEALED, ONLY_UP, reading, type Reading } from "./reading.ts";
 import { versionOf } from "./version-of.ts";
 
@@ -48,8 +48,7 @@ export const STATE_READINGS: readonly Reading[] = [
   reading(
     "sealwatch_node_leader_known",
     `1 if the node knows who is active, 0 if not; also 0 on a standby whose listener hides addresses (redact_addresses). ${ONLY_UNSEALED}`,
-    (probe) =>
-      probe.leader && Number(probe.leader.isSelf || probe.leader.leaderAddress !== "" || !probe.leader.haEnabled),
+    (probe) => probe.leader && Number(probe.leader.isSelf || probe.leader.leaderAddress !== ""),
   ),
   reading(
     "sealwatch_node_removed",

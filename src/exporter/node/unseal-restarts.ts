@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { askedBefore } from "../asked-before.ts";
-import type { NodeProbe } from "../probe-nodes.ts";
+import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
 
 /** UnsealRestarts takes what a scrape saw of a cluster's nodes, and gives for each how often its unseal was begun again so far. */
 export type UnsealRestarts = (cluster: string, probes: readonly NodeProbe[]) => ReadonlyMap<string, number>;

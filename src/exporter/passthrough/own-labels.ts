@@ -1,4 +1,5 @@
-import { labelIs, labelOffsets, type SampleShape } from "../scan-sample.ts";
+import { createSampleShape, labelIs, labelOffsets, scanSample, type SampleShape } from "../scan-sample.ts";
+import { toWide, type WideBytes } from "./wide-bytes.ts";
 
 const OWN_NAMES = ["vault_cluster", "vault_node"];
 const [CLUSTER, NODE] = [Buffer.from("vault_cluster"), Buffer.from("vault_node")];
@@ -15,8 +16,16 @@ export function hasOwnLabel(bytes: Buffer, shape: SampleShape): boolean {
   return false;
 }
 
+/** Writes what comes behind our labels without what does not belong on the page: an exemplar, blanks, a label that is called as ours. */
+export function withoutOwnLabels(bytes: Buffer, from: number): WideBytes {
+  const shape = createSampleShape();
+  scanSample(bytes, from, shape);
+  const labels = shape.labelCount === 0 ? "" : `${exportedLabels(bytes, shape)}}`;
+  return toWide(Buffer.from(`${labels} ${bytes.toString("latin1", shape.valueFrom, shape.to)}\n`, "latin1"));
+}
+
 /** Writes a series' labels, in latin1, with `exported_` in front of those names that are ours, as Prometheus does with a target's. */
-export function exportedLabels(bytes: Buffer, shape: SampleShape): string {
+function exportedLabels(bytes: Buffer, shape: SampleShape): string {
   const labels = Array.from({ length: shape.labelCount }, (_label, index) => {
     const [nameFrom, nameTo, valueFrom, valueTo] = labelOffsets(shape, index);
     return { name: bytes.toString("latin1", nameFrom, nameTo), value: bytes.toString("latin1", valueFrom, valueTo) };

@@ -1,20 +1,8 @@
-import { ASCII, blanksEnd, byteAt, bytesAre, METRIC_NAME, sameBytes, tokenEnd, wordEnd } from "../ascii.ts";
-import type { SampleShape } from "../scan-sample.ts";
+import { isUtf8 } from "node:buffer";
+import { ASCII, blanksEnd, byteAt, bytesAre, METRIC_NAME, tokenEnd, wordEnd } from "../ascii.ts";
 
 /** The types of Prometheus' text format. */
 export type FamilyType = "counter" | "gauge" | "summary" | "histogram" | "untyped";
-
-/** PageFamily is a family as a node's page declares it. */
-export type PageFamily = {
-  readonly name: string;
-  readonly type: FamilyType;
-  /** Its explanation, as it is on the page. */
-  readonly help: BytesRange | undefined;
-  readonly nameBytes: BytesRange;
-};
-
-/** BytesRange is a part of some bytes; making one is much cheaper than making a Buffer. */
-export type BytesRange = { readonly bytes: Buffer; readonly from: number; readonly to: number };
 
 const HELP = Buffer.from("HELP");
 const TYPE = Buffer.from("TYPE");
@@ -24,80 +12,94 @@ const TYPES = (["gauge", "summary", "counter", "histogram"] as const).map((type)
   bytes: Buffer.from(type),
 }));
 
-const [SUM, COUNT, BUCKET] = [Buffer.from("_sum"), Buffer.from("_count"), Buffer.from("_bucket")];
-
 /** What may be behind a family's name in the names of its samples. */
-const SUFFIXES: Readonly<Record<FamilyType, readonly Buffer[]>> = {
+const SUFFIXES: Readonly<Record<FamilyType, readonly string[]>> = {
   counter: [],
   gauge: [],
   untyped: [],
-  summary: [SUM, COUNT],
-  histogram: [SUM, COUNT, BUCKET],
+  summary: ["_sum", "_count"],
+  histogram: ["_sum", "_count", "_bucket"],
 };
 
-/** Gives the names that a family's samples may have. */
-export function sampleNames({ name, type }: Pick<PageFamily, "name" | "type">): readonly string[] {
-  return [name, ...SUFFIXES[type].map((suffix) => name + suffix.toString())];
+/** PageFamily is a family as a node's page declares it; another declaration makes another one. */
+export class PageFamily {
+  readonly name: string;
+  readonly type: FamilyType;
+  /** Its explanation as it is on the page, a character a byte; undefined when there is none that can be shown. */
+  readonly help: string | undefined;
+  #header: string | undefined;
+
+  constructor(name: string, type: FamilyType = "untyped", help?: string) {
+    this.name = name;
+    this.type = type;
+    this.help = help;
+  }
+
+  /** Gives its HELP and TYPE lines, a character a byte, with what always stands in front of its name. */
+  header(prefix: string): string {
+    const shown = prefix + this.name;
+    const help = this.help === undefined ? "" : `# HELP ${shown} ${this.help}\n`;
+    return (this.#header ??= `${help}# TYPE ${shown} ${this.type}\n`);
+  }
+
+  /** Tells whether samples of it have other names than its own. */
+  get hasSuffixes(): boolean {
+    return SUFFIXES[this.type].length > 0;
+  }
+
+  /** Tells whether a sample of it may have a name. */
+  mayHave(name: string): boolean {
+    return name.startsWith(this.name) && ["", ...SUFFIXES[this.type]].includes(name.slice(this.name.length));
+  }
+
+  /** Tells whether its name is at an offset, perhaps with more behind it. */
+  isAt(bytes: Buffer, from: number): boolean {
+    return isText(bytes, from, this.name);
+  }
+
+  /** Tells whether a sample whose name begins with the family's is one of the family's. */
+  hasSuffix(bytes: Buffer, nameFrom: number, nameTo: number): boolean {
+    const suffix = nameFrom + this.name.length;
+    if (suffix === nameTo) return true;
+    return SUFFIXES[this.type].some((known) => suffix + known.length === nameTo && isText(bytes, suffix, known));
+  }
 }
 
-/** Creates the family of a sample that nobody declared. */
-export function undeclaredFamily(bytes: Buffer, { nameFrom, nameTo }: SampleShape): PageFamily {
-  return familyNamed({ bytes, from: nameFrom, to: nameTo });
+function isText(bytes: Buffer, from: number, text: string): boolean {
+  for (let index = 0; index < text.length; index += 1) if (bytes[from + index] !== text.charCodeAt(index)) return false;
+  return true;
 }
 
-/** Tells whether a family's name is here, perhaps with more behind it. */
-export function beginsWithName(bytes: Buffer, from: number, { nameBytes }: PageFamily): boolean {
-  return sameBytes(bytes, from, nameBytes, nameBytes.to - nameBytes.from);
-}
-
-/** Tells whether a sample whose name begins with a family's name is one of the family's. */
-export function hasSuffixOf(
+/** Reads a comment's line: gives what is then declared, which is `before` for any comment that is neither a HELP nor a TYPE. */
+export function declare(
+  before: PageFamily | undefined,
   bytes: Buffer,
-  { nameFrom, nameTo }: SampleShape,
-  { nameBytes, type }: PageFamily,
-): boolean {
-  const suffix = nameFrom + nameBytes.to - nameBytes.from;
-  if (suffix === nameTo) return true;
-  for (const known of SUFFIXES[type]) if (bytesAre(bytes, suffix, nameTo, known)) return true;
-  return false;
-}
-
-/** Reads a comment: gives what is then declared, which is `before` for any comment that is neither a HELP nor a TYPE. */
-export function declare(before: PageFamily | undefined, { bytes, from, to }: BytesRange): PageFamily | undefined {
+  from: number,
+  to: number,
+): PageFamily | undefined {
   const keyword = blanksEnd(bytes, from + 1);
   const keywordTo = tokenEnd(bytes, keyword);
   const isHelp = bytesAre(bytes, keyword, keywordTo, HELP);
   if (!isHelp && !bytesAre(bytes, keyword, keywordTo, TYPE)) return before;
-  const name = blanksEnd(bytes, keywordTo);
-  const nameTo = wordEnd(bytes, name, METRIC_NAME);
-  if (nameTo === name || byteAt(bytes, nameTo) > ASCII.space) return before;
-  const family = isNamed(before, bytes, name, nameTo) ? before : familyNamed({ bytes, from: name, to: nameTo });
-  const { nameBytes } = family;
+  const nameFrom = blanksEnd(bytes, keywordTo);
+  const nameTo = wordEnd(bytes, nameFrom, METRIC_NAME);
+  if (nameTo === nameFrom || byteAt(bytes, nameTo) > ASCII.space) return before;
+  const isSame = before?.name.length === nameTo - nameFrom && before.isAt(bytes, nameFrom);
+  const family = isSame ? before : new PageFamily(bytes.toString("latin1", nameFrom, nameTo));
   const text = blanksEnd(bytes, nameTo);
-  const type = isHelp ? family.type : typeOf(bytes, text, tokenEnd(bytes, text));
-  const help = isHelp ? { bytes, from: text, to: trimmedEnd(bytes, text, to) } : family.help;
-  return { name: family.name, type, help, nameBytes };
-}
-
-/** Blanks and a carriage return at a line's end say nothing. */
-function trimmedEnd(bytes: Buffer, from: number, to: number): number {
-  let end = to;
-  while (end > from && byteAt(bytes, end - 1) <= ASCII.space) end -= 1;
-  return end;
-}
-
-function isNamed(family: PageFamily | undefined, bytes: Buffer, from: number, to: number): family is PageFamily {
-  if (family === undefined) return false;
-  const { nameBytes } = family;
-  return nameBytes.to - nameBytes.from === to - from && sameBytes(bytes, from, nameBytes, to - from);
-}
-
-function familyNamed(nameBytes: BytesRange): PageFamily {
-  const name = nameBytes.bytes.toString("latin1", nameBytes.from, nameBytes.to);
-  return { name, type: "untyped", help: undefined, nameBytes };
+  if (isHelp) return new PageFamily(family.name, family.type, helpOf(bytes.subarray(text, to)));
+  return new PageFamily(family.name, typeOf(bytes, text, tokenEnd(bytes, text)), family.help);
 }
 
 function typeOf(bytes: Buffer, from: number, to: number): FamilyType {
   for (const known of TYPES) if (bytesAre(bytes, from, to, known.bytes)) return known.type;
   return "untyped";
+}
+
+/** In a HELP only the backslash and the line feed are escaped; any other escape makes a parser give up, as does what is no text. */
+function helpOf(bytes: Buffer): string | undefined {
+  // Blanks and a carriage return at a line's end say nothing.
+  const text = bytes.toString("latin1").replace(/[\0-\x20]+$/u, "");
+  const isWell = /^(?:[^\0\\]|\\[\\n])*$/u.test(text) && isUtf8(bytes.subarray(0, text.length));
+  return isWell ? text : undefined;
 }

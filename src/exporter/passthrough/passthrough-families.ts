@@ -1,7 +1,7 @@
 import type { Family, FamilyDeclaration, Sample } from "../collector.ts";
 import { gauge, withSamples } from "../family.ts";
 import type { DropReason } from "./drop-reason.ts";
-import type { NodeOutcome } from "./open-pages.ts";
+import type { NodeOutcome } from "./passthrough.ts";
 
 const success = gauge(
   "sealwatch_passthrough_success",

@@ -1,8 +1,4 @@
 import { ASCII } from "../ascii.ts";
-import type { BytesRange } from "./page-family.ts";
-
-/** So many bytes of series are remembered; then all are forgotten, and one that comes again is not noticed. */
-const MAX_BYTES = 1024 * 1024;
 
 const FIRST_BYTES = 4096;
 
@@ -20,23 +16,20 @@ export class SeriesSet {
   /** Where in `#held` a series begins, plus 1; 0 is a free slot. */
   #slots = new Int32Array(FIRST_SLOTS);
   #count = 0;
-  /** The first series is held only when there is a second: many families have one. */
-  #first: BytesRange | undefined;
+  readonly #maxBytes: number;
+
+  /** So many bytes of series are remembered; then all are forgotten, and one that comes again is not noticed. */
+  constructor(maxBytes = 1024 * 1024) {
+    this.#maxBytes = maxBytes;
+  }
+
+  get isEmpty(): boolean {
+    return this.#count === 0;
+  }
 
   /** Forgets all. */
   clear(): void {
-    this.#first = undefined;
     if (this.#count > 0) this.#forget();
-  }
-
-  /** Remembers a series, whose bytes must stay as they are; false when it was there already. */
-  add(bytes: Buffer, from: number, to: number): boolean {
-    if (this.#first === undefined) {
-      this.#first = { bytes, from, to };
-      return true;
-    }
-    if (this.#count === 0) this.#insert(this.#first.bytes, this.#first.from, this.#first.to);
-    return this.#insert(bytes, from, to);
   }
 
   #forget(): void {
@@ -46,7 +39,8 @@ export class SeriesSet {
     this.#count = 0;
   }
 
-  #insert(bytes: Buffer, from: number, to: number): boolean {
+  /** Remembers a series; false when it was there already. */
+  add(bytes: Buffer, from: number, to: number): boolean {
     this.#makeRoom(to - from + 1);
     const place = this.#used;
     const slot = this.#slotOf(place, this.#append(bytes, from, to));
@@ -60,7 +54,7 @@ export class SeriesSet {
   }
 
   #makeRoom(length: number): void {
-    if (this.#used + length > MAX_BYTES) this.#forget();
+    if (this.#used + length > this.#maxBytes) this.#forget();
     if (this.#count * 2 >= this.#slots.length) this.#moveToMoreSlots();
     if (this.#used + length <= this.#held.length) return;
     const larger = Buffer.allocUnsafe(Math.max(this.#held.length * 4, this.#used + length));

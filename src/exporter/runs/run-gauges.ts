@@ -12,8 +12,8 @@ export type DrillRule = { readonly runbook: string; readonly drillEveryMs: numbe
 
 /** What the gauges need besides the store. */
 export type RunGaugeOptions = {
-  /** Names of the configured clusters. */
-  readonly clusters: readonly string[];
+  /** The clusters that are configured at this moment. */
+  readonly clusters: () => readonly string[];
   /** The runbooks of this moment. */
   readonly drills: () => readonly DrillRule[];
   readonly clock: Clock;
@@ -45,7 +45,7 @@ export function createRunGauges({ clusters, drills, clock }: RunGaugeOptions): R
     ]);
     return [
       family(RUN_FAMILIES.open, countOpen(open)),
-      family(RUN_FAMILIES.unknown, countUnknown(open, clusters)),
+      family(RUN_FAMILIES.unknown, countUnknown(open, clusters())),
       family(
         RUN_FAMILIES.lockSince,
         locks.map(({ cluster, since }) => ({ labels: { vault_cluster: cluster }, value: since / 1000 })),

@@ -259,7 +259,7 @@ describe("the leader in a node's eyes", () => {
   });
 
   it("is the node itself without high availability", async () => {
-    const alone = { haEnabled: false, isSelf: false, leaderAddress: "" };
+    const alone = { haEnabled: false, isSelf: true, leaderAddress: "" };
     const lines = await linesOf([{ name: "vault-0", state: "active", leader: alone }]);
 
     expect(only(lines, "node_leader_known", "node_active", "node_leader_info")).toEqual([

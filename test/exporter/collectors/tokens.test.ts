@@ -29,6 +29,17 @@ sealwatch_tokens_by_creation_ttl{vault_cluster="prod",creation_ttl="+Inf"} 1`,
     );
   });
 
+  it("takes no count of calls for a count of tokens, and knows the gauge behind a host's name", async () => {
+    const metrics = `# TYPE vault_core_check_token summary
+vault_core_check_token_sum 12.5
+vault_core_check_token_count 22793
+# TYPE vault_vm_1_token_count gauge
+vault_vm_1_token_count{cluster="c",namespace="root"} 874
+`;
+
+    expect(await samplesOf(fakeCluster({ nodes, metrics }), tokens)).toBe(`sealwatch_tokens{vault_cluster="prod"} 874`);
+  });
+
   it("writes no more than the 50 largest of a kind", async () => {
     const series = Array.from(
       { length: 500 },

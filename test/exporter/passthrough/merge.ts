@@ -1,10 +1,13 @@
 import { createFamilyFilter } from "../../../src/exporter/passthrough/family-filter.ts";
 import type { DropReason } from "../../../src/exporter/passthrough/drop-reason.ts";
 import { mergePages } from "../../../src/exporter/passthrough/merge-pages.ts";
-import { createNodePage, type NodePageOptions } from "../../../src/exporter/passthrough/node-page.ts";
+import { createFamilyRules } from "../../../src/exporter/passthrough/family-rules.ts";
+import { NodePage, type NodePageOptions } from "../../../src/exporter/passthrough/node-page.ts";
 
 /** A node's page and what is known of it; the first node is `a`, the second `b` and so on. */
-export type MergedNode = Partial<Pick<NodePageOptions, "active" | "unsealed" | "body">> & { readonly page?: string };
+export type MergedNode = Partial<Pick<NodePageOptions, "active" | "unsealed" | "body" | "remembered">> & {
+  readonly page?: string;
+};
 
 /** What a merge gave: the page, and what each node's tally says. */
 export type Merged = {
@@ -27,12 +30,13 @@ export async function merge(
   nodes: readonly MergedNode[],
   { include = [], exclude = [], reserved = [], pieces = 1000 }: Options = {},
 ): Promise<Merged> {
-  const pages = nodes.map(({ page = "", active = false, unsealed = true, body = inPieces(page, pieces) }, index) =>
-    createNodePage({ cluster: "c", node: String.fromCharCode(97 + index), body, active, unsealed }),
-  );
-  const options = { isShown: createFamilyFilter({ include, exclude }), reserved: new Set(reserved) };
+  const pages = nodes.map(({ page = "", active = false, unsealed = true, remembered, ...given }, index) => {
+    const body = given.body ?? inPieces(page, pieces);
+    return new NodePage({ cluster: "c", node: String.fromCharCode(97 + index), body, active, unsealed, remembered });
+  });
+  const rules = createFamilyRules({ isShown: createFamilyFilter({ include, exclude }), reserved: new Set(reserved) });
   const merged: Uint8Array[] = [];
-  for await (const piece of mergePages(pages, options)) merged.push(piece);
+  for await (const piece of mergePages(pages, rules)) merged.push(piece);
   return {
     page: Buffer.concat(merged).toString(),
     samples: pages.map(({ tally }) => tally.samples),

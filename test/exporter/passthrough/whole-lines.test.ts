@@ -6,7 +6,8 @@ import { inPieces } from "./merge.ts";
 async function linesOf(text: string, size: number): Promise<{ blocks: readonly string[]; tooLong: number }> {
   let tooLong = 0;
   const blocks: string[] = [];
-  for await (const block of wholeLines(inPieces(text, size), () => (tooLong += 1))) blocks.push(block.toString());
+  for await (const block of wholeLines(inPieces(text, size), () => (tooLong += 1)))
+    blocks.push(block.page.bytes.toString("utf8", block.from, block.to));
   return { blocks, tooLong };
 }
 

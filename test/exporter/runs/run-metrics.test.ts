@@ -15,7 +15,7 @@ const DAY_S = 86_400;
 
 function metrics(change: Partial<RunMetricsOptions> = {}): RunMetrics {
   return createRunMetrics({
-    clusters: ["prod", "staging"],
+    clusters: () => ["prod", "staging"],
     drills: () => [
       { runbook: "lost-peer", drillEveryMs: 90 * DAY_S * 1000 },
       { runbook: "sealed-node", drillEveryMs: undefined },
