@@ -1,32 +1,26 @@
+import { ceremonyPolicy, readCeremony, type CeremonyName, type Server } from "../diagnosis/read-ceremony.ts";
 import { FailureError } from "../lib/failure.ts";
-import type { PolicyRule } from "../lib/vault-policy.ts";
 import type { VaultNode } from "../vault/cluster.ts";
-import type { Endpoint } from "../vault/endpoint.ts";
-import {
-  generateRoot,
-  generateRootToken,
-  rekey,
-  rotateRoot,
-  type CeremonyStatus,
-} from "../vault/endpoints/key-ceremonies.ts";
+import type { CeremonyStatus } from "../vault/endpoints/key-ceremonies.ts";
 import type { ActionContext, Precondition } from "./action.ts";
 import { nodeRead } from "./node-read.ts";
 
-/** What the token for reading must permit to see ceremonies on OpenBao; Vault before 2.0 tells them without a token. */
-export const CEREMONY_POLICY = [
-  { path: generateRootToken.path, capabilities: ["read"] },
-  { path: rotateRoot.path, capabilities: ["read"] },
-] as const satisfies readonly PolicyRule[];
+/** What the token for reading must permit to see ceremonies; Vault before 2.0 tells them without a token. */
+export const CEREMONY_POLICY = ceremonyPolicy(["root-token", "rekey"]);
 
 /**
  * Says whether key holders are in the middle of a ceremony (new key shares, a root token), which nothing should change the keys under. One
  * that cannot be seen (an older server, a policy without the path) is let pass, and said.
  */
 export async function readCeremonyPrecondition(context: ActionContext, active: VaultNode): Promise<Precondition> {
-  const vault = (await context.cluster.product(nodeRead(context))) === "vault";
+  const [product, { version }] = await Promise.all([
+    context.cluster.product(nodeRead(context)),
+    active.health(nodeRead(context)),
+  ]);
+  const server = { product, version, hasRecoveryKeys: false };
   const [root, shares] = await Promise.all([
-    read(context, active, vault ? generateRoot : generateRootToken),
-    read(context, active, vault ? rekey : rotateRoot),
+    read(context, active, { name: "root-token", server }),
+    read(context, active, { name: "rekey", server }),
   ]);
   const fact = { name: "ceremony", value: { root_token: wordOf(root), key_shares: wordOf(shares) } };
   const open = [
@@ -51,10 +45,10 @@ export async function readCeremonyPrecondition(context: ActionContext, active: V
 async function read(
   context: ActionContext,
   active: VaultNode,
-  endpoint: Endpoint<CeremonyStatus>,
+  { name, server }: { readonly name: CeremonyName; readonly server: Server },
 ): Promise<CeremonyStatus | undefined> {
   try {
-    return await active.read(endpoint, nodeRead(context));
+    return await readCeremony(active, name, server, nodeRead(context));
   } catch (error) {
     if (context.signal.aborted || !(error instanceof FailureError)) throw error;
     const hidden = error.reason === "not-found" || error.reason === "refused" || error.reason === "denied";

@@ -64,9 +64,18 @@ function waitsForItsTurn(ms: number, { own, host }: LatencyFacts): boolean {
   return (host?.busyPercent ?? 0) >= MACHINE.busy && ms < 2 * (medianMs(own.health) ?? 0);
 }
 
+/**
+ * A device writes one record after the other. Where more requests end in a second than a slow one would let through, they queue because one
+ * client sends so many that no processor is free. `sys/health` does not stand in that queue, and may be quick.
+ */
+function queuesBehindClient(requests: Spent, { seconds, host, crowd }: LatencyFacts): boolean {
+  const isCrowded = crowd !== undefined && crowd.atOnce >= CROWD.atOnce && (crowd.busiest?.share ?? 0) >= CROWD.share;
+  return isCrowded && (host?.busyPercent ?? 0) >= MACHINE.busy && requests.count * SLOW.auditMs > seconds * 1000;
+}
+
 function slowAudit({ audit, requests, slowestDevice }: Worked, facts: LatencyFacts): Cause[] {
   const auditMs = perRequest(audit, requests);
-  if (auditMs < SLOW.auditMs || waitsForItsTurn(auditMs, facts)) return [];
+  if (auditMs < SLOW.auditMs || waitsForItsTurn(auditMs, facts) || queuesBehindClient(requests, facts)) return [];
   const device =
     slowestDevice === undefined
       ? ""

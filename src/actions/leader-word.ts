@@ -1,38 +1,28 @@
-import type { VaultNode } from "../vault/cluster.ts";
-import type { SysLeader } from "../vault/endpoints/sys-leader.ts";
+import { leaderNamed, rankLeaders } from "../lib/leadership.ts";
 import type { ActionContext } from "./action.ts";
-import { nodeRead } from "./node-read.ts";
-import { unlessFailed } from "./unless-failed.ts";
+import { lookAtNodes, type SeenNode } from "./look-at-nodes.ts";
 
-/** What one node says in `sys/leader`; undefined when it does not: sealed, or silent. */
-export type LeaderWord = { readonly node: VaultNode; readonly said: SysLeader | undefined };
+/** What one node says about the lead. A node of another cluster neither leads ours nor knows who does, so it has no `leader`. */
+export type LeaderWord = SeenNode;
 
-/** Asks `sys/leader` on every node at once (no token), in the configuration's order. An ended signal is thrown. */
+/** Asks every node who leads, and whose node it is. */
 export async function readLeaderWords(context: ActionContext): Promise<readonly LeaderWord[]> {
-  return await Promise.all(
-    context.cluster.nodes.map(async (node) => ({
-      node,
-      said: await unlessFailed(context, async () => await node.leader(nodeRead(context))),
-    })),
-  );
+  const seen = await lookAtNodes(context, ["sys/health", "sys/leader"]);
+  return seen.map((word) => (isForeign(word) ? { ...word, leader: undefined } : word));
 }
 
-/**
- * Tells whom a node names as leader: the name of a configured node, the address when it is none of ours, or empty. A standby goes on naming
- * a dead leader, for as long as there is no other.
- */
-export function namedBy({ node, said }: LeaderWord, words: readonly LeaderWord[]): string {
-  if (said === undefined) return "";
-  if (said.isSelf) return node.name;
-  const known = words.find((other) => addressesOf(other).includes(originOf(said.leaderAddress)));
-  return known?.node.name ?? said.leaderAddress;
+/** Whether it is the word of another cluster's node. */
+export function isForeign({ view }: LeaderWord): boolean {
+  return view.kin === "stranger";
 }
 
-/** A leader may call itself by another address than the configured one (on Kubernetes by that of its pod). */
-function addressesOf({ node, said }: LeaderWord): readonly string[] {
-  return [node.address, ...(said?.isSelf === true ? [said.leaderAddress] : [])].map(originOf);
+/** Those of our nodes that call themselves active, the leader first. */
+export function leadersOf(words: readonly LeaderWord[]): readonly LeaderWord[] {
+  return rankLeaders(words.filter((word) => !isForeign(word)));
 }
 
-function originOf(address: string): string {
-  return URL.canParse(address) ? new URL(address).origin : address;
+/** Whom a node names as leader: the name of a configured node, the address when it is none of ours, or empty. */
+export function namedBy(word: LeaderWord, words: readonly LeaderWord[]): string {
+  const named = leaderNamed(word, words);
+  return named?.name ?? named?.address ?? "";
 }

@@ -1,8 +1,10 @@
+import type { NodeView, Word } from "../diagnosis/picture.ts";
+import { withoutStrangers } from "../diagnosis/without-strangers.ts";
 import { FailureError } from "../lib/failure.ts";
 import type { SysHealth } from "../vault/endpoints/sys-health.ts";
 import type { VaultNode } from "../vault/cluster.ts";
 import type { ActionContext } from "./action.ts";
-import { nodeRead } from "./node-read.ts";
+import { lookAtNode, lookAtNodes, type SeenNode } from "./look-at-nodes.ts";
 
 /**
  * What a node is by its own word in `sys/health`. `unreachable` covers a refused connection and a time-out: the same to whoever is on
@@ -16,6 +18,7 @@ export type NodeState = (typeof NODE_STATES)[number];
 /** A node's state with the answer or the failure that it was judged by. */
 export type NodeReading = {
   readonly node: VaultNode;
+  readonly view: NodeView;
   readonly state: NodeState;
   readonly health: SysHealth | undefined;
   readonly failure: FailureError | undefined;
@@ -23,26 +26,36 @@ export type NodeReading = {
 
 /** Reads `sys/health` (no token) of one node; a failure is a state here, except that of an ended signal, which is thrown. */
 export async function readNodeState(context: ActionContext, node: VaultNode): Promise<NodeReading> {
-  try {
-    const health = await node.health(nodeRead(context));
-    return { node, state: stateOf(health), health, failure: undefined };
-  } catch (error) {
-    if (context.signal.aborted || !(error instanceof FailureError)) throw error;
-    return { node, state: isSilent(error) ? "unreachable" : "unknown", health: undefined, failure: error };
-  }
+  return readingOf(await lookAtNode(context, node, ["sys/health"]));
 }
 
-/** Reads the state of every configured node at once, in the configuration's order. */
+/**
+ * Reads the state of every configured node at once, in the configuration's order. One of another cluster is `unknown`, with reason
+ * `wrong-cluster`: whatever it is, ours has one node fewer.
+ */
 export async function readNodeStates(context: ActionContext): Promise<readonly NodeReading[]> {
-  return await Promise.all(context.cluster.nodes.map(async (node) => await readNodeState(context, node)));
+  const seen = await lookAtNodes(context, ["sys/health"]);
+  const counted = withoutStrangers(context.cluster, seen);
+  return seen.map(readingOf).map((reading, index) => {
+    const failure = counted[index]?.failure;
+    return failure?.reason === "wrong-cluster"
+      ? { ...reading, state: "unknown", failure: new FailureError(failure) }
+      : reading;
+  });
 }
 
-function stateOf(health: SysHealth): NodeState {
-  if (!health.initialized) return "uninitialized";
-  if (health.removedFromCluster === true) return "removed";
-  return health.sealed ? "sealed" : "unsealed";
-}
+/** The picture's words, as the checks' outputs have them. */
+const STATES: Readonly<Record<Word["state"], NodeState>> = {
+  active: "unsealed",
+  standby: "unsealed",
+  unsealed: "unsealed",
+  sealed: "sealed",
+  empty: "uninitialized",
+  removed: "removed",
+};
 
-function isSilent({ reason }: FailureError): boolean {
-  return reason === "unreachable" || reason === "timeout";
+function readingOf({ node, health, view }: SeenNode): NodeReading {
+  if (view.contact === "answers") return { node, view, health, state: STATES[view.word.state], failure: undefined };
+  const state = view.why.reason === "unreachable" || view.why.reason === "timeout" ? "unreachable" : "unknown";
+  return { node, view, health, state, failure: new FailureError(view.why) };
 }

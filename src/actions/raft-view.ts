@@ -1,3 +1,5 @@
+import { countsAsHealthy } from "../diagnosis/membership.ts";
+import { FailureError } from "../lib/failure.ts";
 import type { PolicyRule } from "../lib/vault-policy.ts";
 import type { AutopilotState } from "../vault/endpoints/raft-autopilot-state.ts";
 import type { RaftServer } from "../vault/endpoints/raft-configuration.ts";
@@ -45,6 +47,8 @@ export type RaftMember = {
 
 /** The cluster's members as its active node sees them at one moment. */
 export type RaftView = {
+  /** False where the data is in another storage: then the active node counts as the only voter. */
+  readonly hasRaft: boolean;
   readonly active: VaultNode;
   readonly members: readonly RaftMember[];
   /** Of every configured node, member or not. */
@@ -60,22 +64,61 @@ export type RaftView = {
  * once. Throws reason `refused` when the active node is none of the members: then no node can be matched.
  */
 export async function readRaftView(context: ActionContext, active: VaultNode): Promise<RaftView> {
-  const [{ servers }, autopilot, readings] = await Promise.all([
-    active.raftConfiguration(nodeRead(context)),
-    active.autopilotState(nodeRead(context)),
+  const [told, autopilot, readings] = await Promise.all([
+    orWithoutRaft(context, active, async () => await active.raftConfiguration(nodeRead(context))),
+    orWithoutRaft(context, active, async () => await active.autopilotState(nodeRead(context))),
     readNodeStates(context),
   ]);
+  if (told === undefined || autopilot === undefined) return viewWithoutRaft(active, readings);
+  const { servers } = told;
   const find = (node: VaultNode): RaftServer | undefined => findMember(context, { active, servers }, node);
   find(active);
   const matches = matchRaftMembers(context.cluster.nodes, servers);
   const members = servers.map((server) => toMember(server, { active, autopilot, readings, matches }));
   return {
+    hasRaft: true,
     active,
     members,
     readings,
     unmatched: matches.strangers.length === 0 ? [] : withoutMember(context.cluster.nodes, matches),
     memberOf: (node) => members.find(({ id }) => id === find(node)?.nodeId),
   };
+}
+
+/** Gives what raft tells, or undefined where there is none: the server then has no such path, and names its storage. */
+export async function orWithoutRaft<T>(
+  context: ActionContext,
+  active: VaultNode,
+  read: () => Promise<T>,
+): Promise<T | undefined> {
+  try {
+    return await read();
+  } catch (error) {
+    if (context.signal.aborted || !(error instanceof FailureError) || error.reason !== "not-found") throw error;
+    const { storageType } = await active.sealStatus(nodeRead(context));
+    if (storageType === "raft" || storageType === "") throw error;
+    return undefined;
+  }
+}
+
+/** What stands for an id and an address in raft where there is no raft. */
+const NO_RAFT = "no raft here";
+
+function viewWithoutRaft(active: VaultNode, readings: readonly NodeReading[]): RaftView {
+  const state = readings.find(({ node }) => node.name === active.name)?.state;
+  const alone: RaftMember = {
+    id: NO_RAFT,
+    name: active.name,
+    address: NO_RAFT,
+    voter: true,
+    leader: true,
+    autopilotHealthy: undefined,
+    heardLately: true,
+    state,
+    healthy: state === "unsealed",
+  };
+  const memberOf = ({ name }: VaultNode): RaftMember | undefined => (name === active.name ? alone : undefined);
+  return { hasRaft: false, active, members: [alone], readings, unmatched: [], memberOf };
 }
 
 /** Counts the voters of a view, and the healthy ones among them. */
@@ -106,7 +149,7 @@ function toMember(server: RaftServer, { active, autopilot, readings, matches }: 
     autopilotHealthy: reported?.healthy,
     heardLately: reported?.lastContactMs !== undefined && reported.lastContactMs < SILENCE_MS,
     state: reading?.state,
-    healthy: reported?.healthy === true && (reading === undefined || reading.state === "unsealed"),
+    healthy: countsAsHealthy(reported?.healthy, reading && reading.state === "unsealed"),
   };
 }
 

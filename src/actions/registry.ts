@@ -2,6 +2,7 @@ import type { Action, Check } from "./action.ts";
 import { age } from "./backup/age.ts";
 import { snapshot } from "./backup/snapshot.ts";
 import { probe } from "./http/probe.ts";
+import { problems } from "./cluster/problems.ts";
 import { run } from "./exec/run.ts";
 import { list } from "./investigation/list.ts";
 import { query } from "./prometheus/query.ts";
@@ -83,6 +84,7 @@ export const checks: ReadonlyMap<string, Check> = byName([
   newMember,
   openNodes,
   probe,
+  problems,
   query,
   queryRange,
   quota,

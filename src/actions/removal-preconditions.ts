@@ -13,6 +13,8 @@ export type RemovalFacts = {
   /** Undefined when it surely is no member. */
   readonly member: RaftMember | undefined;
   readonly state: NodeState;
+  /** Why a node that is unreachable is not lost for all that we know; undefined when it may be. */
+  readonly refusing: string | undefined;
 };
 
 /** Says whether this is the cluster that people mean: its id is part of what they approve. */
@@ -100,7 +102,8 @@ function unheardFact({ node, member }: RemovalFacts): Precondition {
   return { name: "unheard", ok: !heard, value: heard, text };
 }
 
-function silentFact({ node, state }: RemovalFacts): Precondition {
+function silentFact({ node, state, refusing }: RemovalFacts): Precondition {
+  if (refusing !== undefined) return { name: "silent", ok: false, value: "unknown", text: refusing };
   const words: Record<NodeState, string> = {
     unreachable: `${node} does not answer`,
     uninitialized: `${node} answers without data: it is empty`,

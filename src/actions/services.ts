@@ -1,4 +1,6 @@
+import type { Judgement } from "../diagnosis/judge.ts";
 import type { Timestamp } from "../lib/clock.ts";
+import type { VaultCluster } from "../vault/cluster.ts";
 
 /** One point of a series: Unix time in milliseconds, and the value. */
 export type SeriesPoint = readonly [at: Timestamp, value: number];
@@ -183,14 +185,18 @@ export type Investigations = {
   ) => Promise<RevocationList | undefined>;
 };
 
+/** Looks at a cluster and says what is wrong with it, in the words that everybody uses. Never throws: what cannot be read is unknown. */
+export type LookAtCluster = (cluster: VaultCluster, options: { readonly signal: AbortSignal }) => Promise<Judgement>;
+
 /** What checks and actions may use besides the cluster. */
 export type ActionServices = {
+  readonly diagnose?: LookAtCluster;
   readonly exec?: ExecCommands;
   readonly prometheus?: PrometheusApi;
   readonly httpProbes?: HttpProbes;
   readonly investigations?: Investigations;
-  readonly snapshots?: SnapshotTarget;
-  readonly backups?: BackupAge;
+  readonly snapshots?: SnapshotTarget | undefined;
+  readonly backups?: BackupAge | undefined;
   readonly connectPort?: ConnectPort;
   readonly pause?: Pause;
   readonly runs?: RunHistory;

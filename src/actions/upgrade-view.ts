@@ -5,7 +5,7 @@ import { nodeRead } from "./node-read.ts";
 import type { NodeReading } from "./node-state.ts";
 import { readNodeStates } from "./node-state.ts";
 import type { RaftMember, RaftView } from "./raft-view.ts";
-import { readRaftView } from "./raft-view.ts";
+import { orWithoutRaft, readRaftView } from "./raft-view.ts";
 import { MAX_LAG } from "./max-lag.ts";
 import { unlessFailed } from "./unless-failed.ts";
 
@@ -43,11 +43,11 @@ export async function readUpgradeView(context: ActionContext, target: Version): 
   const [raft, applied, stableSeconds] = await Promise.all([
     readRaftView(context, active),
     Promise.all(context.cluster.nodes.map(async (node) => await readApplied(context, node))),
-    readStableSeconds(context, active),
+    orWithoutRaft(context, active, async () => await readStableSeconds(context, active)),
   ]);
   const lags = new Map(applied.flatMap(({ name, index }) => lagOf(name, committed, index)));
   const nodes = raft.readings.map((reading) => toNode(reading, { target, raft, lags }));
-  return { nodes, raft, stableSeconds };
+  return { nodes, raft, stableSeconds: stableSeconds ?? 0 };
 }
 
 /** Says why a node holds the upgrade up; empty when it does not. */

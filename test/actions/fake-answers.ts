@@ -5,12 +5,18 @@ const ANSWERS: Readonly<Record<string, (question: Json | undefined) => unknown>>
   "sys/audit": () => ({
     data: { "file/": { type: "file", options: { file_path: "audit.log" } }, "socket/": { type: "socket" } },
   }),
+  "sys/ha-status": () => ({ data: { nodes: [] } }),
   "sys/config/state/sanitized": () => ({ data: { audits: [] } }),
   "auth/token/lookup-self": () => ({
     data: { accessor: "own1", path: "auth/token/create", ttl: 3600, expire_time: null },
   }),
   "sys/generate-root-token/attempt": () => ({ data: { started: false, required: 2 } }),
   "sys/rotate/root/init": () => ({ data: { started: false, required: 2 } }),
+  "sys/generate-root/attempt": () => ({ started: false, required: 2 }),
+  "sys/rekey/init": () => ({ started: false, required: 2 }),
+  "sys/rekey-recovery-key/init": () => ({ started: false, required: 2 }),
+  "sys/rotate/recovery/init": () => ({ data: { started: false, required: 2 } }),
+  "sys/seal-backend-status": () => ({ healthy: true }),
   "sys/leases": () => ({ data: { leases: [] } }),
   "sys/quotas/rate-limit": () => ({ data: { keys: ["everybody"] } }),
   "sys/key-status": () => ({ data: { term: 3, install_time: "2026-01-01T00:00:00Z", encryptions: 12 } }),

@@ -1,4 +1,4 @@
-import { FailureError, type FailureReason } from "../../src/lib/failure.ts";
+import { FailureError, type FailureReason, type Obstacle } from "../../src/lib/failure.ts";
 import type { PolicyRule } from "../../src/lib/vault-policy.ts";
 import type { SysHealth } from "../../src/vault/endpoints/sys-health.ts";
 import type { AutopilotState } from "../../src/vault/endpoints/raft-autopilot-state.ts";
@@ -10,7 +10,7 @@ import { fakeOperator } from "../vault/operator/fake-operator.ts";
 import { fakeAnswer, fakeStream } from "./fake-answers.ts";
 import { CHANGE_CALLS, createFakeChanges, isActive, type FakeChange } from "./fake-changes.ts";
 
-/** What a fake node does. `frozen` times out, `hanging` answers only when the signal ends, `denied` is active but refuses tokens. */
+/** What a fake node does. `expired` is there with an expired certificate, `frozen` times out, `hanging` answers only when the signal ends, `denied` is active but refuses tokens. */
 export const FAKE_STATES = [
   "active",
   "standby",
@@ -18,6 +18,7 @@ export const FAKE_STATES = [
   "uninitialized",
   "removed",
   "unreachable",
+  "expired",
   "frozen",
   "denied",
   "garbage",
@@ -49,6 +50,12 @@ export type FakeNode = {
   voter: boolean;
   member: boolean;
   activeTime: string;
+  /** How long ago it heard from the active node, as HashiCorp's standbys tell; undefined: it does not tell. */
+  heartbeatAgeMs: number | undefined;
+  /** What it names while unsealed. */
+  clusterId: string;
+  /** A request limit refuses `sys/leader`, and not `sys/health`. */
+  leaderLimited: boolean;
   sealType: string;
   recoverySeal: boolean;
   progress: number;
@@ -109,6 +116,8 @@ export type FakeCluster = {
   readonly progress: () => void;
 };
 
+const NO_LISTENER = { resolveMs: undefined, connectMs: undefined, tlsMs: undefined, certificate: undefined };
+
 /** Builds a cluster of `vault-0`, `vault-1` … in these states; the raft ids are `raft-0`, `raft-1` …, so that none is taken for a name. */
 export function createFakeCluster(states: readonly FakeState[]): FakeCluster {
   const nodes = states.map((state, index) => fakeNode(state, index));
@@ -159,6 +168,9 @@ function fakeNode(state: FakeState, index: number): FakeNode {
     voter: true,
     member: true,
     activeTime: "2026-01-01T00:00:00Z",
+    heartbeatAgeMs: undefined,
+    clusterId: "c1a1",
+    leaderLimited: false,
     sealType: "shamir",
     recoverySeal: false,
     progress: 1,
@@ -229,6 +241,7 @@ function createVaultNode(held: FakeNode, world: World): VaultNode {
     },
     leader: async (options) => {
       await call("leader", options);
+      if (held.leaderLimited) fail("rate-limited", held.name);
       const active = nodes.find(isActive);
       const isSelf = isActive(held);
       return {
@@ -241,7 +254,7 @@ function createVaultNode(held: FakeNode, world: World): VaultNode {
         raftAppliedIndex: held.index,
       };
     },
-    probeListener: async () => await Promise.reject(new Error("no action looks at a listener")),
+    probeListener: async () => await Promise.resolve(NO_LISTENER),
     raftConfiguration: async (options) => {
       await call("raftConfiguration", options);
       return {
@@ -305,6 +318,8 @@ async function answerOrFail(node: FakeNode, { method, signal, sendsToken }: Aske
       return await endOf(signal, node);
     case "unreachable":
       return fail("unreachable", node.name);
+    case "expired":
+      return fail("unreachable", node.name, "certificate-expired");
     case "frozen":
       return fail("timeout", node.name);
     case "garbage":
@@ -331,7 +346,7 @@ async function endOf(signal: AbortSignal | undefined, node: FakeNode): Promise<n
   });
 }
 
-function healthOf({ state }: FakeNode): SysHealth {
+function healthOf({ state, heartbeatAgeMs, clusterId }: FakeNode): SysHealth {
   const codes: Partial<Record<FakeState, number>> = { standby: 429, sealed: 503, uninitialized: 501, removed: 530 };
   const sealed = state === "sealed" || state === "uninitialized" || state === "removed";
   return {
@@ -342,9 +357,10 @@ function healthOf({ state }: FakeNode): SysHealth {
     serverTimeSeconds: 1_767_225_600,
     version: "2.6.2",
     clusterName: sealed ? undefined : "prod",
-    clusterId: sealed ? undefined : "c1a1",
+    clusterId: sealed ? undefined : clusterId,
     removedFromCluster: state === "removed" ? true : undefined,
-    haConnectionHealthy: undefined,
+    haConnectionHealthy: heartbeatAgeMs === undefined ? undefined : true,
+    heartbeatAgeMs,
     performanceStandby: undefined,
     enterprise: false,
     hasVaultOnlyKeys: false,
@@ -394,6 +410,7 @@ function autopilotOf({ nodes, time }: World): AutopilotState {
   };
 }
 
-function fail(reason: FailureReason, where: string): never {
-  throw new FailureError({ reason, retryable: false, message: `cannot call ${where}: ${reason}; this is a fake` });
+function fail(reason: FailureReason, where: string, obstacle?: Obstacle): never {
+  const message = `cannot call ${where}: ${reason}; this is a fake`;
+  throw new FailureError({ reason, retryable: false, message, obstacle });
 }

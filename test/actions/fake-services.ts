@@ -1,5 +1,7 @@
 import { expect } from "@jest/globals";
 import type { ActionServices, RevocationList } from "../../src/actions/services.ts";
+import { createLookAtCluster } from "../../src/app/look-at-cluster.ts";
+import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import type { FakeCall } from "./fake-cluster.ts";
 
@@ -14,6 +16,7 @@ export function createFakeServices(calls: FakeCall[], hanging: boolean): ActionS
     });
   };
   const labels = { node: "vault-2" };
+  const look = createLookAtCluster(createDiagnosis(), { now: () => 0 });
   return {
     prometheus: {
       query: async (_, { signal }) => await answer(signal, [{ labels, points: [[0, 1] as const] }]),
@@ -24,6 +27,10 @@ export function createFakeServices(calls: FakeCall[], hanging: boolean): ActionS
       names: ["website"],
       probe: async (_, { signal }) =>
         await answer(signal, { reached: true, status: 200, milliseconds: 12, failure: "" }),
+    },
+    diagnose: async (cluster, { signal }) => {
+      await answer(signal, undefined);
+      return await look(cluster, { signal });
     },
     exec: {
       names: () => ["restart-vault"],

@@ -244,6 +244,22 @@ const CASES: readonly Case[] = [
     cause: "audit",
   },
   {
+    name: "one client whose requests queue at a fast audit device, on a busy machine on which sys/health is fast",
+    facts: measured(
+      { requests: times(1400, 118), audit: times(1400, 84) },
+      { crowd: crowd(1), host: { ...HOST, busyPercent: 100 } as LatencyFacts["host"] },
+    ),
+    cause: "client",
+  },
+  {
+    name: "one client whose requests queue at an audit device that takes ten a second, on a busy machine",
+    facts: measured(
+      { requests: times(45, 3000), audit: times(45, 2900) },
+      { crowd: crowd(1), host: { ...HOST, busyPercent: 100 } as LatencyFacts["host"] },
+    ),
+    cause: "audit",
+  },
+  {
     name: "one client whose requests only wait for the disk: the disk is named first",
     facts: measured(
       { requests: times(20, 320), writes: times(20, 310), commits: times(20, 300), disk: times(20, 280) },

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { actionPolicies, policyFor, readingPolicyFor } from "../../src/actions/policy.ts";
 import { actions, checks } from "../../src/actions/registry.ts";
+import { DIAGNOSIS_POLICY } from "../../src/diagnosis/diagnosis.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
 import { COLLECTORS } from "../../src/config/sections/exporter.ts";
 import { mergePolicy } from "../../src/lib/vault-policy.ts";
@@ -33,12 +34,13 @@ describe("policyFor", () => {
   it("asks once for what several runbooks need, and for an action's own reads too", () => {
     const one = runbook([{ id: "a", check: "vault.raft-peers" }]);
     const other = runbook([{ id: "b", do: "vault.raft-remove-peer" }]);
-    expect(policyFor({ runbooks: [one, other], checks, actions })).toEqual([
-      { path: "sys/capabilities-self", capabilities: ["update"] },
-      { path: "sys/storage/raft/autopilot/state", capabilities: ["read"] },
-      { path: "sys/storage/raft/configuration", capabilities: ["read"] },
-      { path: "sys/storage/raft/remove-peer", capabilities: ["update"] },
-    ]);
+    expect(policyFor({ runbooks: [one, other], checks, actions })).toEqual(
+      mergePolicy([
+        { path: "sys/capabilities-self", capabilities: ["update"] },
+        { path: "sys/storage/raft/remove-peer", capabilities: ["update"] },
+        ...DIAGNOSIS_POLICY,
+      ]),
+    );
   });
 
   it("walks into the steps of a loop and those of an aborted run", () => {
@@ -62,10 +64,7 @@ describe("policyFor", () => {
 
 describe("readingPolicyFor", () => {
   it("leaves out every call, and the question of what one token for all may do", () => {
-    expect(readingPolicyFor({ runbooks: [REMOVAL], checks, actions })).toEqual([
-      { path: "sys/storage/raft/autopilot/state", capabilities: ["read"] },
-      { path: "sys/storage/raft/configuration", capabilities: ["read"] },
-    ]);
+    expect(readingPolicyFor({ runbooks: [REMOVAL], checks, actions })).toEqual(mergePolicy(DIAGNOSIS_POLICY));
   });
 });
 

@@ -5,6 +5,7 @@ import type { VaultNode } from "../../vault/cluster.ts";
 import { defineCheck } from "../action.ts";
 import { MAX_LAG } from "../max-lag.ts";
 import { nodeRead } from "../node-read.ts";
+import { orWithoutRaft } from "../raft-view.ts";
 
 /**
  * Compares a node's raft index with the leader's, by the word of both in `sys/leader`. Autopilot's own index is not used where the node
@@ -15,6 +16,8 @@ export const caughtUp = defineCheck({
   summary: "Compare a node's raft index with the leader's",
   input: z.strictObject({ node: z.string() }),
   output: z.object({
+    /** False where the data is in another storage: nothing is copied there, so an unsealed node has caught up. */
+    raft: z.boolean(),
     /** Autopilot knows the node, by its raft id or its host; a member that was removed is not known, whatever it says of itself. */
     known: z.boolean(),
     index: z.int(),
@@ -31,16 +34,19 @@ export const caughtUp = defineCheck({
     const node = cluster.node(name);
     const active = await cluster.activeNode(nodeRead(context));
     // The leader first: what it had committed then, the node can have applied now.
-    const [{ servers }, leader] = await Promise.all([
-      active.autopilotState(nodeRead(context)),
+    const [autopilot, leader] = await Promise.all([
+      orWithoutRaft(context, active, async () => await active.autopilotState(nodeRead(context))),
       active.leader(nodeRead(context)),
     ]);
     const own = await node.leader(nodeRead(context));
+    if (autopilot === undefined) return WITHOUT_RAFT;
+    const { servers } = autopilot;
     const server = serverOf(cluster.nodes, servers, node);
     const leaderIndex = leader.raftCommittedIndex ?? serverOf(cluster.nodes, servers, active)?.lastIndex ?? 0;
     const index = own.raftAppliedIndex ?? server?.lastIndex ?? 0;
     const lag = Math.max(0, leaderIndex - index);
     return {
+      raft: true,
       known: server !== undefined,
       index,
       leader_index: leaderIndex,
@@ -50,6 +56,8 @@ export const caughtUp = defineCheck({
     };
   },
 });
+
+const WITHOUT_RAFT = { raft: false, known: false, index: 0, leader_index: 0, lag: 0, caught_up: true, healthy: true };
 
 /** An unknown node is not called removed here: it is not known, and nothing more. `vault.raft-peers` tells whether it is a member. */
 function serverOf(

@@ -6,13 +6,15 @@ import { defineCheck } from "../action.ts";
 import { nodeRead } from "../node-read.ts";
 import type { NodeReading, NodeState } from "../node-state.ts";
 import { readNodeStates } from "../node-state.ts";
+import { describeRefusing } from "../signs-of-life.ts";
 import { margin, quorum } from "../../lib/quorum.ts";
 
 const Names = z.array(z.string());
 
 /**
  * Counts the nodes by their state. Works without a token and when nothing answers. It counts configured nodes: who votes is known to
- * raft alone, and `vault.raft-peers` asks it.
+ * raft alone, and `vault.raft-peers` asks it. That no node can be reached is what people wait for before they touch the data of stopped
+ * servers, so it fails with reason `refused` when that is so and some of them are there.
  */
 export const clusterNodes = defineCheck({
   name: "vault.cluster-nodes",
@@ -46,6 +48,7 @@ export const clusterNodes = defineCheck({
   policy: [],
   read: async (context) => {
     const [product, readings] = await Promise.all([readProduct(context), readNodeStates(context)]);
+    throwIfNoneIsStopped(context.cluster.name, readings);
     const names = (state: NodeState) => namesOf(readings, state);
     const counts = { voters: readings.length, healthy: names("unsealed").length };
     return {
@@ -70,6 +73,16 @@ export const clusterNodes = defineCheck({
     };
   },
 });
+
+function throwIfNoneIsStopped(cluster: string, readings: readonly NodeReading[]): void {
+  const refusing = describeRefusing(readings);
+  if (refusing === undefined || readings.some(({ state }) => state !== "unreachable")) return;
+  throw new FailureError({
+    reason: "refused",
+    retryable: true,
+    message: `cannot ask any node of ${cluster} how it is: ${refusing}. Touch no data before they answer`,
+  });
+}
 
 function namesOf(readings: readonly NodeReading[], state: NodeState): string[] {
   return readings.filter((reading) => reading.state === state).map(({ node }) => node.name);

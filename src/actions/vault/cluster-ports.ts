@@ -58,7 +58,7 @@ export const clusterPorts = defineCheck({
     const ports = tried.toSorted((left, right) => (left.name < right.name ? -1 : 1));
     const open = ports.filter(({ reached }) => reached).map(({ name }) => name);
     const closed = ports.map(({ name }) => name).filter((name) => !open.includes(name));
-    const alive = words.filter(({ said }) => said !== undefined).map(({ node }) => node.name);
+    const alive = words.filter(({ leader }) => leader !== undefined).map(({ node }) => node.name);
     const told = new Set(addresses.map(({ name }) => name));
     return {
       ports,
@@ -71,9 +71,9 @@ export const clusterPorts = defineCheck({
 });
 
 async function readAddresses(context: ActionContext, words: readonly LeaderWord[]): Promise<readonly Port[]> {
-  const members = await readMembersOfAnyNode(context);
+  const members = await readMembersOfAnyNode(context, words);
   const named = words.flatMap((word) => {
-    const address = word.said?.leaderClusterAddress.replace(/^https?:\/\//u, "") ?? "";
+    const address = word.leader?.leaderClusterAddress.replace(/^https?:\/\//u, "") ?? "";
     return address === "" ? [] : [{ name: namedBy(word, words), address }];
   });
   const byName = new Map([...named, ...members].map(({ name, address }) => [name, address] as const));

@@ -1,14 +1,14 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
-import type { SysLeader } from "../../vault/endpoints/sys-leader.ts";
-import type { VaultNode } from "../../vault/cluster.ts";
-import type { ActionContext } from "../action.ts";
+import { claimsLead } from "../../lib/leadership.ts";
+import { disputeFailure } from "../../lib/strangers.ts";
 import { defineCheck } from "../action.ts";
-import { nodeRead } from "../node-read.ts";
+import { isForeign, leadersOf, readLeaderWords, type LeaderWord } from "../leader-word.ts";
 
-type Word = { readonly node: VaultNode; readonly leader: SysLeader };
-
-/** Asks every node who leads; only a node's word about itself makes it the leader. */
+/**
+ * Asks every node who leads; only a node's word about itself makes it the leader, and one of another cluster never is. Fails with reason
+ * `wrong-cluster` when nodes of ours answer and none leads but such a node, or when nothing tells which of several clusters is ours.
+ */
 export const leader = defineCheck({
   name: "vault.leader",
   summary: "Ask every node who leads",
@@ -16,7 +16,10 @@ export const leader = defineCheck({
   output: z.object({
     /** A node calls itself active. */
     known: z.boolean(),
-    /** Its configured name; empty when not known. Of two it is the one that became active last. */
+    /**
+     * Its configured name; empty when not known. Of two it is the one that became active last. When every node that answers is of another
+     * cluster, it says so after the name.
+     */
     node: z.string(),
     /** Its address; when not known, the address that other nodes still name: a leader that we cannot reach, or one that died just now. */
     address: z.string(),
@@ -24,31 +27,51 @@ export const leader = defineCheck({
     active_nodes: z.int(),
     /** Nodes that answered at all; sealed ones cannot. */
     answered: z.int(),
+    /** Nodes that name another cluster's id: whatever they say does not count. */
+    stranger_names: z.array(z.string()),
   }),
   policy: [],
   read: async (context) => {
-    const words = (await Promise.all(context.cluster.nodes.map(async (node) => await ask(context, node)))).flat();
-    const [active] = words.filter(({ leader }) => leader.isSelf).sort(latestFirst);
-    const named = words.find(({ leader }) => leader.leaderAddress !== "")?.leader.leaderAddress;
+    const words = await readLeaderWords(context);
+    const claims = leadersOf(words);
+    const [active] = claims;
+    if (active?.view.kin === "disputed") throw new FailureError(disputeFailure(context.cluster.name, words));
+    const strangers = words.filter(isForeign);
+    const told = words.filter((word) => word.leader !== undefined || claims.includes(word));
+    const stranger = strangers.find(claimsLead);
+    if (active === undefined && stranger !== undefined && told.length > 0)
+      throw strangerLeads(context.cluster.name, stranger);
+    const named = words.map((word) => word.leader?.leaderAddress ?? "").find((address) => address !== "");
+    const counts = {
+      active_nodes: claims.length,
+      answered: told.length,
+      stranger_names: strangers.map(({ node }) => node.name),
+    };
+    if (active === undefined && stranger !== undefined) return { ...nameStranger(stranger), ...counts };
     return {
       known: active !== undefined,
       node: active?.node.name ?? "",
       address: active?.node.address ?? named ?? "",
-      active_nodes: words.filter(({ leader }) => leader.isSelf).length,
-      answered: words.length,
+      ...counts,
     };
   },
 });
 
-async function ask(context: ActionContext, node: VaultNode): Promise<Word[]> {
-  try {
-    return [{ node, leader: await node.leader(nodeRead(context)) }];
-  } catch (error) {
-    if (context.signal.aborted || !(error instanceof FailureError)) throw error;
-    return [];
-  }
+/**
+ * Where every node that answers is another cluster's, ours was rebuilt or restored from a wrong snapshot, and `vault.identity` tells. No call
+ * and no command may go to such a node by this answer, so neither text is a name or an address.
+ */
+function nameStranger({ node: { name } }: LeaderWord) {
+  return { known: true, node: `${name} (of another cluster)`, address: `none: ${name} is of another cluster` };
 }
 
-function latestFirst(left: Word, right: Word): number {
-  return (right.leader.activeTime ?? "").localeCompare(left.leader.activeTime ?? "");
+function strangerLeads(cluster: string, { node: { name }, health }: LeaderWord): FailureError {
+  return new FailureError({
+    reason: "wrong-cluster",
+    retryable: true,
+    message:
+      `cannot say who leads ${cluster}: none of its nodes says it is active, and ${name} leads another cluster (${health?.clusterId}); stop ` +
+      `${name}, empty its data directory and let it join when it was initialised by mistake, or pin the new id with clusterId when the ` +
+      `cluster was rebuilt`,
+  });
 }

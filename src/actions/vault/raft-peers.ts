@@ -14,6 +14,8 @@ export const raftPeers = defineCheck({
   summary: "Read raft's members and their health",
   input: z.strictObject({ node: z.string().optional() }),
   output: z.object({
+    /** False where the data is in another storage: then the active node counts as the only voter. */
+    raft: z.boolean(),
     /** Name of the active node. */
     leader: z.string(),
     voters: z.int(),
@@ -57,6 +59,7 @@ function describeCluster(view: RaftView) {
   const voters = view.members.filter(({ voter }) => voter);
   const known = view.readings.map(({ node }) => node).filter((node) => !view.unmatched.includes(node));
   return {
+    raft: view.hasRaft,
     leader: view.active.name,
     voters: counts.voters,
     healthy_voters: counts.healthy,

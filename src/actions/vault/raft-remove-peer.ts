@@ -1,5 +1,7 @@
 import { z } from "zod";
+import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { FailureError } from "../../lib/failure.ts";
+import { mergePolicy } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/cluster.ts";
 import type { RaftServer } from "../../vault/endpoints/raft-configuration.ts";
 import type { ActionContext, Precondition, Probe } from "../action.ts";
@@ -9,6 +11,8 @@ import { nodeRead } from "../node-read.ts";
 import { readNodeState } from "../node-state.ts";
 import { readPermittedPrecondition } from "../permitted-precondition.ts";
 import { RAFT_VIEW_POLICY, readRaftView } from "../raft-view.ts";
+import { remedyPrecondition } from "../remedy-precondition.ts";
+import { describeRefusing } from "../signs-of-life.ts";
 import { identityPrecondition, noLeaderPrecondition, removalPreconditions } from "../removal-preconditions.ts";
 
 const CALL = { path: "sys/storage/raft/remove-peer", capabilities: ["update"] } as const;
@@ -24,7 +28,7 @@ export const raftRemovePeer = defineAction({
   effect: "once",
   input: z.strictObject({ node: z.string() }),
   output: z.object({ removed_id: z.string() }),
-  policy: RAFT_VIEW_POLICY,
+  policy: mergePolicy([...RAFT_VIEW_POLICY, ...DIAGNOSIS_POLICY]),
   grants: [CALL],
   explain: ({ node }) => ({
     call: `POST sys/storage/raft/remove-peer on the active node, with the raft id of ${node}`,
@@ -59,12 +63,16 @@ async function readRemovalFacts(context: ActionContext, target: VaultNode): Prom
   const { name } = target;
   const active = await readActiveIfLed(context);
   if (active === undefined) return [noLeaderPrecondition()];
-  const [view, permitted] = await Promise.all([
+  const [view, permitted, diagnosis] = await Promise.all([
     readRaftView(context, active),
     readPermittedPrecondition(context, active, [CALL], "vault.raft-remove-peer"),
+    remedyPrecondition(context, "remove", name),
   ]);
-  const { state } = view.readings.find(({ node }) => node.name === name) ?? (await readNodeState(context, target));
-  return [...removalPreconditions({ node: name, view, member: view.memberOf(target), state }), permitted];
+  const reading = view.readings.find(({ node }) => node.name === name) ?? (await readNodeState(context, target));
+  const { state } = reading;
+  const refusing = state === "unreachable" ? describeRefusing([reading]) : undefined;
+  const facts = removalPreconditions({ node: name, view, member: view.memberOf(target), state, refusing });
+  return [...facts, permitted, diagnosis];
 }
 
 async function readActiveIfLed(context: ActionContext): Promise<VaultNode | undefined> {

@@ -11,7 +11,7 @@ import { nodeRead } from "../node-read.ts";
 import { orUnknown } from "../or-unknown.ts";
 import { readPermittedPrecondition } from "../permitted-precondition.ts";
 import type { RaftView } from "../raft-view.ts";
-import { countVoters, RAFT_VIEW_POLICY, readRaftView } from "../raft-view.ts";
+import { countVoters, orWithoutRaft, RAFT_VIEW_POLICY, readRaftView } from "../raft-view.ts";
 import { sealLeaderAfterLeader, sealStandbysFirst, throwIfNothingWasSealed } from "../seal-every-node.ts";
 import { unsealFact } from "../seal-facts.ts";
 
@@ -123,6 +123,7 @@ function stopsFact(view: RaftView, onlyLeaders: boolean): Precondition {
 }
 
 async function countVotersOf(context: ActionContext, active: VaultNode): Promise<number> {
-  const { servers } = await active.raftConfiguration(nodeRead(context));
-  return servers.filter(({ voter }) => voter).length;
+  const told = await orWithoutRaft(context, active, async () => await active.raftConfiguration(nodeRead(context)));
+  // Without raft no majority is needed: nodes lead one after the other until none is left.
+  return told?.servers.filter(({ voter }) => voter).length ?? 1;
 }

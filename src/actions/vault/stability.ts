@@ -1,6 +1,8 @@
 import { z } from "zod";
+import { FailureError } from "../../lib/failure.ts";
+import { disputeFailure } from "../../lib/strangers.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { namedBy, readLeaderWords, type LeaderWord } from "../leader-word.ts";
+import { isForeign, leadersOf, namedBy, readLeaderWords, type LeaderWord } from "../leader-word.ts";
 import { MAX_LAG } from "../max-lag.ts";
 import { readNodeState } from "../node-state.ts";
 import { pause } from "../pause.ts";
@@ -15,7 +17,8 @@ const SHORTEST_MS = 500;
 
 /**
  * Looks three times in five seconds who says who leads. One look cannot tell a leader from an election, nor a leader that stays from one that
- * is lost and comes back: since when it is active tells both. Works without a token.
+ * is lost and comes back: since when it is active tells both. Works without a token. Fails with reason `rate-limited` when a request limit
+ * hides since when the active node leads.
  */
 export const stability = defineCheck({
   name: "vault.stability",
@@ -28,7 +31,7 @@ export const stability = defineCheck({
     known: z.boolean(),
     /** Its name, of two the one that became active last; empty when not known. */
     leader: z.string(),
-    /** For how long, by its own clock; 0 when it does not tell. */
+    /** For how long, by its own clock; 0 when it does not tell. Without high availability: for how long it was seen to. */
     leads_seconds: z.int(),
     looks: z.int(),
     /** Looks at which nobody called itself active. */
@@ -58,7 +61,7 @@ export const stability = defineCheck({
     const last = looks.at(-1)?.words ?? [];
     const leads = looks.map(({ words }) => leadOf(words));
     const leader = leads.at(-1)?.name ?? "";
-    const told = last.filter(({ said }) => said !== undefined);
+    const told = last.filter((word) => word.leader !== undefined);
     return {
       ...judgeLeads(leads),
       known: leader !== "",
@@ -79,7 +82,24 @@ type Look = { readonly at: number; readonly words: readonly LeaderWord[] };
 type Lead = { readonly name: string; readonly since: string; readonly alone: boolean };
 
 async function look(context: ActionContext): Promise<Look> {
-  return { at: context.clock.now(), words: await readLeaderWords(context) };
+  const at = context.clock.now();
+  const words = await readLeaderWords(context);
+  const [first] = leadersOf(words);
+  if (first?.view.kin === "disputed") throw new FailureError(disputeFailure(context.cluster.name, words));
+  if (first?.refusals.some(({ path, reason }) => path === "sys/leader" && reason === "rate-limited") === true)
+    throw behindLimit(context.cluster.name, first.node.name);
+  return { at, words };
+}
+
+/** Since when it leads only `sys/leader` says, and without that a lead that stays looks like one that comes and goes. */
+function behindLimit(cluster: string, leader: string): FailureError {
+  return new FailureError({
+    reason: "rate-limited",
+    retryable: true,
+    message:
+      `cannot watch who leads ${cluster}: ${leader} leads by its own sys/health, but a request limit refuses sealwatch everything else; ` +
+      `raise the limit from another address`,
+  });
 }
 
 async function lookAgain(context: ActionContext, before: Look | undefined): Promise<Look> {
@@ -89,10 +109,7 @@ async function lookAgain(context: ActionContext, before: Look | undefined): Prom
 }
 
 function claims(words: readonly LeaderWord[]): readonly Omit<Lead, "alone">[] {
-  const own = words.filter(({ said }) => said?.isSelf === true);
-  return own
-    .map(({ node, said }) => ({ name: node.name, since: said?.activeTime ?? "" }))
-    .toSorted((left, right) => right.since.localeCompare(left.since));
+  return leadersOf(words).map(({ node, leader }) => ({ name: node.name, since: leader?.activeTime ?? "" }));
 }
 
 function leadOf(words: readonly LeaderWord[]): Lead {
@@ -117,14 +134,15 @@ function judgeLeads(leads: readonly Lead[]) {
 /** Both times are of the leader's clock, so that ours does not matter; it tells whole seconds. */
 async function leadsSeconds(context: ActionContext, words: readonly LeaderWord[], leader: string): Promise<number> {
   const word = words.find(({ node }) => node.name === leader);
-  if (word?.said?.activeTime === undefined) return 0;
+  const since = word?.leader?.activeTime ?? word?.leader?.seenActiveTime;
+  if (word === undefined || since === undefined) return 0;
   const { health } = await readNodeState(context, word.node);
   if (health === undefined) return 0;
-  return Math.max(0, Math.floor(health.serverTimeSeconds - Time.parse(word.said.activeTime) / 1000));
+  return Math.max(0, Math.floor(health.serverTimeSeconds - Time.parse(since) / 1000));
 }
 
 function judgeIndexes(told: readonly LeaderWord[]) {
-  const known = told.flatMap(({ node, said }) =>
+  const known = told.flatMap(({ node, leader: said }) =>
     said?.raftAppliedIndex === undefined ? [] : [{ name: node.name, index: said.raftAppliedIndex }],
   );
   const newest = Math.max(0, ...known.map(({ index }) => index));
@@ -138,9 +156,12 @@ function judgeIndexes(told: readonly LeaderWord[]) {
 }
 
 function wordsOf(word: LeaderWord, words: readonly LeaderWord[]): string {
-  const { node, said } = word;
+  const { node, leader: said, health } = word;
+  if (isForeign(word)) return `${node.name} is of another cluster (${health?.clusterId}) and does not count`;
   if (said === undefined) return `${node.name} does not say (sealed, or silent)`;
   const named = namedBy(word, words);
+  if (!said.haEnabled)
+    return `${node.name} ${said.isSelf ? "leads" : "does not lead"}, alone: no high availability, no raft here`;
   const names = said.isSelf ? "leads" : named === "" ? "knows no leader" : `names ${named}`;
   return `${node.name} ${names}, index ${said.raftAppliedIndex ?? "unknown"}`;
 }

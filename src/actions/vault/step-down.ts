@@ -1,5 +1,6 @@
 import { z } from "zod";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
+import { mergePolicy, type PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/cluster.ts";
 import { readActive, readActivePreconditions } from "../active-preconditions.ts";
 import type { ActionContext, Precondition, Probe } from "../action.ts";
@@ -11,6 +12,7 @@ import { orUnknown } from "../or-unknown.ts";
 import { readPermittedPrecondition } from "../permitted-precondition.ts";
 import { RAFT_VIEW_POLICY } from "../raft-view.ts";
 import { refusedCall } from "../refused-call.ts";
+import { remedyPrecondition } from "../remedy-precondition.ts";
 
 const CALL = { path: "sys/step-down", capabilities: ["update", "sudo"] } as const satisfies PolicyRule;
 const NAME = "vault.step-down";
@@ -32,7 +34,7 @@ export const stepDown = defineAction({
   effect: "once",
   input: z.strictObject({ node: z.string() }),
   output: z.object({ stepped_down: z.string() }),
-  policy: RAFT_VIEW_POLICY,
+  policy: mergePolicy([...RAFT_VIEW_POLICY, ...DIAGNOSIS_POLICY]),
   grants: [CALL],
   explain: ({ node }) => ({
     call: `PUT sys/step-down on ${node}, while it is active`,
@@ -59,11 +61,12 @@ export const stepDown = defineAction({
 });
 
 async function readFacts(context: ActionContext, active: VaultNode, node: string): Promise<readonly Precondition[]> {
-  const [followers, permitted] = await Promise.all([
+  const [followers, permitted, diagnosis] = await Promise.all([
     followerPreconditions(context, active),
     readPermittedPrecondition(context, active, [CALL], NAME),
+    remedyPrecondition(context, "step-down", node),
   ]);
-  return [leadsFact(active, node), ...followers, permitted];
+  return [leadsFact(active, node), ...followers, permitted, diagnosis];
 }
 
 function leadsFact({ name }: VaultNode, node: string): Precondition {

@@ -77,6 +77,9 @@ export const upgradeOrder = defineCheck({
   },
 });
 
+const ALONE =
+  "serves alone, so its restart is an outage; copy its storage while it is stopped, and upgrade it in an announced one";
+
 function describeProgress(view: UpgradeView) {
   const waits = waitsFor(view);
   const order = inOrder(view);
@@ -92,6 +95,7 @@ function describeProgress(view: UpgradeView) {
 }
 
 function waitsFor(view: UpgradeView): string {
+  if (view.raft?.hasRaft === false) return `no raft here: ${view.raft.active.name} ${ALONE}`;
   const words = view.nodes.map(holdUp).filter((text) => text !== "");
   if (view.raft !== undefined) return words.join(", ");
   const away = view.nodes.filter(({ reading }) => reading.state !== "unsealed");

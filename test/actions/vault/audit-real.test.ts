@@ -2,6 +2,7 @@ import { appendFile, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
 import type { OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
+import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
 import { broken, createRealWorld } from "./real-world.ts";
@@ -14,11 +15,12 @@ describeWith(["openbao", "openssl"], "vault.audit-disable on a real OpenBao whos
     await allowDevicesByApi(node);
     await using world = await createRealWorld(server);
     for (const name of ["one", "two"]) {
-      const made = await server.call(node, "PUT", `sys/audit/${name}`, {
-        type: "file",
-        options: { file_path: `${name}.log` },
+      // OpenBao answers 400 in the first moments of a leader.
+      await waitFor(`the device ${name}`, async () => {
+        const options = { file_path: `${name}.log` };
+        const made = await server.call(node, "PUT", `sys/audit/${name}`, { type: "file", options });
+        return made.statusCode === 204 ? true : undefined;
       });
-      expect(made.statusCode).toBe(204);
     }
 
     const disable = await world.act("vault.audit-disable", { device: "one" });

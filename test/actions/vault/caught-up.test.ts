@@ -22,6 +22,7 @@ describe("vault.caught-up", () => {
     fake.node("vault-0").index = LEADER_INDEX;
     fake.node("vault-1").index = index;
     expect(await caughtUp.read(contextOf(fake), { node: "vault-1" })).toEqual({
+      raft: true,
       known: true,
       index,
       leader_index: LEADER_INDEX,

@@ -104,6 +104,7 @@ const CASES: readonly Case[] = [
     gives: () => ({
       known: true,
       caught_up: true,
+      raft: true,
       healthy: true,
       index: whole(1),
       leader_index: whole(1),
@@ -207,6 +208,7 @@ const CASES: readonly Case[] = [
       address: expect.stringContaining("https://"),
       active_nodes: 1,
       answered: 3,
+      stranger_names: [],
     }),
   },
   {

@@ -51,4 +51,22 @@ describe("vault.cluster-nodes", () => {
     await clusterNodes.read(contextOf(fake), {});
     expect(fake.calls.filter(({ reads, operates }) => (reads ?? operates) !== undefined)).toEqual([]);
   });
+
+  it("does not say that every node is stopped while some of them only refuse us", async () => {
+    await expect(
+      clusterNodes.read(contextOf(createFakeCluster(["unreachable", "expired", "frozen"])), {}),
+    ).rejects.toMatchObject({
+      reason: "refused",
+      message: expect.stringContaining("vault-1 is there: its certificate has expired; renew"),
+    });
+    const answer = await clusterNodes.read(contextOf(createFakeCluster(["standby", "expired", "expired"])), {});
+    expect(answer).toMatchObject({ unsealed: 1, unreachable: 2, unreachable_nodes: ["vault-1", "vault-2"] });
+  });
+
+  it("does not count a node of another cluster as one of ours", async () => {
+    const fake = createFakeCluster(["active", "unreachable", "active"]);
+    fake.node("vault-2").clusterId = "other";
+    const answer = await clusterNodes.read(contextOf(fake), {});
+    expect(answer).toMatchObject({ unsealed: 1, majority: false, unknown_nodes: ["vault-2"] });
+  });
 });

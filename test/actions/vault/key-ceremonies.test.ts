@@ -11,6 +11,7 @@ function fakeOf(root: unknown, shares: unknown) {
   const fake = createFakeCluster(["active", "standby", "standby"]);
   fake.answers.set("sys/generate-root-token/attempt", root);
   fake.answers.set("sys/rotate/root/init", shares);
+  fake.answers.set("sys/generate-root/attempt", undefined);
   return contextOf(fake);
 }
 

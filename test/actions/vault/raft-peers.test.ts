@@ -8,6 +8,7 @@ describe("vault.raft-peers", () => {
     const fake = createFakeCluster(["active", "standby", "unreachable"]);
     fake.node("vault-2").healthy = false;
     expect(await raftPeers.read(contextOf(fake), { node: "vault-2" })).toEqual({
+      raft: true,
       leader: "vault-0",
       voters: 3,
       healthy_voters: 2,

@@ -21,6 +21,7 @@ describe("the preconditions of vault.raft-remove-peer", () => {
       { name: "quorum", ok: true, value: { voters: 3, healthy: 2, voters_after: 2, healthy_after: 2 } },
       { name: "remaining", ok: true, value: ["vault-0", "vault-1"] },
       { name: "permitted", ok: true, value: "permitted" },
+      { name: "diagnosis", ok: true, value: [] },
     ]);
     expect(held.find(({ name }) => name === "quorum")?.text).toBe(
       "3 voters, 2 healthy; without vault-2 2 voters, 2 healthy, 2 needed",
@@ -83,6 +84,11 @@ describe("the preconditions of vault.raft-remove-peer", () => {
     {
       name: "something else answers at the target's address",
       fake: () => createFakeCluster(["active", "standby", "garbage"]),
+      breaks: ["silent"],
+    },
+    {
+      name: "the target is there, but its certificate has expired",
+      fake: () => createFakeCluster(["active", "standby", "expired"]),
       breaks: ["silent"],
     },
     {

@@ -110,4 +110,21 @@ describe("vault.stability", () => {
     await stability.read({ ...context, cluster: { ...fake.cluster, nodes: [slow] as never } }, {});
     expect(pauses).toEqual([500, 500]);
   });
+
+  it("says of a node of another cluster that it does not count", async () => {
+    const fake = createFakeCluster(["active", "standby", "active"]);
+    fake.node("vault-2").clusterId = "other";
+    const answer = await stability.read(watching(fake, []).context, {});
+    expect(answer).toMatchObject({ leader: "vault-0", most_active: 1, disagreeing_names: [] });
+    expect(answer["words"]).toContain("vault-2 is of another cluster (other) and does not count");
+  });
+
+  it("fails with the active node's name when a request limit hides since when it leads", async () => {
+    const fake = createFakeCluster(["active", "standby", "standby"]);
+    for (const { name } of fake.cluster.nodes) fake.node(name).leaderLimited = true;
+    await expect(stability.read(watching(fake, []).context, {})).rejects.toMatchObject({
+      reason: "rate-limited",
+      message: expect.stringContaining("vault-0 leads by its own sys/health"),
+    });
+  });
 });

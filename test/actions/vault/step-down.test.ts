@@ -17,6 +17,7 @@ describe("the preconditions of vault.step-down", () => {
       { name: "tolerance", ok: true, value: { voters: 3, healthy: 3 } },
       { name: "caught-up", ok: true, value: true },
       { name: "permitted", ok: true, value: expect.anything() },
+      { name: "diagnosis", ok: true, value: [] },
     ]);
     expect((await stepDown.fact(well(), "tolerance")).text).toBe("3 voters, 3 healthy, 2 needed: 1 more may be lost");
   });
