@@ -37,6 +37,7 @@ export function createAlertmanagerRouter(options: AlertmanagerOptions): Router {
 function authenticate({ token }: AlertmanagerOptions): RequestHandler {
   return async (request, response, next) => {
     if (holdsBearer(request.get("authorization"), await token())) {
+      response.locals["isAlertmanager"] = true;
       next();
       return;
     }
@@ -100,7 +101,9 @@ function answerError({ logger = silentLogger }: AlertmanagerOptions): ErrorReque
     else {
       const { reason, message } = toFailure(error);
       logger.error("alert group was not stored", { reason, why: message });
-      response.status(503).json({ error: "cannot store the alerts; see sealwatch's log; Alertmanager will try again" });
+      // Why is for Alertmanager's log, and not for strangers.
+      const why = response.locals["isAlertmanager"] === true ? message : "see sealwatch's log";
+      response.status(503).json({ error: `cannot store the alerts: ${why}; Alertmanager will try again` });
     }
   };
 }

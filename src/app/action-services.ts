@@ -20,9 +20,12 @@ import { systemClock, systemTimers } from "./system.ts";
 /** What checks and actions may use besides a cluster, and the end of it. */
 export type OpenActionServices = { readonly services: ActionServices; readonly close: () => Promise<void> };
 
+type WithBackups = Pick<ClusterConfig, "name" | "backups">;
+
 /** The part of the configuration that the services are made from. */
 export type ActionServicesConfig = {
-  readonly clusters: readonly Pick<ClusterConfig, "name" | "backups">[];
+  /** Read at each use: a reload may change where backups land. */
+  readonly clusters: readonly WithBackups[];
 } & Pick<Config, "exec" | "investigations" | "prometheus" | "probes">;
 
 /** Makes the services of the configuration, and the history of the store's runs; what it does not name is absent. Opens no connection and lists nothing. */
@@ -32,10 +35,15 @@ export function openActionServices(
   runs: Pick<RunStore, "list" | "read">,
 ): OpenActionServices {
   const prometheus = config.prometheus === undefined ? undefined : openPrometheus(config.prometheus, environment);
-  const backups = openBackupAge(config, environment);
-  const snapshots = openSnapshots(config, environment);
+  const places = createPlaces(config, environment);
   return {
     services: {
+      get backups() {
+        return places.current().age;
+      },
+      get snapshots() {
+        return places.current().snapshots;
+      },
       connectPort: createConnectPort(systemClock),
       ...(prometheus === undefined ? {} : { prometheus }),
       ...(config.probes.length === 0 ? {} : { httpProbes: createHttpProbes(config.probes, systemClock) }),
@@ -48,12 +56,10 @@ export function openActionServices(
             }),
           }),
       ...(config.investigations === undefined ? {} : { investigations: openInvestigations(config.investigations) }),
-      ...(backups === undefined ? {} : { backups }),
-      ...(snapshots === undefined ? {} : { snapshots }),
       runs: createRunHistory(runs),
     },
     close: async () => {
-      backups?.close();
+      places.close();
       await prometheus?.close();
     },
   };
@@ -84,15 +90,31 @@ function openPrometheus({ url, token, caFile, timeout }: Prometheus, environment
   });
 }
 
+type Places = { readonly age: OpenBackupAge | undefined; readonly snapshots: SnapshotTarget | undefined };
+
+/** Knows where backups land, and forgets what it listed when that changes. */
+function createPlaces(config: ActionServicesConfig, environment: SecretEnvironment) {
+  let last: (Places & { readonly key: string }) | undefined;
+  const current = (): Places => {
+    const configured = config.clusters.map(({ name, backups }) => ({ name, backups }));
+    const key = JSON.stringify(configured);
+    if (last?.key === key) return last;
+    last?.age?.close();
+    last = { key, age: openBackupAge(configured, environment), snapshots: openSnapshots(configured, environment) };
+    return last;
+  };
+  return { current, close: () => last?.age?.close() };
+}
+
 /** A snapshot goes where its backups land: to the first place that the configuration has for the cluster. */
-function openSnapshots({ clusters }: ActionServicesConfig, environment: SecretEnvironment): SnapshotTarget | undefined {
+function openSnapshots(clusters: readonly WithBackups[], environment: SecretEnvironment): SnapshotTarget | undefined {
   const places = clusters.flatMap(({ name, backups: [first] }) =>
     first === undefined ? [] : [[name, createSnapshotPlace(first, environment)] as const],
   );
   return places.length === 0 ? undefined : createSnapshotTarget(new Map(places));
 }
 
-function openBackupAge({ clusters }: ActionServicesConfig, environment: SecretEnvironment): OpenBackupAge | undefined {
+function openBackupAge(clusters: readonly WithBackups[], environment: SecretEnvironment): OpenBackupAge | undefined {
   const destinations = clusters.flatMap(({ name: cluster, backups }) =>
     backups.map((backup) => ({
       cluster,

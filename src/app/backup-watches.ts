@@ -8,25 +8,37 @@ import { createBackupWatch, type BackupWatch } from "../backup/watch.ts";
 import { readSecret, type SecretEnvironment } from "../config/secret-source.ts";
 import type { ClusterConfig } from "../config/schema.ts";
 import type { Backup, S3 } from "../config/sections/backup.ts";
+import { createLiveList } from "../lib/live-list.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
-/** Creates a watch for every place where the configuration says that backups land; none has begun. */
-export function createBackupWatches(
-  clusters: readonly Pick<ClusterConfig, "name" | "backups">[],
-  environment: SecretEnvironment,
-): readonly BackupWatch[] {
-  return clusters.flatMap(({ name: cluster, backups }) =>
-    backups.map((backup) =>
-      createBackupWatch({
-        cluster,
-        destination: createBackupDestination(backup, environment),
-        intervalMs: backup.interval,
-        refreshMs: backup.refresh,
-        clock: systemClock,
-        timers: systemTimers,
-      }),
-    ),
+type WithBackups = Pick<ClusterConfig, "name" | "backups">;
+
+/** BackupWatches has a watch for every place where the configuration says that backups land; none has begun. */
+export type BackupWatches = {
+  /** One array for ever, with the watches of the moment. */
+  readonly all: readonly BackupWatch[];
+  /** Takes over a changed configuration; the watches of places that went are stopped. */
+  readonly follow: (clusters: readonly WithBackups[]) => void;
+};
+
+/** Creates the watches of a configuration. */
+export function createBackupWatches(clusters: readonly WithBackups[], environment: SecretEnvironment): BackupWatches {
+  const watches = createLiveList(({ cluster, backup }: { readonly cluster: string; readonly backup: Backup }) =>
+    createBackupWatch({
+      cluster,
+      destination: createBackupDestination(backup, environment),
+      intervalMs: backup.interval,
+      refreshMs: backup.refresh,
+      clock: systemClock,
+      timers: systemTimers,
+    }),
   );
+  const follow = (entries: readonly WithBackups[]): void => {
+    const places = entries.flatMap(({ name: cluster, backups }) => backups.map((backup) => ({ cluster, backup })));
+    for (const watch of watches.follow(places).went) void watch.stop();
+  };
+  follow(clusters);
+  return { all: watches.items, follow };
 }
 
 /** Creates the destination of one entry of `clusters[].backups`; lists nothing yet. */

@@ -1,6 +1,7 @@
 import type { ClusterConfig } from "../config/schema.ts";
 import { createDiscovery } from "../discovery/create-discovery.ts";
 import type { NodeDiscovery } from "../discovery/node-discovery.ts";
+import { createLiveList } from "../lib/live-list.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { createVaultCluster, type ClusterDependencies } from "../vault/create-cluster.ts";
@@ -9,11 +10,20 @@ import { systemChance, systemClock, systemTimers } from "./system.ts";
 /** How long anybody waits for the first look. What is found later comes in as it is found. */
 const FIRST_LOOK_MS = 2000;
 
-/** Clusters are the configured clusters, with whatever looks for their nodes. */
+/** A call that people approved goes on when its cluster leaves the configuration. The longest, a revocation by prefix, may take twelve minutes. */
+const LAST_CALL_MS = 15 * 60_000;
+
+/**
+ * Clusters are the configured clusters, with whatever looks for their nodes. `byName` and `all` are the same objects for ever: hold them, copy
+ * nothing, and they have the clusters of the moment.
+ */
 export type Clusters = {
   readonly byName: ReadonlyMap<string, VaultCluster>;
+  readonly all: readonly VaultCluster[];
   /** Begins to look for nodes, and gives the first look a little time; what is needed most when all else is down does not wait for DNS. */
   readonly discover: () => Promise<void>;
+  /** Takes over a changed configuration. A cluster whose connection stays the same is not touched. */
+  readonly follow: (configured: readonly ClusterConfig[]) => Promise<void>;
   readonly close: () => Promise<void>;
 };
 
@@ -25,19 +35,58 @@ export type ClustersOptions = Pick<ClusterDependencies, "identityMemory" | "obse
 
 /** Makes the clusters of a configuration; no call goes out and nothing is looked for yet. */
 export function openClusters(configured: readonly ClusterConfig[], options: ClustersOptions): Clusters {
-  const opened = configured.map((config) => openCluster(config, options));
-  const discoveries = opened.flatMap(({ discovery }) => discovery ?? []);
+  // Where backups land is nothing that the connection depends on.
+  const opened = createLiveList(
+    (config: ClusterConfig) => openCluster(config, options),
+    (config) => JSON.stringify({ ...config, backups: [] }),
+  );
+  const byName = new Map<string, VaultCluster>();
+  const all: VaultCluster[] = [];
+  const leaving = new Map<Opened, () => void>();
+  let isLooking = false;
+
+  const take = (entries: readonly ClusterConfig[]) => {
+    const changes = opened.follow(entries);
+    all.splice(0, all.length, ...opened.items.map(({ cluster }) => cluster));
+    byName.clear();
+    for (const cluster of all) byName.set(cluster.name, cluster);
+    return changes;
+  };
+  const closeLater = (each: Opened): void => {
+    each.discovery?.stop();
+    const cancel = systemTimers.after(LAST_CALL_MS, () => {
+      leaving.delete(each);
+      void each.cluster.close();
+    });
+    leaving.set(each, cancel);
+  };
+
+  take(configured);
   return {
-    byName: new Map(opened.map(({ cluster }) => [cluster.name, cluster])),
-    discover: async () => await withinFirstLook(discoveries.map(async (each) => await each.start())),
+    byName,
+    all,
+    discover: async () => {
+      isLooking = true;
+      await look(opened.items);
+    },
+    follow: async (entries) => {
+      const { came, went } = take(entries);
+      for (const each of went) closeLater(each);
+      if (isLooking) await look(came);
+    },
     close: async () => {
-      for (const each of discoveries) each.stop();
-      await Promise.all(opened.map(async ({ cluster }) => await cluster.close()));
+      for (const cancel of leaving.values()) cancel();
+      for (const { discovery } of opened.items) discovery?.stop();
+      await Promise.all([...opened.items, ...leaving.keys()].map(async ({ cluster }) => await cluster.close()));
     },
   };
 }
 
 type Opened = { readonly cluster: VaultCluster; readonly discovery: NodeDiscovery | undefined };
+
+async function look(clusters: readonly Opened[]): Promise<void> {
+  await withinFirstLook(clusters.map(async ({ discovery }) => await discovery?.start()));
+}
 
 function openCluster(config: ClusterConfig, { logger, ...options }: ClustersOptions): Opened {
   const about = withCluster(logger, config.name);
@@ -51,7 +100,12 @@ function openCluster(config: ClusterConfig, { logger, ...options }: ClustersOpti
   });
   const report = ({ message }: { readonly message: string }): void =>
     about.error("a found node cannot be spoken to", { why: message });
-  const cluster = createVaultCluster(config, { ...options, discovery, report });
+  const cluster = createVaultCluster(config, {
+    ...options,
+    discovery,
+    report,
+    time: { clock: systemClock, timers: systemTimers },
+  });
   return { cluster, discovery };
 }
 

@@ -3,7 +3,7 @@ import type { Logger } from "../lib/logger.ts";
 
 /** CollectorLife begins and ends what collectors do on their own clocks. */
 export type CollectorLife = {
-  /** Begins the work of those that are used now, and ends that of all others. */
+  /** Begins the work of those that are used now, also for clusters that are new, and ends that of all others. */
   readonly use: (names: ReadonlySet<string>) => void;
   readonly stop: () => Promise<void>;
 };
@@ -14,7 +14,7 @@ export function createCollectorLife(collectors: readonly Collector[], logger: Lo
   const ended = new Map<string, Promise<void>>();
 
   const begin = ({ name, background }: Collector): void => {
-    if (background === undefined || working.has(name)) return;
+    if (background === undefined) return;
     if (ended.has(name)) {
       logger.warn("a collector that was switched off works again from the next start on", { collector: name });
       return;

@@ -1,27 +1,29 @@
 import { actions, checks } from "../actions/registry.ts";
+import type { ActionServices } from "../actions/services.ts";
 import type { CatalogEntry } from "../catalog/entry.ts";
+import { createDiagnosis, type Diagnosis } from "../diagnosis/diagnosis.ts";
+import { createLookAtCluster } from "./look-at-cluster.ts";
 import { openClusters } from "./clusters.ts";
 import { loginDependencies } from "./login-dependencies.ts";
 import { systemClock, systemIds, systemTimers, holderName } from "./system.ts";
 import type { Config } from "../config/schema.ts";
 import type { Logger } from "../lib/logger.ts";
+import type { RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { Declarations } from "../runbook/declarations.ts";
 import { compileProgram } from "../runner/compile-program.ts";
 import { createRunService, type RunningService, type RunObserver } from "../runner/run-service.ts";
 import { openActionServices } from "./action-services.ts";
 import { openStore } from "./open-store.ts";
 import type { Role } from "../access/person.ts";
-import type { ActionServices } from "../actions/services.ts";
 import type { Store } from "../store/store.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
-import type { ObserveCall } from "../vault/observe-transport.ts";
 
 /** What runbooks may name in this version. */
 export const declarations: Declarations = { checks, actions };
 
 /** Core is what the server and the terminal share: the store, the clusters, and the runs. */
 export type Core = {
-  readonly store: Store;
+  readonly store: Omit<Store, "close">;
   readonly clusters: ReadonlyMap<string, VaultCluster>;
   /** Begins to look for nodes that are not listed; waits for them a little, and never long. */
   readonly discover: () => Promise<void>;
@@ -35,28 +37,30 @@ export type CoreOptions = {
   readonly config: Config;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly catalog: () => ReadonlyMap<string, CatalogEntry>;
+  /** Says why a runbook is not in the catalog. */
+  readonly files?: RunbookFiles;
   readonly logger: Logger;
-  /** The `access` of this moment; default: that of `config`. */
-  readonly access?: () => Config["access"];
-  /** Is told of every call to Vault. */
-  readonly observe?: ObserveCall;
+  /** The configuration of this moment, for what a reload takes over; default: `config`. */
+  readonly current?: () => Pick<Config, "access" | "clusters">;
+  /** The name of this program instance; default: a new one. */
+  readonly holder?: string;
+  /** The program's diagnosis, which others use too; default: one of its own. */
+  readonly diagnosis?: Diagnosis;
   /** Is told what happens to runs. */
   readonly observeRuns?: RunObserver;
 };
 
 /** Opens the store and connects the parts; nobody looks for nodes before `discover()`, and no run moves before `runs.begin()`. */
 export async function openCore(options: CoreOptions): Promise<Core> {
-  const { config, env, logger, observe } = options;
+  const { config, env, logger } = options;
   const store = await openStore(config.store, { env, logger });
   const clusters = openClusters(config.clusters, {
     identityMemory: store.identities,
     env,
     login: loginDependencies(env, logger),
     logger,
-    ...(observe === undefined ? {} : { observe }),
   });
-  const { services, close: closeServices } = openActionServices(config, { env }, store.runs);
-  const runs = openRuns(options, { store, clusters: clusters.byName, services });
+  const runs = openRuns(options, { store, clusters: clusters.byName });
   return {
     store,
     clusters: clusters.byName,
@@ -64,43 +68,58 @@ export async function openCore(options: CoreOptions): Promise<Core> {
     runs,
     close: async () => {
       await runs.stop();
-      await closeServices();
       await clusters.close();
       await store.close();
     },
   };
 }
 
-type Opened = {
-  readonly store: Store;
-  readonly clusters: Core["clusters"];
-  readonly services: ActionServices;
-};
+/** Keeps what `services` reads at each use. */
+function withDiagnosis(services: ActionServices, diagnosis: Diagnosis = createDiagnosis()): ActionServices {
+  const diagnose = createLookAtCluster(diagnosis, systemClock);
+  return Object.defineProperties({ diagnose }, Object.getOwnPropertyDescriptors(services));
+}
 
-function openRuns(
-  { config, catalog, logger, access = () => config.access, observeRuns }: CoreOptions,
-  { store, clusters, services }: Opened,
+/** Makes the runs of a store; none moves before `begin()`. `stop` ends what they use besides, too. */
+export function openRuns(
+  { config, env, catalog, files, logger, current = () => config, ...options }: CoreOptions,
+  { store, clusters }: Pick<Core, "store" | "clusters">,
 ): RunningService {
+  const settings = {
+    ...config,
+    get clusters() {
+      return current().clusters;
+    },
+  };
+  const { services, close } = openActionServices(settings, { env }, store.runs);
   const breakGlass = (): Role | undefined => {
-    const { enabled, role } = access().breakGlass;
+    const { enabled, role } = current().access.breakGlass;
     return enabled ? role : undefined;
   };
-  return createRunService({
+  const runs = createRunService({
     store: store.runs,
     locks: store.locks,
     holders: store.holders,
-    holder: holderName(),
+    holder: options.holder ?? holderName(),
     checks,
     actions,
     clusters,
-    services,
+    services: withDiagnosis(services, options.diagnosis),
     catalog,
+    ...(files === undefined ? {} : { files }),
     compile: (runbook, included) => compileProgram(runbook, included, declarations, actions),
     clock: systemClock,
     ids: systemIds,
     timers: systemTimers,
     logger,
     breakGlass,
-    ...(observeRuns === undefined ? {} : { observer: observeRuns }),
+    ...(options.observeRuns === undefined ? {} : { observer: options.observeRuns }),
   });
+  return {
+    ...runs,
+    stop: async () => {
+      await runs.stop();
+      await close();
+    },
+  };
 }

@@ -6,7 +6,8 @@ import type { VaultCluster } from "../vault/cluster.ts";
 
 /** What there is to choose from. */
 export type SetupParts = {
-  readonly clusters: readonly VaultCluster[];
+  /** Asked at every scrape. */
+  readonly clusters: () => readonly VaultCluster[];
   /** Every collector; those that remember something are the same from one configuration to the next. */
   readonly collectors: readonly Collector[];
 };
@@ -22,7 +23,7 @@ export function exporterSetup({ exporter }: Pick<Config, "exporter">, parts: Set
   const { timeout: defaultMs, timeoutOffset: offsetMs } = exporter;
   const fallback = module({ collectors: exporter.collectors, passthrough: exporter.passthrough });
   return {
-    clusters: parts.clusters,
+    clusters: parts.clusters(),
     // A module of the configuration that is called `default` is what somebody wants there.
     modules: new Map([[DEFAULT_MODULE, fallback], ...modules]),
     timeouts: { defaultMs, offsetMs },

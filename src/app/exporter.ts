@@ -6,25 +6,26 @@ import type { ExposedFamily } from "../exporter/expose.ts";
 import { createProbeHistory } from "../exporter/probe-history.ts";
 import { createExporterPages } from "../exporter/pages-router.ts";
 import { createMetricsRouter } from "../exporter/router.ts";
-import { createSelf, type Self, type SelfGauge } from "../exporter/self.ts";
+import { createSelf, type Self, type SelfGauge, type SelfList } from "../exporter/self.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { sendPage } from "../web/page.ts";
 import { createCollectorLife } from "./collector-life.ts";
 import { exporterSetup, usedCollectors } from "./exporter-setup.ts";
-import { packageRevision, packageVersion } from "./package-files.ts";
+import { packageRevision, packageVersion } from "../package/files.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
 /** What the exporter is made from. */
 export type ExporterOptions = {
   /** The configuration in use. */
   readonly config: () => Pick<Config, "exporter">;
-  readonly clusters: readonly VaultCluster[];
+  /** The clusters of this moment. */
+  readonly clusters: () => readonly VaultCluster[];
   /** Every collector, whether it is used or not. */
   readonly collectors: readonly Collector[];
   /** The one to which the clusters tell their calls. */
   readonly recorder: CallRecorder;
-  readonly gauges: readonly SelfGauge[];
+  readonly gauges: readonly (SelfGauge | SelfList)[];
   /** What else the program tells of itself at each scrape; never rejects. */
   readonly families?: () => Promise<readonly ExposedFamily[]>;
   readonly logger: Logger;

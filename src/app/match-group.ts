@@ -1,5 +1,5 @@
 import { matchRunbook } from "../alertmanager/match.ts";
-import type { Runbooks } from "../catalog/current.ts";
+import type { Runbooks } from "../catalog/load.ts";
 import type { AlertGroup } from "../runner/ports.ts";
 
 /** Finds the runbook that answers an alert group, with inputs from the labels of its first alert that one answers; those that fire come first. */

@@ -1,18 +1,19 @@
-import type { Runbooks } from "../catalog/current.ts";
+import type { Runbooks } from "../catalog/load.ts";
 import type { Config } from "../config/schema.ts";
-import { REFUSALS } from "../engine/decision.ts";
+import { REFUSALS } from "../engine/refusals.ts";
 import { createRunMetrics, type RunMetrics } from "../exporter/runs/run-metrics.ts";
 import type { Logger } from "../lib/logger.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
+type Current<T> = { readonly current: () => T };
+
 /** Makes the metrics of runs for the runbooks of each moment. */
 export function openRunMetrics(
-  { runbooks }: { readonly runbooks: { readonly current: () => Runbooks } },
-  { clusters }: Config,
+  { config, runbooks }: { readonly config: Current<Config>; readonly runbooks: Current<Runbooks> },
   logger: Logger,
 ): RunMetrics {
   return createRunMetrics({
-    clusters: clusters.map(({ name }) => name),
+    clusters: () => config.current().clusters.map(({ name }) => name),
     drills: () =>
       [...runbooks.current().values()].map(({ runbook: { id, drillEvery } }) => ({
         runbook: id,

@@ -1,17 +1,21 @@
-import { createCurrentCatalog, type Runbooks } from "../catalog/current.ts";
+import { createCurrentCatalog, type CurrentCatalog } from "../catalog/current.ts";
 import { createReloadableConfig } from "../config/reload.ts";
 import type { Config } from "../config/schema.ts";
 import type { LastGood } from "../document/last-good.ts";
 import { formatFinding } from "../lib/finding.ts";
 import { canonicalJson, type Json } from "../lib/json.ts";
+import type { LeftOut } from "../lib/left-out.ts";
 import type { Logger } from "../lib/logger.ts";
-import { catalogSource, groupsOf, type Settings } from "./load-settings.ts";
+import type { BrokenRunbook } from "../runbook/broken-runbook.ts";
+import { readRunbooks } from "./read-runbooks.ts";
+import type { ConfigSettings } from "./load-settings.ts";
 import { systemClock } from "./system.ts";
 import type { FollowedWebConfig } from "./web-access.ts";
 
 /** Parts of the configuration that a running instance takes over; the others need a restart, which the log then says. */
 const RELOADABLE: readonly string[] = [
   "access",
+  "clusters",
   "exporter.collectors",
   "exporter.compatMetrics",
   "exporter.modules",
@@ -23,52 +27,48 @@ const RELOADABLE: readonly string[] = [
 /** Reloadable is the settings of a running instance: a bad file never replaces a good one. */
 export type Reloadable = {
   readonly config: LastGood<Config>;
-  readonly runbooks: LastGood<Runbooks>;
+  readonly runbooks: CurrentCatalog;
   /** Undefined when everybody reaches the server, in the clear. It also follows its files by itself. */
   readonly web: FollowedWebConfig | undefined;
+  /** Parts of the configuration that this instance does without, because they were wrong when it started. */
+  readonly leftOut: () => readonly LeftOut[];
   /** Loads all anew; gives whether all were good. What is wrong goes to the log. */
   readonly reload: () => Promise<boolean>;
   /** What was wrong with the last reload, a line each. */
   readonly problems: () => readonly string[];
 };
 
-/** Makes settings reloadable. */
+/** Makes settings reloadable. The runbooks come with the first `runbooks.reload()`. */
 export function createReloadable(
-  settings: Settings,
+  settings: ConfigSettings,
   env: Readonly<Record<string, string | undefined>>,
   logger: Logger,
   web?: FollowedWebConfig,
 ): Reloadable {
   const config = createReloadableConfig({
     first: settings.config,
+    findings: (settings.leftOut ?? []).flatMap(({ findings }) => findings),
     source: { file: settings.file, env },
     clock: systemClock,
   });
+  let leftOut = settings.leftOut ?? [];
   const runbooks = createCurrentCatalog({
-    first: settings.runbooks,
-    source: {
-      ...catalogSource(settings.config),
-      // The directory stays until the next start; groups may come and go.
-      get groups() {
-        return groupsOf(config.current());
-      },
-    },
+    // The directory stays until the next start; groups may come and go.
+    load: async () =>
+      await readRunbooks({ config: { ...settings.config, access: config.current().access }, leftOut }, logger),
     clock: systemClock,
   });
-  const load = async (what: string, part: LastGood<unknown>): Promise<boolean> => {
-    const loading = await part.reload();
-    if (loading.ok) logger.info("reloaded", { what });
-    else
-      for (const finding of loading.findings)
-        logger.error("not reloaded, the last good set stays", { what, finding: formatFinding(finding) });
-    return loading.ok;
-  };
+  tellLeftOut(leftOut, logger);
   return {
     config,
     runbooks,
     web,
+    leftOut: () => leftOut,
     reload: async () => {
-      const results = [await load("configuration", config), await load("runbooks", runbooks)];
+      const isGood = await reloadConfig(config, logger);
+      // What is good now and cannot be taken over stays left out until the next start.
+      if (isGood) leftOut = leftOut.filter(({ section }) => !RELOADABLE.includes(section));
+      const results = [isGood, await reloadRunbooks(runbooks, logger)];
       // It logs by itself, because it also reloads by itself.
       if (web !== undefined) results.push((await web.reload()).ok);
       warnOfRestart(settings.config, config.current(), logger);
@@ -79,6 +79,44 @@ export function createReloadable(
         part.status().findings.map(formatFinding),
       ),
   };
+}
+
+async function reloadConfig(config: LastGood<Config>, logger: Logger): Promise<boolean> {
+  const what = "configuration";
+  const loading = await config.reload();
+  if (loading.ok) logger.info("reloaded", { what });
+  else
+    for (const finding of loading.findings)
+      logger.error("not reloaded, the last good set stays", { what, finding: formatFinding(finding) });
+  return loading.ok;
+}
+
+function tellLeftOut(leftOut: readonly LeftOut[], logger: Logger): void {
+  for (const { part, findings } of leftOut)
+    for (const finding of findings)
+      logger.error("a part of the configuration is wrong and left out", { part, finding: formatFinding(finding) });
+}
+
+/** Takes every good runbook anew and logs which are broken; gives whether none is. */
+async function reloadRunbooks(runbooks: CurrentCatalog, logger: Logger): Promise<boolean> {
+  const { ok } = await runbooks.reload();
+  if (ok) logger.info("reloaded", { what: "runbooks" });
+  tellBroken(runbooks, logger);
+  return ok;
+}
+
+/** Logs what is wrong with each broken runbook, and what follows from it. */
+export function tellBroken(runbooks: CurrentCatalog, logger: Logger): void {
+  for (const broken of runbooks.broken())
+    for (const finding of broken.findings)
+      logger.error(consequence(broken, runbooks), { what: "runbooks", finding: formatFinding(finding) });
+}
+
+function consequence({ id, file }: BrokenRunbook, runbooks: CurrentCatalog): string {
+  if (id === undefined) return "the runbooks cannot be read; those that were loaded before stay";
+  return runbooks.current().get(id)?.file === file
+    ? "a runbook is broken; its last good version stays in use"
+    : "a runbook is broken and cannot be started; the others can";
 }
 
 function warnOfRestart(running: Config, loaded: Config, logger: Logger): void {

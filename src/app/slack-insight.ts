@@ -1,13 +1,14 @@
+import type { LookAtCluster } from "../actions/services.ts";
 import type { BackupWatch } from "../backup/watch.ts";
 import type { Collector } from "../exporter/collector.ts";
 import type { Clock, Timers } from "../lib/clock.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { RunService } from "../runner/ports.ts";
 import type { Runbook } from "../runbook/schema.ts";
-import type { ClusterFacts, DrillFacts, Insight, LeaseFacts } from "../slack/insight.ts";
+import { tellCluster, type ToldCluster } from "../diagnosis/told-cluster.ts";
+import type { DrillFacts, Insight, LeaseFacts } from "../slack/insight.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { backupFacts } from "./insight/backup-facts.ts";
-import { readClusterFacts } from "./insight/cluster-facts.ts";
 import { readDrillFacts } from "./insight/drill-facts.ts";
 import { inTime } from "./insight/in-time.ts";
 import { readLeaseFacts } from "./insight/lease-facts.ts";
@@ -16,6 +17,8 @@ import { createSharedRead } from "./insight/shared-read.ts";
 /** What the bot's insight is made from: the parts of the exporter that look already, and the runs. */
 export type SlackInsightOptions = {
   readonly clusters: readonly VaultCluster[];
+  /** Says what is wrong with a cluster; its answer must come within `LOOK_MS`. */
+  readonly look: LookAtCluster;
   /** The watches that the exporter's collector `backup` started. */
   readonly backups: readonly BackupWatch[];
   /** The exporter's own collectors: the one that walks the leases keeps what it found. */
@@ -38,8 +41,9 @@ const DRILLS_FOR_MS = 30_000;
 export function createSlackInsight(options: SlackInsightOptions): Insight {
   const { clusters, backups, clock, runs, catalog } = options;
   const looks = byCluster(clusters, (cluster) => {
-    const look = async (signal: AbortSignal): Promise<ClusterFacts> => await readClusterFacts(cluster, clock, signal);
-    return createSharedRead<ClusterFacts | undefined>(
+    const look = async (signal: AbortSignal): Promise<ToldCluster> =>
+      tellCluster(await options.look(cluster, { signal }));
+    return createSharedRead<ToldCluster | undefined>(
       async () => await inTime(look, undefined, options),
       CLUSTER_FOR_MS,
       clock,
@@ -59,15 +63,23 @@ export function createSlackInsight(options: SlackInsightOptions): Insight {
     clock,
   );
   return {
-    cluster: async (name) => await looks.get(name)?.(),
-    leases: async (name) => (await counts.get(name)?.()) ?? noLeases(name, "no such cluster is configured"),
+    cluster: async (name) => await looks(name)?.(),
+    leases: async (name) => (await counts(name)?.()) ?? noLeases(name, "no such cluster is configured"),
     drills,
     backups: async () => await Promise.resolve(backups.map((watch) => backupFacts(watch, clock.now()))),
   };
 }
 
-function byCluster<T>(clusters: readonly VaultCluster[], make: (cluster: VaultCluster) => T): ReadonlyMap<string, T> {
-  return new Map(clusters.map((cluster) => [cluster.name, make(cluster)]));
+/** Makes one thing for each cluster when it is asked for; the clusters may change. */
+function byCluster<T>(clusters: readonly VaultCluster[], make: (cluster: VaultCluster) => T) {
+  const made = new WeakMap<VaultCluster, T>();
+  return (name: string): T | undefined => {
+    const cluster = clusters.find((each) => each.name === name);
+    if (cluster === undefined) return undefined;
+    const known = made.get(cluster) ?? make(cluster);
+    made.set(cluster, known);
+    return known;
+  };
 }
 
 function noLeases(cluster: string, why: string): LeaseFacts {

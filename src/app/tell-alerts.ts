@@ -1,6 +1,7 @@
 import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { AlertStore, RunService } from "../runner/ports.ts";
+import type { SlackBot } from "../slack/app.ts";
 
 /** What telling runs of their alerts needs. */
 export type TellAlertsParts = {
@@ -21,5 +22,24 @@ export async function tellAlerts({ runs, alerts, logger }: TellAlertsParts): Pro
     }
   } catch (error) {
     logger.error("cannot tell open runs what became of their alerts", { why: toFailure(error).message });
+  }
+}
+
+/** What drawing the cards of alerts again needs. */
+export type RedrawParts = {
+  readonly alerts: Pick<AlertStore, "firing">;
+  readonly slack: Pick<SlackBot, "publishAlert"> | undefined;
+  readonly logger: Logger;
+};
+
+/** Has the cards of the alerts that fire drawn again: other runbooks may answer them than when they were drawn. */
+export async function redrawAlerts({ alerts, slack, logger }: RedrawParts): Promise<void> {
+  if (slack === undefined) return;
+  try {
+    for (const group of await alerts.firing()) slack.publishAlert(group);
+  } catch (error) {
+    logger.warn("the cards of alerts are not drawn again; their runbooks may have changed", {
+      why: toFailure(error).message,
+    });
   }
 }

@@ -1,16 +1,21 @@
 import { readdir } from "node:fs/promises";
-import { join } from "node:path";
+import { isAbsolute, join, resolve } from "node:path";
 import { sortFindings } from "../document/read-document.ts";
 import { unreadableFile } from "../document/unreadable.ts";
 import type { Finding } from "../lib/finding.ts";
+import type { BrokenRunbook } from "../runbook/broken-runbook.ts";
 import type { Declarations } from "../runbook/declarations.ts";
 import type { CatalogEntry } from "./entry.ts";
 import { createJudge, type Judge } from "./judge.ts";
-import { fillShelf, type ShelfSource } from "./shelf.ts";
+import { fillShelf, type Shelf, type ShelfSource } from "./shelf.ts";
 
-/** The good runbooks of a directory by id, and all that is wrong with the others. */
+/** The runbooks by id. */
+export type Runbooks = ReadonlyMap<string, CatalogEntry>;
+
+/** The good runbooks of a directory, the broken files, and all that is wrong with these, in the order of the files. */
 export type LoadedCatalog = {
-  readonly runbooks: ReadonlyMap<string, CatalogEntry>;
+  readonly runbooks: Runbooks;
+  readonly broken: readonly BrokenRunbook[];
   readonly findings: readonly Finding[];
 };
 
@@ -27,22 +32,41 @@ export type CatalogSource = ShelfSource & {
 /** Loads every `*.yaml` of a directory but the `*.test.yaml`. Never throws: what cannot be read is a finding too. */
 export async function loadCatalog(source: CatalogSource): Promise<LoadedCatalog> {
   const { directory, listFiles = readdir, only } = source;
-  const findings: Finding[] = [];
+  const broken: BrokenRunbook[] = [];
   const listed = await listFiles(directory).catch((error: unknown) => {
-    if (only === undefined) findings.push(unreadableFile(directory, error));
+    if (only === undefined) broken.push(unreadableFolder(directory, error));
     return [];
   });
   const names = [...(only ?? listed)].sort();
-  for (const name of names)
-    if (name.endsWith(".yml"))
-      findings.push(
-        atStart(join(directory, name), "file-name", `is not read; call it ${name.replace(/yml$/u, "yaml")}`),
-      );
+  for (const name of names) if (name.endsWith(".yml")) broken.push(otherEnding(join(directory, name), name));
   const wanted = names.filter((name) => isRunbook(name) && !name.startsWith("."));
-  const judge = createJudge(await fillShelf(source, wanted, new Set(listed)), source, listed.filter(isRunbook));
+  const shelf = await fillShelf(source, wanted, new Set(listed));
+  const judge = createJudge(shelf, source, listed.filter(isRunbook));
   const runbooks = new Map<string, CatalogEntry>();
-  for (const name of wanted) findings.push(...place(name, judge, runbooks));
-  return { runbooks, findings: sortFindings(findings) };
+  for (const name of wanted) {
+    const findings = place(name, judge, runbooks);
+    if (findings.length > 0) broken.push({ ...namesOf(name, shelf), file: join(directory, name), findings });
+  }
+  return { runbooks, broken, findings: sortFindings(broken.flatMap(({ findings }) => findings)) };
+}
+
+function unreadableFolder(directory: string, error: unknown): BrokenRunbook {
+  const where = isAbsolute(directory)
+    ? ""
+    : `; a relative path counts from where the program was started, so this is ${resolve(directory)}`;
+  return { id: undefined, file: directory, alerts: [], findings: [unreadableFile(directory, error, where)] };
+}
+
+function otherEnding(file: string, name: string): BrokenRunbook {
+  const id = name.slice(0, -".yml".length);
+  const finding = atStart(file, "file-name", `is not read; call it ${id}.yaml`);
+  return { id, file, alerts: [], findings: [finding] };
+}
+
+function namesOf(name: string, shelf: Shelf): Pick<BrokenRunbook, "id" | "alerts"> {
+  const shelved = shelf.get(name);
+  const { id, alerts = [] } = (shelved?.ok === true ? shelved.parsed.runbook : shelved?.names) ?? {};
+  return { id: id ?? name.slice(0, -".yaml".length), alerts };
 }
 
 /** `lost-peer.test.yaml` holds the tests of `lost-peer.yaml`. */

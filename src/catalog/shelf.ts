@@ -1,14 +1,19 @@
 import { createReadStream } from "node:fs";
 import { join } from "node:path";
-import { MAX_CHARACTERS } from "../document/parse-yaml.ts";
+import { MAX_CHARACTERS, parseYaml } from "../document/parse-yaml.ts";
 import { unreadableFile } from "../document/unreadable.ts";
 import type { Finding } from "../lib/finding.ts";
 import { allIncludes } from "../runbook/own-steps.ts";
 import { parseRunbook, type ParsedRunbook } from "../runbook/parse.ts";
+import { Runbook } from "../runbook/schema.ts";
+
+/** What a file says of itself, though it may be no runbook: enough to tell people and alerts which one is broken. */
+export type Names = { readonly id: string | undefined; readonly alerts: readonly string[] };
 
 /** A file of the directory: a runbook, or why it is none. */
 export type ShelvedFile =
-  { readonly ok: true; readonly parsed: ParsedRunbook } | { readonly ok: false; readonly findings: readonly Finding[] };
+  | { readonly ok: true; readonly parsed: ParsedRunbook }
+  | { readonly ok: false; readonly findings: readonly Finding[]; readonly names: Names };
 
 /** Shelf is the files that were read, by their names. */
 export type Shelf = ReadonlyMap<string, ShelvedFile>;
@@ -40,9 +45,19 @@ function fileIn(known: ReadonlySet<string>, id: string): readonly string[] {
 
 async function readOne(file: string, readText: (file: string) => Promise<string>): Promise<ShelvedFile> {
   const text = await readText(file).catch((error: unknown) => unreadableFile(file, error));
-  if (typeof text !== "string") return { ok: false, findings: [text] };
+  if (typeof text !== "string") return { ok: false, findings: [text], names: { id: undefined, alerts: [] } };
   const parsing = parseRunbook(file, text);
-  return parsing.ok ? { ok: true, parsed: parsing.parsed } : parsing;
+  return parsing.ok ? { ok: true, parsed: parsing.parsed } : { ...parsing, names: namesIn(file, text) };
+}
+
+/** Reads what can be read of a file that is no runbook. */
+function namesIn(file: string, text: string): Names {
+  const yaml = parseYaml(file, text);
+  const { id, alerts } = (yaml.ok && typeof yaml.value === "object" && yaml.value !== null ? yaml.value : {}) as {
+    readonly id?: unknown;
+    readonly alerts?: unknown;
+  };
+  return { id: Runbook.shape.id.safeParse(id).data, alerts: Runbook.shape.alerts.safeParse(alerts).data ?? [] };
 }
 
 /** Reads no more than is needed to see that a file is too large. */

@@ -12,6 +12,7 @@ import { DEFAULT_CONFIG_FILE } from "./default-file.ts";
 import { configFromEnvironment, withEnvironment } from "./environment.ts";
 import type { ConfigProblem } from "./problem.ts";
 import { chooseSecretSource } from "./secret-source.ts";
+import { findUsableRest, type UsableRest } from "./usable-rest.ts";
 
 /** Where the configuration is. `env` is the environment, which only this folder reads. The readers default to the disk. */
 export type ConfigSource = {
@@ -22,11 +23,12 @@ export type ConfigSource = {
 
 /**
  * A configuration with warnings (things that may come later: a backup directory not mounted yet, a cluster's token that its
- * sidecar has not written because the cluster is sealed), or everything that is wrong with it.
+ * sidecar has not written because the cluster is sealed), or everything that is wrong with it. `rest` is what a program can start with all the
+ * same; undefined when nothing can.
  */
 export type ConfigLoading =
   | { readonly ok: true; readonly config: Config; readonly warnings: readonly Finding[] }
-  | { readonly ok: false; readonly findings: readonly Finding[] };
+  | { readonly ok: false; readonly findings: readonly Finding[]; readonly rest?: UsableRest };
 
 /**
  * Loads and judges the configuration file: form, names, and the files and variables that it names. What it leaves out of its only cluster
@@ -35,6 +37,16 @@ export type ConfigLoading =
 export async function loadConfig({ file, env, readers = diskReaders }: ConfigSource): Promise<ConfigLoading> {
   const text = await readers.readText(file).catch((error: unknown) => error);
   if (typeof text !== "string") return await loadWithoutFile({ file, env, readers }, text);
+  const loading = await loadStrictly({ file, env, readers }, text);
+  if (loading.ok) return loading;
+  const rest = await findUsableRest(file, text, async (config, isWhole) => {
+    const filled = isWhole ? withEnvironment(config, env) : { config, problems: [] };
+    return { ...filled, problems: [...filled.problems, ...(await judge(filled.config, { env, readers }))] };
+  });
+  return rest === undefined ? loading : { ...loading, rest };
+}
+
+async function loadStrictly({ file, env, readers }: Required<ConfigSource>, text: string): Promise<ConfigLoading> {
   const reading = readDocument({ file, text, schema: Config, choose: chooseSecretSource });
   if (!reading.ok) return reading;
   const { config, problems } = withEnvironment(reading.value, env);

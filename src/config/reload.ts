@@ -1,5 +1,6 @@
 import { keepLastGood, type LastGood } from "../document/last-good.ts";
 import type { Clock } from "../lib/clock.ts";
+import type { Finding } from "../lib/finding.ts";
 import { loadConfig, type ConfigSource } from "./load.ts";
 import type { Config } from "./schema.ts";
 
@@ -8,11 +9,15 @@ export function createReloadableConfig(options: {
   readonly first: Config;
   readonly source: ConfigSource;
   readonly clock: Clock;
+  /** What was wrong with the first, where it is only the good part of a file. */
+  readonly findings?: readonly Finding[];
 }): LastGood<Config> {
-  const { first, source, clock } = options;
+  const { first, source, clock, findings = [] } = options;
   const load = async () => {
     const loading = await loadConfig(source);
-    return loading.ok ? { ok: true as const, value: loading.config } : loading;
+    return loading.ok
+      ? { ok: true as const, value: loading.config }
+      : { ok: false as const, findings: loading.findings };
   };
-  return keepLastGood({ first, load, clock });
+  return keepLastGood({ first, load, clock, begun: { successful: findings.length === 0, findings } });
 }

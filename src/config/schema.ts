@@ -76,7 +76,12 @@ export const Config = z.strictObject({
   store: Store.prefault({}),
   runbooks: z
     .strictObject({
-      directory: z.string().optional().describe("Directory of runbooks; default: those that sealwatch ships."),
+      directory: z
+        .string()
+        .optional()
+        .describe(
+          "Directory of runbooks; default: those that sealwatch ships. A relative path counts from the directory in which the program was started.",
+        ),
     })
     .prefault({}),
   clusters: z.array(Cluster).min(1),

@@ -22,16 +22,20 @@ export type LastGood<T> = {
   readonly reload: () => Promise<Loading<T>>;
 };
 
-/** Keeps a first good value and replaces it when a reload is good. A load that throws is passed on, after the status says so. */
+/**
+ * Keeps a first good value and replaces it when a reload is good. A load that throws is passed on, after the status says so. `begun` is how the
+ * first load went, where it was not simply good.
+ */
 export function keepLastGood<T>(options: {
   readonly first: T;
   readonly load: () => Promise<Loading<T>>;
   readonly clock: Clock;
+  readonly begun?: Partial<ReloadStatus>;
 }): LastGood<T> {
-  const { load, clock } = options;
+  const { load, clock, begun } = options;
   const start = clock.now();
   let current = options.first;
-  let status: ReloadStatus = { successful: true, attemptedAt: start, succeededAt: start, findings: [] };
+  let status: ReloadStatus = { successful: true, attemptedAt: start, succeededAt: start, findings: [], ...begun };
   let queue: Promise<unknown> = Promise.resolve();
 
   const attempt = async (): Promise<Loading<T>> => {

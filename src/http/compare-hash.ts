@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
+import { programFile } from "../package/files.ts";
 import type { BcryptQuestion } from "./bcrypt-thread.ts";
 
 /** Tells whether a password has this bcrypt hash; one question at a time. */
@@ -12,7 +13,7 @@ export type CompareHash = (password: string, hash: string) => Promise<boolean>;
 export function createCompareHash(): CompareHash {
   let thread: Worker | undefined;
   return async (password, hash) => {
-    thread ??= new Worker(new URL("bcrypt-thread.ts", import.meta.url));
+    thread ??= new Worker(programFile("http/bcrypt-thread.ts"));
     thread.unref();
     try {
       const answer = once(thread, "message");

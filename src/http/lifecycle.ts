@@ -6,18 +6,20 @@ export type Readiness = { readonly ready: true } | { readonly ready: false; read
 /** What the pages about the program's own life need. */
 export type LifecycleOptions = {
   readonly ready: () => Readiness;
+  /** How each part of the program is, a line each; default: nothing is said of parts. */
+  readonly parts?: () => readonly string[];
   /** Loads everything anew and gives what was wrong, a line each; what is wrong has changed nothing. */
   readonly reload: () => Promise<readonly string[]>;
 };
 
 /** Creates the router of `/-/healthy`, `/-/ready` and `POST` or `PUT /-/reload`, as Prometheus' own programs have them. */
-export function createLifecycleRouter({ ready, reload }: LifecycleOptions): Router {
+export function createLifecycleRouter({ ready, parts = () => [], reload }: LifecycleOptions): Router {
   const router = Router();
   router.get("/-/healthy", (_request, response) => sendText(response, 200, "healthy\n"));
   router.get("/-/ready", (_request, response) => {
     const readiness = ready();
-    if (readiness.ready) sendText(response, 200, "ready\n");
-    else sendText(response, 503, `not ready: ${readiness.why}\n`);
+    const first = readiness.ready ? "ready" : `not ready: ${readiness.why}`;
+    sendText(response, readiness.ready ? 200 : 503, `${[first, ...parts()].join("\n")}\n`);
   });
   router.route("/-/reload").post(reloadWith(reload)).put(reloadWith(reload)).all(refuseMethod);
   return router;

@@ -220,20 +220,22 @@ describe("a payload that is not Alertmanager's", () => {
 
 describe("a failure on our side", () => {
   it.each([
-    { name: "the store cannot write", changes: { store: failingStore() } },
+    // Alertmanager showed its token by then, and writes the answer to its log.
+    { name: "the store cannot write", says: /cannot store the alerts: cannot /u, changes: { store: failingStore() } },
     {
       name: "the token cannot be read",
+      says: /cannot store the alerts: see sealwatch's log/u,
       changes: {
         token: () => {
           throw new FailureError({ reason: "denied", message: "cannot read the secret file", retryable: false });
         },
       },
     },
-  ])("is answered with 503, so that Alertmanager tries again, when $name", async ({ changes }) => {
+  ])("is answered with 503, so that Alertmanager tries again, when $name", async ({ changes, says }) => {
     const { told, logged, post } = await start(changes);
     const answer = await post(payload());
     expect(answer.status).toBe(503);
-    expect(await answer.text()).not.toContain("secret");
+    expect(await answer.text()).toMatch(says);
     expect(logged).toMatchObject([{ message: "alert group was not stored", facts: { reason: "denied" } }]);
     expect(told).toEqual([]);
   });
@@ -263,5 +265,5 @@ function failingStore(): AlertmanagerOptions["store"] {
   const fail = async () => {
     throw new FailureError({ reason: "denied", message: "cannot write the secret place", retryable: false });
   };
-  return { put: fail, get: fail, list: fail };
+  return { put: fail, get: fail, find: fail, list: fail, firing: fail };
 }

@@ -26,7 +26,8 @@ describe("the services of a configuration", () => {
       { env: {} },
       createMemoryStore().runs,
     );
-    expect(Object.keys(services).sort()).toEqual(["connectPort", "runs"]);
+    const there = Object.entries(services).filter(([, service]) => service !== undefined);
+    expect(there.map(([name]) => name).sort()).toEqual(["connectPort", "runs"]);
     await close();
   });
 

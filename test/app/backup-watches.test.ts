@@ -35,7 +35,7 @@ const PROGRAM = `
   });
   const { createBackupWatches } = await import("./src/app/backup-watches.ts");
   const backups = JSON.parse(process.env.BACKUPS);
-  const [watch] = createBackupWatches([{ name: "prod", backups }], { env: process.env });
+  const [watch] = createBackupWatches([{ name: "prod", backups }], { env: process.env }).all;
   watch.start();
   while (watch.state().durationMs === undefined) await new Promise((resolve) => setTimeout(resolve, 10));
   await watch.stop();
@@ -57,7 +57,7 @@ describe("createBackupWatches", () => {
     const backup = (name: string) =>
       Backup.parse({ name, directory: join(directory.path, name), suffix: ".snapshot", interval: "6h" });
 
-    const watches = createBackupWatches(
+    const { all: watches } = createBackupWatches(
       [
         { name: "prod", backups: [backup("prod"), backup("nfs")] },
         { name: "stage", backups: [backup("nfs")] },
@@ -72,6 +72,21 @@ describe("createBackupWatches", () => {
     ]);
     expect((await look(watches[0])).listing).toMatchObject({ objects: 1 });
     expect((await look(watches[1])).failure).toMatchObject({ reason: "not-found" });
+  });
+
+  it("follows a changed configuration: what stays goes on, what went is stopped, what came is there", () => {
+    const backup = (name: string) => Backup.parse({ name, directory: "/backups" });
+    const watches = createBackupWatches([{ name: "prod", backups: [backup("nfs"), backup("old")] }], { env: {} });
+    const { all } = watches;
+    const [nfs] = all;
+
+    watches.follow([
+      { name: "prod", backups: [backup("nfs")] },
+      { name: "stage", backups: [backup("nfs")] },
+    ]);
+
+    expect(all.map(({ cluster, destination }) => `${cluster}/${destination}`)).toEqual(["prod/nfs", "stage/nfs"]);
+    expect(all[0]).toBe(nfs);
   });
 
   it("reads a bucket's keys at each listing anew", async () => {
@@ -93,10 +108,10 @@ describe("createBackupWatches", () => {
 
     for (const id of ["first", "second"]) {
       await writeFile(file, `${id}\n`);
-      const [watch] = createBackupWatches(clusters, { env: { S3_SECRET: "secret" } });
+      const [watch] = createBackupWatches(clusters, { env: { S3_SECRET: "secret" } }).all;
       expect((await look(watch)).failure).toMatchObject({ reason: "denied" });
     }
-    const [keyless] = createBackupWatches(clusters, { env: {} });
+    const [keyless] = createBackupWatches(clusters, { env: {} }).all;
     const { failure } = await look(keyless);
 
     expect(seen).toEqual(["first", "second"]);

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
-import { startApp } from "../../src/app/app.ts";
+import { startWholeApp } from "../../src/app/app.ts";
 import { openClusters } from "../../src/app/clusters.ts";
 import { Cluster, type ClusterConfig } from "../../src/config/schema.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
@@ -93,7 +93,7 @@ describe("the server of a cluster whose nodes are looked for", () => {
     const files = await writeSettings(directory.path, {
       clusters: [{ name, discovery: { ...discovery, refresh: "30s" } }],
     });
-    const app = await startApp({ settings: await files.load(), env: {}, logger: silentLogger });
+    const app = await startWholeApp({ settings: await files.load(), env: {}, logger: silentLogger });
     try {
       const page = await (await fetch(`${app.address}/metrics`)).text();
 
@@ -110,7 +110,7 @@ describe("the server of a cluster whose nodes are looked for", () => {
   it("starts and serves when nothing can be found", async () => {
     const discovery = { type: "dns", name: "no-such-host.invalid" };
     const files = await writeSettings(directory.path, { clusters: [{ name: "prod", discovery }] });
-    const app = await startApp({ settings: await files.load(), env: {}, logger: silentLogger });
+    const app = await startWholeApp({ settings: await files.load(), env: {}, logger: silentLogger });
     try {
       const page = await (await fetch(`${app.address}/metrics`)).text();
 

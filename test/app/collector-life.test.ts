@@ -21,14 +21,14 @@ function begin() {
 }
 
 describe("createCollectorLife", () => {
-  it("begins the work of what is used, once, and ends that of what is used no more", () => {
+  it("has all that is used begin what has not begun, each time, and ends the work of what is used no more", () => {
     const { life, events } = begin();
 
     life.use(new Set(["a"]));
     life.use(new Set(["a", "b"]));
     life.use(new Set(["b"]));
 
-    expect(events).toEqual(["start a", "start b", "stop a"]);
+    expect(events).toEqual(["start a", "start a", "start b", "stop a", "start b"]);
   });
 
   it("does not begin anew what it ended, and says so", () => {

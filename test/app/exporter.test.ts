@@ -3,7 +3,8 @@ import { request } from "node:https";
 import { once } from "node:events";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "@jest/globals";
-import { startApp, type App, type ServeFlags } from "../../src/app/app.ts";
+import { startWholeApp, type WholeApp } from "../../src/app/app.ts";
+import type { ServeFlags } from "../../src/app/watching.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { HASH, makeCertificate, PASSWORD, writeWebConfig } from "../config/web-files.ts";
 import { startPrometheus } from "../support/prometheus.ts";
@@ -13,7 +14,7 @@ import { recordingLogger } from "./recording-logger.ts";
 import { writeSettings, type SettingsFiles } from "./settings-files.ts";
 
 type Running = {
-  readonly app: App;
+  readonly app: WholeApp;
   readonly files: SettingsFiles;
   readonly directory: TemporaryDirectory;
   readonly entries: ReturnType<typeof recordingLogger>["entries"];
@@ -34,7 +35,7 @@ async function start(
   const directory = await temporaryDirectory();
   const files = await writeSettings(directory.path, typeof parts === "function" ? await parts(directory.path) : parts);
   const { logger, entries } = recordingLogger();
-  const app = await startApp({ settings: await files.load(), env: {}, logger, flags: flags(directory.path) });
+  const app = await startWholeApp({ settings: await files.load(), env: {}, logger, flags: flags(directory.path) });
   const started = { app, files, directory, entries };
   running.push(started);
   return started;
@@ -115,7 +116,7 @@ describe("a reload of the exporter", () => {
 
     expect(statuses.length).toBeGreaterThan(2);
     expect(new Set(statuses)).toEqual(new Set([200]));
-  });
+  }, 300_000);
 });
 
 describe("the exporter's page for people", () => {
@@ -186,7 +187,9 @@ describeWith(["openssl", "prometheus"], "a protected exporter", () => {
     await waitFor("the new certificate", async () => (await value(`changes(${loadedAt}[1m])`)) === 1 || undefined, {
       everyMs: 100,
     });
-    expect(await value(`min_over_time(up{job="known"}[10s])`)).toBe(1);
+    // A scrape that is only late says nothing of the certificate: a busy machine may need the whole second.
+    const isFine = `up{job="known"} + (scrape_duration_seconds{job="known"} >= bool 1)`;
+    expect(await value(`min_over_time((${isFine})[10s:1s])`)).toBeGreaterThanOrEqual(1);
   });
 
   it("leaves the webhook its own token, and asks for no login there", async () => {

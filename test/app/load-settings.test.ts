@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { catalogSource, loadSettings } from "../../src/app/load-settings.ts";
-import { builtinRunbooks, packageRoot, packageVersion } from "../../src/app/package-files.ts";
+import { builtinRunbooks } from "../../src/package/files.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { writeSettings } from "./settings-files.ts";
 
@@ -24,7 +24,7 @@ describe("loadSettings", () => {
     const loading = await loadSettings(file, {});
     const shipped = (await readdir(builtinRunbooks)).flatMap((name) => /^([^.]+)\.yaml$/u.exec(name)?.[1] ?? []);
     expect(loading.ok && [...loading.settings.runbooks.keys()].sort()).toEqual(shipped.sort());
-    expect(loading.ok && catalogSource(loading.settings.config).directory).toBe(builtinRunbooks);
+    expect(loading.ok && catalogSource(loading.settings).directory).toBe(builtinRunbooks);
   });
 
   it("passes on warnings, which stop nothing", async () => {
@@ -55,12 +55,20 @@ describe("loadSettings", () => {
     });
   });
 
-  it("refuses a bad runbook with its place", async () => {
+  it("gives the other runbooks beside a bad one, and names that with its place", async () => {
     await using directory = await temporaryDirectory();
     const { file, runbook } = await writeSettings(directory.path);
     await writeFile(runbook, (await readFile(runbook, "utf8")).replace("vault.seal-status", "vault.seal-statsu"));
     const loading = await loadSettings(file, {});
-    expect(loading).toMatchObject({ ok: false, findings: [{ file: runbook, rule: "unknown-action" }] });
+    expect(loading).toMatchObject({
+      ok: true,
+      settings: {
+        findings: [{ file: runbook, rule: "unknown-action" }],
+        broken: [{ id: "sealed-node", file: runbook, alerts: ["VaultNodeSealed"] }],
+      },
+    });
+    expect(loading.ok && [...loading.settings.runbooks.keys()]).toContain("lost-peer");
+    expect(loading.ok && [...loading.settings.runbooks.keys()]).not.toContain("sealed-node");
   });
 
   it("takes secrets from the environment that it is given, and no other", async () => {
@@ -71,12 +79,5 @@ describe("loadSettings", () => {
       ok: false,
       findings: [{ message: expect.stringContaining("WEBHOOK") as unknown as string }],
     });
-  });
-});
-
-describe("packageVersion", () => {
-  it("is the one in package.json", async () => {
-    const text = await readFile(`${packageRoot}/package.json`, "utf8");
-    expect(text).toContain(`"version": "${packageVersion()}"`);
   });
 });

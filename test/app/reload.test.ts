@@ -36,7 +36,7 @@ describe("createReloadable", () => {
     const complaints = entries.filter(([level]) => level === "error");
     expect(complaints.length).toBeGreaterThan(0);
     for (const [, message, facts] of complaints) {
-      expect(message).toBe("not reloaded, the last good set stays");
+      expect(message).toBe("a runbook is broken; its last good version stays in use");
       expect(facts).toMatchObject({
         what: "runbooks",
         finding: expect.stringMatching(/sealed-node\.yaml:\d+:\d+: .*vault\.helth/u) as unknown as string,
@@ -83,7 +83,8 @@ describe("selfGauges", () => {
     await using world = await begin();
     const { files, reloadable } = world;
     const gauges = selfGauges(reloadable);
-    const read = (name: string): number | undefined => gauges.find((gauge) => gauge.name === name)?.read();
+    const read = (name: string): number | undefined =>
+      gauges.flatMap((gauge) => (gauge.name === name && "read" in gauge ? [gauge.read()] : []))[0];
     const loadedAt = read("sealwatch_runbooks_last_reload_success_timestamp_seconds");
     expect(loadedAt).toBeGreaterThan(1_600_000_000);
     expect(loadedAt).toBeLessThanOrEqual(Date.now() / 1000);
@@ -101,6 +102,7 @@ async function begin() {
   const files = await writeSettings(directory.path);
   const { logger, entries } = recordingLogger();
   const reloadable = createReloadable(await files.load(), {}, logger);
+  await reloadable.runbooks.reload();
   return { files, reloadable, entries, [Symbol.asyncDispose]: directory[Symbol.asyncDispose] };
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
-import { startApp } from "../../src/app/app.ts";
-import { REFUSALS } from "../../src/engine/decision.ts";
+import { startWholeApp } from "../../src/app/app.ts";
+import { REFUSALS } from "../../src/engine/refusals.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { writeSettings } from "./settings-files.ts";
@@ -9,7 +9,7 @@ describe("/metrics of the program", () => {
   it("tells of runs: what is open from the store, and what became of approvals, from 0 on", async () => {
     await using directory = await temporaryDirectory();
     const settings = await (await writeSettings(directory.path)).load();
-    const app = await startApp({ settings, env: {}, logger: silentLogger });
+    const app = await startWholeApp({ settings, env: {}, logger: silentLogger });
     try {
       await app.core.runs.ask({
         type: "approve",
@@ -35,7 +35,7 @@ describe("/metrics of the program", () => {
   it("gives a run away as a post-mortem, and says that there is none of another name", async () => {
     await using directory = await temporaryDirectory();
     const settings = await (await writeSettings(directory.path)).load();
-    const app = await startApp({ settings, env: {}, logger: silentLogger });
+    const app = await startWholeApp({ settings, env: {}, logger: silentLogger });
     try {
       const inputs = { cluster: "prod", node: "vault-0" };
       const by = { id: "bob", name: "bob", role: "approver", groups: [] } as const;

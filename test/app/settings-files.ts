@@ -1,7 +1,7 @@
 import { cp, mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
-import { packageRoot } from "../../src/app/package-files.ts";
+import { packageRoot } from "../../src/package/files.ts";
 import { loadSettings, type Settings } from "../../src/app/load-settings.ts";
 
 /** A configuration with runbooks of its own, on the disk, that a test may change. */

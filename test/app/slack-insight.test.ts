@@ -1,7 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
+import { createLookAtCluster } from "../../src/app/look-at-cluster.ts";
 import { createSlackInsight, type SlackInsightOptions } from "../../src/app/slack-insight.ts";
 import { systemTimers } from "../../src/app/system.ts";
 import type { BackupState, BackupWatch } from "../../src/backup/watch.ts";
+import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
 import type { Collector } from "../../src/exporter/collector.ts";
 import { raft } from "../../src/exporter/collectors/raft.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
@@ -44,6 +46,7 @@ type Change = Partial<SlackInsightOptions>;
 function insightOf(cluster: VaultCluster | undefined, change: Change = {}): Insight {
   return createSlackInsight({
     clusters: cluster === undefined ? [] : [cluster],
+    look: createLookAtCluster(createDiagnosis(), change.clock ?? { now: () => NOW }, 10_000),
     backups: [],
     collectors: createCollectors({ backups: [] }),
     isOn: () => false,
@@ -74,47 +77,22 @@ function handTimers() {
 }
 
 describe("insight into a cluster", () => {
-  it("tells the state of every node, the seal, the version and the margin, as the exporter judges them", async () => {
+  it("tells what is wrong and how every node is, in the words that everybody uses", async () => {
     await using world = await openWorld();
-    const [, , last] = world.server.nodes;
-    world.server.seal(last?.name ?? "");
-    const facts = await insightOf(world.cluster).cluster("prod");
-    const leader = world.server.leader();
-    expect(facts).toMatchObject({ cluster: "prod", at: NOW, sealType: "shamir", margin: 0 });
-    expect(facts?.nodes.map(({ name, state }) => [name, state])).toEqual(
-      world.server.nodes.map(({ name }) => [
-        name,
-        name === last?.name ? "sealed" : name === leader ? "active" : "standby",
-      ]),
-    );
-    expect(facts?.nodes[2]?.progress).toEqual({ entered: 0, threshold: expect.any(Number) });
-    for (const { version } of facts?.nodes ?? []) expect(version).toMatch(/^\d+\.\d+/u);
+    for (const { name } of world.server.nodes.slice(1)) world.server.seal(name);
+    const told = await insightOf(world.cluster).cluster("prod");
+    expect(told).toMatchObject({ cluster: "prod", at: NOW, state: "NOT well" });
+    expect(told?.problems[0]).toMatchObject({ severity: "critical", age: "first seen now, so it may still change" });
+    expect(told?.nodes.map(({ word }) => word)).toEqual(["standby", "sealed", "sealed"]);
+    expect(told?.nodes[1]?.detail).toMatch(/^seal shamir: 0 of \d key shares entered$/u);
   });
 
-  it("tells the nodes, and no margin, when the token may not read raft", async () => {
+  it("tells the nodes, and what it cannot say, when the token may read nothing", async () => {
     await using world = await openWorld();
     world.server.policy(TOKEN, []);
-    const facts = await insightOf(world.cluster).cluster("prod");
-    expect(facts?.margin).toBeUndefined();
-    expect(facts?.nodes.map(({ state }) => state).sort()).toEqual(["active", "standby", "standby"]);
-  });
-
-  it("tells apart a node that is unreachable and one that knows no leader", async () => {
-    await using world = await openWorld();
-    const [first, second, third] = world.server.nodes;
-    await world.server.stop(first?.name ?? "");
-    world.server.seal(second?.name ?? "");
-    const nodes = world.cluster.nodes.map((node) => ({
-      ...node,
-      leader: async () => ({ ...(await node.leader()), isSelf: false, leaderAddress: "" }),
-    }));
-    const facts = await insightOf({ ...world.cluster, nodes }).cluster("prod");
-    expect(facts?.nodes.map(({ name, state }) => [name, state])).toEqual([
-      [first?.name, "unreachable"],
-      [second?.name, "sealed"],
-      [third?.name, "no-leader"],
-    ]);
-    expect(facts?.margin).toBeUndefined();
+    const told = await insightOf(world.cluster).cluster("prod");
+    expect(told?.unknown).toContainEqual(expect.stringMatching(/^not known: .*leader-writes-nothing/u));
+    expect(told?.nodes.map(({ state }) => state).sort()).toEqual(["active", "standby", "standby"]);
   });
 
   it("looks once for everybody who asks within five seconds, and again after them", async () => {
@@ -151,7 +129,7 @@ describe("insight into a cluster", () => {
     expect(begun.map(({ milliseconds }) => milliseconds)).toEqual([2500, 2900]);
     pass(2500);
     const facts = await looking;
-    expect(facts?.nodes.find(({ name }) => name === standby?.name)?.state).toBe("unreachable");
+    expect(facts?.nodes.find(({ name }) => name === standby?.name)?.state).toBe("silent");
     expect(facts?.nodes.filter(({ state }) => state === "active")).toHaveLength(1);
     world.server.thaw(standby?.name ?? "");
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { tellAlerts } from "../../src/app/tell-alerts.ts";
+import { redrawAlerts, tellAlerts } from "../../src/app/tell-alerts.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import type { AlertGroup, LoadedRun } from "../../src/runner/ports.ts";
 
@@ -45,5 +45,19 @@ describe("tellAlerts", () => {
       logger: { ...silentLogger, error: (message) => void errors.push(message) },
     });
     expect(errors).toEqual(["cannot tell open runs what became of their alerts"]);
+  });
+});
+
+describe("redrawAlerts", () => {
+  it("has the cards drawn that offer runbooks: those of alerts that fire", async () => {
+    const drawn: string[] = [];
+    const alerts = { firing: async () => await Promise.resolve([group("g1", "firing")]) };
+    await redrawAlerts({ alerts, slack: { publishAlert: ({ key }) => void drawn.push(key) }, logger: silentLogger });
+    expect(drawn).toEqual(["g1"]);
+  });
+
+  it("lets the reload go on when the store cannot be asked", async () => {
+    const alerts = { firing: async () => await Promise.reject(new Error("no disk")) };
+    await redrawAlerts({ alerts, slack: { publishAlert: () => {} }, logger: silentLogger });
   });
 });

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
-import { createCurrentCatalog, loadGoodCatalog } from "../../src/catalog/current.ts";
-import { loadCatalog } from "../../src/catalog/load.ts";
+import { createCurrentCatalog } from "../../src/catalog/current.ts";
+import { loadCatalog, type LoadedCatalog } from "../../src/catalog/load.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
 import { declarations } from "../runbook/declarations.ts";
 
@@ -155,12 +155,14 @@ describe("the catalog", () => {
       expect(read).toEqual(["a.yaml", "b.yaml", "c.yaml"]);
     });
 
-    it("keeps the last good set when an included runbook breaks, and takes the next good one", async () => {
+    it("keeps the last good version when an included runbook breaks, and takes the next good one", async () => {
       await putAll({ a: ["b"], b: [] });
       const source = { directory, declarations };
-      const first = await loadGoodCatalog(source);
-      if (!first.ok) throw new Error("the first set is not good");
-      const current = createCurrentCatalog({ first: first.value, source, clock: { now: () => 0 } });
+      const current = createCurrentCatalog({
+        first: await loadCatalog(source),
+        load: async () => await loadCatalog(source),
+        clock: { now: () => 0 },
+      });
       const before = current.current().get("a");
       await put("b.yaml", book("b").replace("hello }", '"${nothing}" }'));
       await current.reload();
@@ -196,22 +198,89 @@ describe("the catalog", () => {
     expect(await findings()).toEqual(["huge.yaml:1:1: the file has more than 100000 characters (yaml-syntax)"]);
   });
 
-  it("keeps the last good set when a reload finds anything wrong, and takes the next good one", async () => {
-    await put("one.yaml", named("one"));
-    const source = { directory, declarations };
-    const first = await loadGoodCatalog(source);
-    if (!first.ok) throw new Error("the first set is not good");
-    let now = 0;
-    const current = createCurrentCatalog({ first: first.value, source, clock: { now: () => (now += 1) } });
+  it.each([
+    { what: "a form", text: "id: x\nalerts: [VaultDown]\nstpes: []", names: { id: "x", alerts: ["VaultDown"] } },
+    {
+      what: "a rule",
+      text: named("x").replace("result.sealed", "no"),
+      names: { id: "x", alerts: ["VaultNodeSealed"] },
+    },
+    { what: "YAML", text: "id: [", names: { id: "x", alerts: [] } },
+    { what: "names", text: "id: 7\nalerts: {}", names: { id: "x", alerts: [] } },
+  ])("tells which runbook is broken, and the alerts that it would answer: wrong is $what", async ({ text, names }) => {
+    await put("x.yaml", text);
+    expect((await load()).broken).toMatchObject([{ ...names, file: join(directory, "x.yaml") }]);
+  });
 
-    await put("two.yaml", "broken");
-    await current.reload();
-    expect([...current.current().keys()]).toEqual(["one"]);
-    expect(current.status()).toMatchObject({ successful: false, succeededAt: 1 });
+  describe("that is current", () => {
+    let now: number;
+    const open = (first?: LoadedCatalog) =>
+      createCurrentCatalog({
+        first,
+        load: async () => await loadCatalog({ directory, declarations }),
+        clock: { now: () => (now += 1) },
+      });
 
-    await put("two.yaml", named("two"));
-    await current.reload();
-    expect([...current.current().keys()]).toEqual(["one", "two"]);
-    expect(current.status()).toMatchObject({ successful: true, findings: [] });
+    beforeEach(() => {
+      now = 0;
+    });
+
+    it("knows of nothing until it looked, which is not the same as having none", async () => {
+      await put("one.yaml", named("one"));
+      const current = open();
+      expect([current.isLoaded(), current.current().size]).toEqual([false, 0]);
+      expect(current.status()).toMatchObject({ successful: false, succeededAt: 0 });
+      await current.reload();
+      expect([current.isLoaded(), [...current.current().keys()]]).toEqual([true, ["one"]]);
+      expect(current.status()).toMatchObject({ successful: true, findings: [] });
+    });
+
+    it("takes what is good, keeps the last good version of what broke, and names that as broken", async () => {
+      await put("one.yaml", named("one"));
+      await put("two.yaml", named("two"));
+      const current = open(await load());
+      const before = current.current().get("two");
+
+      await put("one.yaml", named("one").replace("title: ", "title: New: ").replace("New: ", "New "));
+      await put("two.yaml", "broken");
+      await put("three.yaml", "id: three");
+      expect(await current.reload()).toMatchObject({ ok: false });
+
+      expect([...current.current().keys()]).toEqual(["one", "two"]);
+      expect(current.current().get("one")?.runbook.title).toMatch(/^New /u);
+      expect(current.current().get("two")).toBe(before);
+      expect(current.broken().map(({ id }) => id)).toEqual(["three", "two"]);
+      expect(current.status()).toMatchObject({ successful: false, succeededAt: 1 });
+
+      await put("two.yaml", named("two"));
+      await rm(join(directory, "three.yaml"));
+      await current.reload();
+      expect([current.broken(), current.status().successful]).toEqual([[], true]);
+    });
+
+    it("lets go of a deleted file, also when another is broken", async () => {
+      await put("one.yaml", named("one"));
+      await put("two.yaml", named("two"));
+      const current = open(await load());
+      await rm(join(directory, "one.yaml"));
+      await put("two.yaml", "broken");
+      await current.reload();
+      expect([...current.current().keys()]).toEqual(["two"]);
+    });
+
+    it("keeps everything while the folder cannot be read", async () => {
+      await put("one.yaml", named("one"));
+      const current = open(await load());
+      await rename(directory, `${directory}-away`);
+      await current.reload();
+      await rename(`${directory}-away`, directory);
+      expect([...current.current().keys()]).toEqual(["one"]);
+      expect(current.broken()).toMatchObject([{ id: undefined, file: directory }]);
+    });
+
+    it("says from the beginning that something is broken", async () => {
+      await put("one.yaml", "broken");
+      expect(open(await load()).status()).toMatchObject({ successful: false, findings: [{ rule: "invalid-value" }] });
+    });
   });
 });

@@ -91,7 +91,7 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
   {
     name: "invalid-collector",
     findings: [
-      '5:32: item 2 of "collectors" must be one of node, leadership, raft, backup, leases, lease-walk, tokens, audit, keyring, ceremonies, quotas, kms, license, replication, own-token, not "rafts"; did you mean "raft"? (invalid-value)',
+      '5:32: item 2 of "collectors" must be one of node, leadership, raft, backup, leases, lease-walk, tokens, audit, keyring, ceremonies, quotas, kms, license, replication, own-token, problems, not "rafts"; did you mean "raft"? (invalid-value)',
     ],
   },
   {

@@ -423,7 +423,7 @@ describe("the issuer's keys", () => {
   ])("are not there when the issuer answers with $name", async ({ path, listener, reason, says }) => {
     await using issuer = await startIssuer();
     issuer.answer(path, listener);
-    const failing = verify(issuer, {}, { timeoutMs: 200 });
+    const failing = verify(issuer, {}, { timeoutMs: reason === "timeout" ? 200 : 10_000 });
     await expect(failing).rejects.toMatchObject({ name: "FailureError", reason });
     await expect(failing).rejects.toThrow(says);
   });

@@ -12,6 +12,7 @@ import { countCalls } from "../support/count-calls.ts";
 import { bombOf, bombs } from "./bombs.ts";
 import { declarations } from "./declarations.ts";
 import { fixtures, library, readFixture } from "./fixtures.ts";
+import { THOROUGH } from "../support/suites.ts";
 
 const texts = fixtures.map(readFixture);
 
@@ -57,7 +58,7 @@ describe("parsing and linting", () => {
         }, text);
         judge(edited);
       }),
-      { numRuns: 500 },
+      { numRuns: THOROUGH ? 500 : 100 },
     );
   });
 

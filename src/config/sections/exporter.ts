@@ -18,6 +18,7 @@ export const COLLECTORS = [
   "license",
   "replication",
   "own-token",
+  "problems",
 ] as const;
 
 /** On unless the configuration says otherwise; the lease walk costs the active node work and is asked for by name. */

@@ -1,0 +1,145 @@
+import type { Slack } from "../config/sections/slack.ts";
+import { DEFAULT_STORE_PATH, type StoreConfig } from "../config/sections/store.ts";
+import { FailureError } from "../lib/failure.ts";
+import { formatFinding } from "../lib/finding.ts";
+import { wait } from "../lib/wait.ts";
+import { createFileWatch } from "../store/sqlite/check-file.ts";
+import type { SlackBot, SlackBotConfig } from "../slack/app.ts";
+import { openStore } from "./open-store.ts";
+import type { Part } from "./parts.ts";
+import { tellBroken } from "./reload.ts";
+import { readSlackConfig } from "./slack-config.ts";
+import type { Served } from "./start-server.ts";
+import { systemClock, systemTimers } from "./system.ts";
+import { redrawAlerts } from "./tell-alerts.ts";
+
+/** What the parts are begun with. */
+export type PartsOptions = Served & {
+  /** The name of this program instance. */
+  readonly holder: string;
+  /** Where the server listens. */
+  readonly address: string;
+};
+
+/** Begins everything that the page of metrics does without, each part by itself. */
+export function beginParts(options: PartsOptions): void {
+  const { parts, exporter, clusters, config } = options;
+  parts.begin(storePart(options));
+  if (config.store.postgres === undefined) parts.begin(storeFilePart(config.store));
+  parts.begin({ name: "collectors", start: exporter.follow, stop: exporter.stop });
+  parts.begin({ name: "discovery", start: clusters.discover });
+  parts.begin(runbooksPart(options));
+  parts.begin(runsPart(options));
+  if (config.slack !== undefined) parts.begin(slackPart(options));
+}
+
+function storePart({ config, env, logger, store, seenBefore, holder }: PartsOptions): Part {
+  let close: (() => Promise<void> | void) | undefined;
+  return {
+    name: "store",
+    start: async () => {
+      const opened = await openStore(config.store, { env, logger });
+      close = opened.close;
+      store.use(opened);
+      await seenBefore.recall();
+    },
+    // What a disk or a database cannot do shows when something is written.
+    check: async () => {
+      await store.store.holders.beat(holder, systemClock.now());
+      store.keepIdentities();
+    },
+    stop: async () => {
+      await seenBefore.flush();
+      await close?.();
+    },
+  };
+}
+
+/** The commands open the file without reading all of it, so the server does. A database has administrators who do that. */
+function storeFilePart({ path = DEFAULT_STORE_PATH }: StoreConfig): Part {
+  return { name: "store-file", needs: "store", start: () => {}, check: createFileWatch(path, systemClock) };
+}
+
+function runbooksPart({ reloadable: { runbooks }, logger, store, bot }: PartsOptions): Part {
+  // A broken runbook costs only itself; this is about the folder.
+  const unread = () => runbooks.broken().find(({ id }) => id === undefined);
+  return {
+    name: "runbooks",
+    start: async () => {
+      await runbooks.reload();
+      if (unread() === undefined) tellBroken(runbooks, logger);
+      await redrawAlerts({ alerts: store.store.alerts, slack: bot.slack, logger });
+    },
+    check: async () => {
+      if (unread() === undefined) return;
+      await runbooks.reload();
+      const why = unread()?.findings.map(formatFinding).join("; ");
+      if (why === undefined) return await redrawAlerts({ alerts: store.store.alerts, slack: bot.slack, logger });
+      throw new FailureError({ reason: "refused", retryable: true, message: `cannot read the runbooks: ${why}` });
+    },
+  };
+}
+
+/** Without Slack nothing can start a run here, so that there is nothing to carry until a terminal or another replica has one. */
+function runsPart({ config, runs }: PartsOptions): Part {
+  return {
+    name: "runs",
+    needs: "store",
+    start: async () => void (await (config.slack === undefined ? runs.beginIfOpen() : runs.begin())),
+    check: runs.beginIfOpen,
+    stop: runs.stop,
+  };
+}
+
+/** How long Slack's first connection may take before the part counts as failed, in milliseconds. */
+const CONNECT_MS = 10_000;
+const LOOK_MS = 100;
+
+/** A click that comes before the store is open is refused, so the store is waited for; not for long, because a bot can say that it is away. */
+const STORE_MS = 5000;
+
+function slackPart(options: PartsOptions): Part {
+  const { config, env, bot, slackRouter } = options;
+  let used: SlackBotConfig | undefined;
+  const start = async (signal: AbortSignal): Promise<void> => {
+    if (config.slack === undefined) return;
+    await Promise.race([options.store.opened, wait(STORE_MS, systemTimers, signal)]);
+    used = await readSlackConfig(config.slack, { env });
+    bot.slack = await openBot(options, config.slack, used);
+    if (bot.slack.handle !== undefined) slackRouter.become(bot.slack.handle);
+    const until = systemClock.now() + CONNECT_MS;
+    while (bot.slack.trouble() !== undefined && systemClock.now() < until && !signal.aborted)
+      await wait(LOOK_MS, systemTimers, signal);
+  };
+  return {
+    name: "slack",
+    start,
+    check: async (signal) => {
+      // Tokens are read from their files again while Slack refuses those that were there.
+      if (bot.slack?.trouble() !== undefined && config.slack !== undefined) {
+        const read = await readSlackConfig(config.slack, { env });
+        if (used === undefined || !hasSameSecrets(read, used)) {
+          await bot.slack.stop();
+          await start(signal);
+        }
+      }
+      const why = bot.slack?.trouble();
+      if (why === undefined) return;
+      throw new FailureError({ reason: "unreachable", retryable: true, message: `cannot use Slack: ${why}` });
+    },
+    stop: async () => await bot.slack?.stop(),
+  };
+}
+
+function hasSameSecrets(left: SlackBotConfig, right: SlackBotConfig): boolean {
+  const keys = ["botToken", "appToken", "signingSecret", "deletionToken"] as const;
+  return keys.every((key) => left[key]?.reveal() === right[key]?.reveal());
+}
+
+/** Bolt is heavy: an exporter alone does not load it. */
+async function openBot(options: PartsOptions, slack: Slack, secrets: SlackBotConfig): Promise<SlackBot> {
+  const { openSlack } = await import("./open-slack.ts");
+  const { store, slackMetrics: metrics, runs } = options;
+  const core = { store: store.store, runs: await runs.load() };
+  return await openSlack({ ...options, slack, secrets, core, metrics });
+}

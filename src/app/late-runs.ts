@@ -1,0 +1,80 @@
+import { toFailure } from "../lib/failure.ts";
+import { onceItWorks } from "../lib/once-it-works.ts";
+import type { RunningService } from "../runner/run-service.ts";
+import { tellAlerts } from "./tell-alerts.ts";
+import type { Watching } from "./watching.ts";
+
+/** LateRuns is the engine with all actions: about 15 MB, loaded when a run needs them or a person asks for one. */
+export type LateRuns = {
+  /** Loads them, to read runs. */
+  readonly load: () => Promise<RunningService>;
+  /** Loads them and carries the open runs from then on. */
+  readonly begin: () => Promise<RunningService>;
+  /** Begins when there is an open run, whoever started it. */
+  readonly beginIfOpen: () => Promise<void>;
+  /** Tells the open runs of an alert group what became of it. */
+  readonly noteAlert: RunningService["noteAlert"];
+  readonly stop: () => Promise<void>;
+};
+
+/** Makes the runs of the server, with nothing loaded. `holder` is the name of this program instance. */
+export function createLateRuns(watching: Watching, holder: string): LateRuns {
+  const { store, logger } = watching;
+  let isLoaded = false;
+  let isBegun = false;
+  const load = onceItWorks(async () => {
+    const runs = await loadRuns(watching, holder);
+    isLoaded = true;
+    return runs;
+  });
+  const begin = onceItWorks(async () => {
+    const runs = await load();
+    isBegun = true;
+    await runs.begin();
+    await tellAlerts({ runs, alerts: store.store.alerts, logger });
+    return runs;
+  });
+  const isAnyOpen = async (): Promise<boolean> => (await store.store.runs.list({ open: true, limit: 1 })).length > 0;
+  return {
+    load,
+    begin,
+    beginIfOpen: async () => {
+      // That the store fails is told by its part; this is asked again.
+      if (!isBegun && (await isAnyOpen().catch(() => false))) await begin();
+    },
+    noteAlert: async (group, status) => {
+      if (isBegun || (await isAnyOpen())) await (await load()).noteAlert(group, status);
+    },
+    stop: async () => {
+      if (isLoaded) await (await load()).stop();
+      else await leave(watching, holder);
+    },
+  };
+}
+
+/** The store's part says that this instance lives; nothing else would take that back. */
+async function leave({ store, logger }: Watching, holder: string): Promise<void> {
+  try {
+    await store.store.holders.leave(holder);
+  } catch (error) {
+    logger.warn("cannot tell the store that this instance ends", { why: toFailure(error).message });
+  }
+}
+
+async function loadRuns({ config, env, logger, reloadable, ...watching }: Watching, holder: string) {
+  const { openRuns } = await import("./core.ts");
+  return openRuns(
+    {
+      config,
+      env,
+      catalog: reloadable.runbooks.current,
+      files: reloadable.runbooks,
+      current: reloadable.config.current,
+      logger,
+      observeRuns: watching.runMetrics.observer,
+      diagnosis: watching.diagnosis,
+      holder,
+    },
+    { store: watching.store.store, clusters: watching.clusters.byName },
+  );
+}

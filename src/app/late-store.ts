@@ -1,0 +1,154 @@
+import { FailureError } from "../lib/failure.ts";
+import type { AlertStore } from "../runner/ports.ts";
+import type { Store } from "../store/store.ts";
+import type { ClusterIdentity, IdentityMemory } from "../vault/cluster.ts";
+
+/** LateStore is the store for those who begin before it is open. */
+export type LateStore = {
+  /** While the store is not open every question fails with the reason; only `identities` does without it. */
+  readonly store: Omit<Store, "close">;
+  readonly use: (opened: Store) => void;
+  /** Resolves when it is open. */
+  readonly opened: Promise<unknown>;
+  /** Stores the identities that could not be stored when they were read. */
+  readonly keepIdentities: () => void;
+};
+
+/** Makes a store that is still to be opened; `why` says why it is not, in a sentence without its end. */
+export function createLateStore(why: () => string): LateStore {
+  const { promise: opening, resolve } = Promise.withResolvers<Store>();
+  let opened: Store | undefined;
+  const now = (): Store => {
+    if (opened !== undefined) return opened;
+    const message = `cannot read or write runs and alerts: ${why()}; sealwatch tries again by itself`;
+    throw new FailureError({ reason: "unreachable", retryable: true, message });
+  };
+  const { identities, keep } = createLateIdentities(() => opened?.identities);
+  return {
+    store: {
+      runs: {
+        append: async (...given) => await now().runs.append(...given),
+        read: async (...given) => await now().runs.read(...given),
+        list: async (...given) => await now().runs.list(...given),
+        verify: async (...given) => await now().runs.verify(...given),
+        watch: watchLate(opening, ({ runs }) => runs.watch),
+      },
+      locks: {
+        acquire: async (...given) => await now().locks.acquire(...given),
+        release: async (...given) => await now().locks.release(...given),
+        list: async () => await now().locks.list(),
+      },
+      alerts: lateAlerts(now),
+      messages: {
+        get: async (...given) => await now().messages.get(...given),
+        put: async (...given) => await now().messages.put(...given),
+        list: async (...given) => await now().messages.list(...given),
+      },
+      outbox: {
+        note: async (...given) => await now().outbox.note(...given),
+        due: async (...given) => await now().outbox.due(...given),
+        nextDueAt: async (...given) => await now().outbox.nextDueAt(...given),
+        settle: async (...given) => await now().outbox.settle(...given),
+        backlog: async (...given) => await now().outbox.backlog(...given),
+        watch: watchLate(opening, ({ outbox }) => outbox.watch),
+      },
+      inbox: { first: async (...given) => await now().inbox.first(...given) },
+      holders: {
+        beat: async (...given) => await now().holders.beat(...given),
+        isAlive: async (...given) => await now().holders.isAlive(...given),
+        leave: async (...given) => await now().holders.leave(...given),
+      },
+      identities,
+      diagnoses: lateDiagnoses(now),
+      timedLock: {
+        acquire: async (...given) => await now().timedLock.acquire(...given),
+        renew: async (...given) => await now().timedLock.renew(...given),
+        release: async (...given) => await now().timedLock.release(...given),
+      },
+    },
+    use: (store) => {
+      opened = store;
+      keep();
+      resolve(store);
+    },
+    opened: opening,
+    keepIdentities: keep,
+  };
+}
+
+function lateAlerts(now: () => Store): AlertStore {
+  return {
+    put: async (...given) => await now().alerts.put(...given),
+    get: async (...given) => await now().alerts.get(...given),
+    find: async (...given) => await now().alerts.find(...given),
+    list: async () => await now().alerts.list(),
+    firing: async () => await now().alerts.firing(),
+  };
+}
+
+function lateDiagnoses(now: () => Store): Store["diagnoses"] {
+  return {
+    list: async () => await now().diagnoses.list(),
+    save: async (...given) => await now().diagnoses.save(...given),
+  };
+}
+
+type Watch<T extends readonly unknown[]> = (listener: (...told: T) => void) => () => void;
+
+/** Watches from the moment at which the store is open. */
+function watchLate<T extends readonly unknown[]>(opening: Promise<Store>, of: (store: Store) => Watch<T>): Watch<T> {
+  return (listener) => {
+    let end: (() => void) | undefined;
+    let isWanted = true;
+    const begin = async (): Promise<void> => {
+      const store = await opening;
+      if (isWanted) end = of(store)(listener);
+    };
+    void begin();
+    return () => {
+      isWanted = false;
+      end?.();
+    };
+  };
+}
+
+/**
+ * The exporter reads identities at every scrape and does without the store: what a cluster says is remembered here until it is stored. Where
+ * the store knows a cluster already, its word counts.
+ */
+function createLateIdentities(stored: () => IdentityMemory | undefined): {
+  readonly identities: IdentityMemory;
+  readonly keep: () => void;
+} {
+  const unstored = new Map<string, ClusterIdentity>();
+  const keep = (): void => {
+    const memory = stored();
+    if (memory === undefined) return;
+    for (const [cluster, identity] of unstored) {
+      if (memory.load(cluster) === undefined) memory.save(cluster, identity);
+      unstored.delete(cluster);
+    }
+  };
+  return {
+    identities: {
+      load: (cluster) => unstored.get(cluster) ?? tried(() => stored()?.load(cluster)),
+      save: (cluster, identity) => {
+        const isStored = tried(() => {
+          stored()?.save(cluster, identity);
+          return stored() !== undefined;
+        });
+        if (isStored !== true) unstored.set(cluster, identity);
+      },
+    },
+    keep,
+  };
+}
+
+/** That the store fails is told by its part. */
+function tried<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}

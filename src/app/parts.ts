@@ -1,0 +1,174 @@
+import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
+import { toFailure } from "../lib/failure.ts";
+import type { Logger } from "../lib/logger.ts";
+import { wait } from "../lib/wait.ts";
+
+/**
+ * What `serve` does besides answering `/metrics` is made of parts: the store, the runs, Slack and so on. Each is started in the background, again
+ * and again until it works, and looked at from then on. What is wrong in one part never stops another.
+ */
+export type Part = {
+  readonly name: string;
+  /** The part without which this one cannot work: it is started after that one was ready for the first time. */
+  readonly needs?: string;
+  /** Brings it up, and gives back what it took when it throws. */
+  readonly start: (signal: AbortSignal) => Promise<void> | void;
+  /** Throws when it does not work at this moment; default: what was started works. */
+  readonly check?: (signal: AbortSignal) => Promise<void> | void;
+  /** Ends what `start` began. */
+  readonly stop?: () => Promise<void> | void;
+};
+
+/** `waiting`: nothing is known to be wrong with it, but the part that it needs is not ready. */
+export const PART_STATES = ["starting", "ready", "waiting", "failed"] as const;
+
+/** How a part is, for `/-/ready`, metrics and pages. */
+export type PartStatus = {
+  readonly name: string;
+  readonly state: (typeof PART_STATES)[number];
+  readonly since: Timestamp;
+  /** Why it is not ready, in words without secrets. */
+  readonly why?: string;
+};
+
+/** Parts are those that were begun, in their order. */
+export type Parts = {
+  readonly begin: (part: Part) => void;
+  readonly status: () => readonly PartStatus[];
+  /** Resolves when every part that was begun was ready once. */
+  readonly whole: () => Promise<void>;
+  /** Ends one part, or all: the last begun first. */
+  readonly stop: (name?: string) => Promise<void>;
+};
+
+const CHECK_EVERY_MS = 5000;
+const FIRST_PAUSE_MS = 500;
+const LONGEST_PAUSE_MS = 15_000;
+/** When the program ends, a start that heeds no signal is waited for no longer. */
+const STOP_MS = 1000;
+
+/** What parts work with. */
+export type PartsOptions = { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger };
+
+/** Makes an empty set of parts. */
+export function createParts(options: PartsOptions): Parts {
+  const all = new Map<string, LivePart>();
+  return {
+    begin: (part) => {
+      all.set(part.name, new LivePart(part, part.needs === undefined ? undefined : all.get(part.needs), options));
+    },
+    status: () => [...all.values()].map((part) => part.status()),
+    whole: async () => {
+      await Promise.all([...all.values()].map(async (part) => await part.up));
+    },
+    stop: async (name) => {
+      const ending = name === undefined ? [...all.values()].reverse() : [all.get(name)];
+      const rest = new AbortController();
+      // All at once, so that none looks at what another one ends.
+      const resting = Promise.all(ending.map(async (part) => await part?.rest()));
+      await Promise.race([resting, wait(STOP_MS, options.timers, rest.signal)]);
+      rest.abort();
+      for (const part of ending) await part?.stop();
+    },
+  };
+}
+
+class LivePart {
+  readonly #part: Part;
+  readonly #needed: LivePart | undefined;
+  readonly #options: PartsOptions;
+  readonly #stopping = new AbortController();
+  readonly #up = Promise.withResolvers<void>();
+  readonly #life: Promise<void>;
+  #status: PartStatus;
+  #isStarted = false;
+  #isResting = false;
+
+  constructor(part: Part, needed: LivePart | undefined, options: PartsOptions) {
+    this.#part = part;
+    this.#needed = needed;
+    this.#options = options;
+    this.#status = { name: part.name, state: "starting", since: options.clock.now() };
+    this.#life = this.#live();
+  }
+
+  /** Resolves when it is ready for the first time. */
+  get up(): Promise<void> {
+    return this.#up.promise;
+  }
+
+  status(): PartStatus {
+    const needed = this.#needed?.status();
+    if (needed === undefined || needed.state === "ready") return this.#status;
+    return { name: this.#part.name, state: "waiting", since: needed.since, why: `it needs the part "${needed.name}"` };
+  }
+
+  /** Tries nothing more; resolves when what it was at has ended. */
+  async rest(): Promise<void> {
+    this.#stopping.abort();
+    await this.#life;
+    this.#isResting = true;
+  }
+
+  async stop(): Promise<void> {
+    // What a start that hangs brings up later is ended then.
+    if (this.#isResting) await this.#end();
+    else void this.#life.then(async () => await this.#end());
+  }
+
+  async #end(): Promise<void> {
+    if (!this.#isStarted) return;
+    this.#isStarted = false;
+    try {
+      await this.#part.stop?.();
+    } catch (error) {
+      const facts = { part: this.#part.name, why: toFailure(error).message };
+      this.#options.logger.error("a part did not end in order", facts);
+    }
+  }
+
+  async #live(): Promise<void> {
+    const { signal } = this.#stopping;
+    if (this.#needed !== undefined) await orAborted(this.#needed.up, signal);
+    for (let failures = 0; !signal.aborted;) {
+      const why = await this.#try(signal);
+      failures = why === undefined ? 0 : failures + 1;
+      if (why !== undefined) this.#become("failed", why);
+      else if (!signal.aborted) this.#become("ready");
+      if (why === undefined && this.#part.check === undefined) return;
+      const pause = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (failures - 1));
+      await wait(failures === 0 ? CHECK_EVERY_MS : pause, this.#options.timers, signal);
+    }
+  }
+
+  /** Starts it when it is not started, and looks whether it works; gives why not. */
+  async #try(signal: AbortSignal): Promise<string | undefined> {
+    try {
+      if (!this.#isStarted) await this.#part.start(signal);
+      this.#isStarted = true;
+      if (!signal.aborted) await this.#part.check?.(signal);
+      return undefined;
+    } catch (error) {
+      return toFailure(error).message;
+    }
+  }
+
+  #become(state: "ready" | "failed", why?: string): void {
+    const { clock, logger } = this.#options;
+    const { name } = this.#part;
+    const before = this.#status;
+    if (state === "ready") this.#up.resolve();
+    if (before.state === state && before.why === why) return;
+    // Since when it does not work counts, and not since when it gives this reason.
+    const since = before.state === state ? before.since : clock.now();
+    this.#status = { name, state, since, ...(why === undefined ? {} : { why }) };
+    if (state === "failed") logger.error("a part does not work; it is tried again", { part: name, why });
+    else logger.info("a part is ready", { part: name });
+  }
+}
+
+async function orAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  signal.addEventListener("abort", () => resolve(), { once: true });
+  if (!signal.aborted) await Promise.race([work, promise]);
+}

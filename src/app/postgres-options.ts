@@ -1,0 +1,16 @@
+import type { Postgres } from "../config/sections/store.ts";
+import { readSecret } from "../config/secret-source.ts";
+import type { Logger } from "../lib/logger.ts";
+import type { PostgresOptions } from "../store/postgres/connection.ts";
+import { systemTimers } from "./system.ts";
+
+/** What a store is opened with. `env` is where a password named by `{ env }` is looked up. */
+export type OpenStoreOptions = {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly logger: Logger;
+};
+
+/** Gives how the configured database is reached. */
+export function postgresOptions({ password, ...place }: Postgres, { env, logger }: OpenStoreOptions): PostgresOptions {
+  return { ...place, readPassword: async () => await readSecret(password, { env }), timers: systemTimers, logger };
+}

@@ -1,0 +1,106 @@
+import express, { type Router } from "express";
+import { createAlertmanagerRouter } from "../alertmanager/webhook.ts";
+import { readSecret } from "../config/secret-source.ts";
+import { tellCluster } from "../diagnosis/told-cluster.ts";
+import { createLifecycleRouter } from "../http/lifecycle.ts";
+import { startHttpServer, type HttpServer } from "../http/server.ts";
+import { toFailure } from "../lib/failure.ts";
+import { formatFinding } from "../lib/finding.ts";
+import type { LeftOut } from "../lib/left-out.ts";
+import { onceItWorks } from "../lib/once-it-works.ts";
+import type { AlertGroup } from "../runner/ports.ts";
+import type { LateRuns } from "./late-runs.ts";
+import { createLookAtCluster } from "./look-at-cluster.ts";
+import { partLines } from "./parts-told.ts";
+import type { SlackRouter } from "./slack-router.ts";
+import { createReadiness } from "./start-readiness.ts";
+import { systemClock } from "./system.ts";
+import type { Watching } from "./watching.ts";
+
+/** What the server serves. */
+export type Served = Watching & {
+  readonly runs: LateRuns;
+  readonly reload: () => Promise<boolean>;
+  readonly slackRouter: SlackRouter;
+};
+
+/** Starts the server. Throws when it cannot listen. */
+export async function startServer(served: Served): Promise<HttpServer> {
+  const { config, reloadable, logger, exporter, reload, slackRouter, bot, parts } = served;
+  const lifecycle = createLifecycleRouter({
+    ready: createReadiness({ config, bot: () => bot.slack, clock: systemClock }),
+    parts: () => partLines(parts.status()),
+    reload: async () => ((await reload()) ? [] : reloadable.problems()),
+  });
+  const slack = config.slack?.mode === "http" ? [slackRouter.router] : [];
+  return await startHttpServer({
+    listen: config.listen,
+    routers: [lifecycle, ...exporter.routers, ...webhook(served), ...slack, pages(served)],
+    logger,
+    ...(reloadable.web === undefined ? {} : { web: { access: reloadable.web, clock: systemClock } }),
+  });
+}
+
+function webhook(served: Served): readonly Router[] {
+  const { config, env, store, logger, reloadable } = served;
+  const { alertmanager } = config;
+  const wrong = reloadable.leftOut().find(({ section }) => section === "alertmanager");
+  if (wrong !== undefined) return [refuseAlerts(wrong)];
+  if (alertmanager === undefined) return [];
+  return [
+    createAlertmanagerRouter({
+      token: async () => await readSecret(alertmanager.token, { env }),
+      store: store.store.alerts,
+      clock: systemClock,
+      onGroup: async (group) => await onGroup(served, group),
+      logger,
+    }),
+  ];
+}
+
+/** 503 makes Alertmanager keep the alerts and try again; without a token nobody may tell us of any. */
+function refuseAlerts({ findings }: LeftOut): Router {
+  const router = express.Router();
+  const error = `cannot take the alerts until the configuration is corrected: ${findings.map(formatFinding).join("; ")}`;
+  router.post("/alertmanager", (_request, response) => void response.status(503).json({ error }));
+  return router;
+}
+
+async function onGroup({ runs, bot, logger }: Served, group: AlertGroup): Promise<void> {
+  bot.slack?.publishAlert(group);
+  try {
+    await runs.noteAlert(group.key, group.status);
+  } catch (error) {
+    logger.error("cannot tell the runs of an alert", { why: toFailure(error).message });
+  }
+}
+
+/** The pages for people are loaded with the first request for one: the page of metrics does without. */
+function pages({ reloadable, clusters, diagnosis, store, runs, logger, parts }: Served): Router {
+  const look = createLookAtCluster(diagnosis, systemClock);
+  const open = onceItWorks(async () => {
+    const [{ createWebRouter }, { readExport }] = await Promise.all([
+      import("../web/router.ts"),
+      import("./read-export.ts"),
+    ]);
+    return createWebRouter({
+      runs: {
+        get: async (runId) => await (await runs.load()).get(runId),
+        list: async (filter) => await (await runs.load()).list(filter),
+      },
+      exportRun: async (runId, format) =>
+        await readExport({ store: store.store, runs: await runs.load() }, runId, format),
+      catalog: reloadable.runbooks.current,
+      files: reloadable.runbooks,
+      leftOut: reloadable.leftOut,
+      clusters: () => clusters.all,
+      look: async (cluster) => tellCluster(await look(cluster, new AbortController())),
+      clock: systemClock,
+      logger,
+      troubles: () => partLines(parts.status().filter(({ state }) => state !== "ready")),
+    });
+  });
+  const router = express.Router();
+  router.use((request, response, next) => void open().then((real) => real(request, response, next), next));
+  return router;
+}

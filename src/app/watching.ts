@@ -1,0 +1,138 @@
+import type { Config } from "../config/schema.ts";
+import { createCallRecorder } from "../exporter/call-recorder.ts";
+import type { Collector } from "../exporter/collector.ts";
+import { createCollectors } from "../exporter/registry.ts";
+import type { RunMetrics } from "../exporter/runs/run-metrics.ts";
+import type { SlackMetrics } from "../exporter/slack/slack-metrics.ts";
+import { createDiagnosis, type Diagnosis } from "../diagnosis/diagnosis.ts";
+import { createStoredMemory, type StoredMemory } from "../diagnosis/stored-memory.ts";
+import type { Logger } from "../lib/logger.ts";
+import { buildName } from "../package/files.ts";
+import type { SlackBot } from "../slack/app.ts";
+import { createBackupWatches, type BackupWatches } from "./backup-watches.ts";
+import { openClusters, type Clusters } from "./clusters.ts";
+import { createExporter, type Exporter } from "./exporter.ts";
+import { createLateStore, type LateStore } from "./late-store.ts";
+import { loginDependencies } from "./login-dependencies.ts";
+import { openRunMetrics } from "./open-run-metrics.ts";
+import { openSlackMetrics } from "./open-slack-metrics.ts";
+import { createParts, type Parts } from "./parts.ts";
+import { partFamily, whyNoStore } from "./parts-told.ts";
+import type { Reloadable } from "./reload.ts";
+import { selfGauges } from "./self-gauges.ts";
+import { systemClock, systemTimers } from "./system.ts";
+import { withBackups } from "./with-backups.ts";
+
+/** What the command line says besides the configuration, and before it. */
+export type ServeFlags = {
+  /** Instead of `exporter.webConfigFile`. */
+  readonly webConfigFile?: string | undefined;
+  /** As `exporter.compatMetrics`, whatever that says. */
+  readonly compatMetrics?: boolean | undefined;
+};
+
+/** What watching is made from. */
+export type WatchingOptions = {
+  /** As it was at the start; `reloadable` has that of this moment. */
+  readonly config: Config;
+  readonly reloadable: Reloadable;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly logger: Logger;
+  readonly flags?: ServeFlags | undefined;
+};
+
+/** Watching is all that the page of metrics needs. The other parts use it too. */
+export type Watching = WatchingOptions & {
+  readonly parts: Parts;
+  readonly store: LateStore;
+  readonly clusters: Clusters;
+  readonly watches: BackupWatches;
+  readonly collectors: readonly Collector[];
+  /** What is wrong with the clusters, for everybody who says so. */
+  readonly diagnosis: Diagnosis;
+  readonly seenBefore: StoredMemory;
+  readonly runMetrics: RunMetrics;
+  readonly slackMetrics: SlackMetrics | undefined;
+  /** Undefined until there is a bot. */
+  readonly bot: { slack: SlackBot | undefined };
+  readonly exporter: Exporter;
+};
+
+/** Makes what watches: opens no store and no connection, and begins nothing. */
+export function openWatching(options: WatchingOptions): Watching {
+  const { config, reloadable, env, logger, flags } = options;
+  const parts = createParts({ clock: systemClock, timers: systemTimers, logger });
+  const store = createLateStore(() => whyNoStore(parts.status()));
+  const recorder = createCallRecorder(systemClock);
+  const clusters = openClusters(config.clusters, {
+    identityMemory: store.store.identities,
+    env,
+    login: loginDependencies(env, logger),
+    logger,
+    observe: recorder.observe,
+  });
+  const watches = createBackupWatches(config.clusters, { env });
+  const seenBefore = rememberDiagnoses(store, logger);
+  const diagnosis = withBackups(createDiagnosis(seenBefore), (name) =>
+    watches.all.filter(({ cluster }) => cluster === name),
+  );
+  // Every collector, used or not: a reload may want it.
+  const collectors = createCollectors({
+    backups: watches.all,
+    diagnosis,
+    leaseWalk: {
+      clusters: clusters.all,
+      settings: config.exporter.leaseWalk,
+      lock: store.store.timedLock,
+      clock: systemClock,
+      timers: systemTimers,
+      logger,
+    },
+  });
+  const runMetrics = openRunMetrics(reloadable, logger);
+  const slackMetrics = openSlackMetrics(config, logger);
+  const bot: Watching["bot"] = { slack: undefined };
+  const exporter = createExporter({
+    config: () => withFlags(reloadable.config.current(), flags),
+    clusters: () => clusters.all,
+    collectors,
+    recorder,
+    gauges: selfGauges(reloadable),
+    families: async () => {
+      const told = await Promise.all([runMetrics.families(store.store), slackMetrics?.families(bot.slack) ?? []]);
+      return [partFamily(parts.status()), ...told.flat()];
+    },
+    logger,
+  });
+  return {
+    ...options,
+    parts,
+    store,
+    clusters,
+    watches,
+    collectors,
+    diagnosis,
+    seenBefore,
+    runMetrics,
+    slackMetrics,
+    bot,
+    exporter,
+  };
+}
+
+function rememberDiagnoses({ store }: LateStore, logger: Logger): StoredMemory {
+  return createStoredMemory({ store: store.diagnoses, version: buildName(), timers: systemTimers, logger });
+}
+
+/** Takes over what a reload changed in what is watched. */
+export async function followConfig({ reloadable, clusters, watches, exporter }: Watching): Promise<void> {
+  const { clusters: configured } = reloadable.config.current();
+  watches.follow(configured);
+  const following = clusters.follow(configured);
+  exporter.follow();
+  await following;
+}
+
+function withFlags({ exporter }: Config, flags: ServeFlags = {}): Pick<Config, "exporter"> {
+  return { exporter: { ...exporter, compatMetrics: flags.compatMetrics === true || exporter.compatMetrics } };
+}

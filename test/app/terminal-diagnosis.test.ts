@@ -1,0 +1,72 @@
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
+import { describe, expect, it } from "@jest/globals";
+import { openStore } from "../../src/app/open-store.ts";
+import { writeMemory } from "../../src/diagnosis/stored-memory.ts";
+import { silentLogger as logger } from "../../src/lib/logger.ts";
+import { buildName } from "../../src/package/files.ts";
+import { call } from "../cli/captured-io.ts";
+import { startClusterFiles } from "../cli/cluster-files.ts";
+
+const MINUTE = 60_000;
+
+describe("what a terminal takes from the server's store", () => {
+  it.each([
+    { name: "while the server runs", isRunning: true },
+    { name: "after it ended", isRunning: false },
+  ])("is since when there is a problem, $name, and leaves no file behind", async ({ isRunning }) => {
+    await using files = await startClusterFiles();
+    for (const { name } of files.cluster.nodes.slice(1)) await files.cluster.stop(name);
+    const server = await openStore({ path: files.store }, { env: {}, logger });
+    const now = Date.now();
+    const memory = { at: now - MINUTE, last: {}, since: { "no-leader ": now - 10 * MINUTE } };
+    await server.diagnoses.save("prod", writeMemory(memory, buildName()));
+    if (!isRunning) await server.close();
+    const before = readdirSync(files.directory);
+
+    const { out } = await call(["status", "--config", files.config]);
+    expect(readdirSync(files.directory)).toEqual(before);
+    if (isRunning) await server.close();
+    expect(out).toMatch(/No node leads prod: it answers no request\.\n +for 10m/u);
+  });
+
+  it("is the cluster's id, by which a stranger is known", async () => {
+    await using files = await startClusterFiles({}, { storage: "inmem" });
+    const server = await openStore({ path: files.store }, { env: {}, logger });
+    server.identities.save("prod", { clusterId: "another-id", clusterName: "prod" });
+    const { code, out } = await call(["status", "--config", files.config]);
+    await server.close();
+    expect(code).toBe(1);
+    expect(out).toContain("belongs to another cluster");
+  });
+
+  it("is nothing where there is no store, and none is made", async () => {
+    await using files = await startClusterFiles();
+    expect((await call(["status", "--config", files.config])).out).toMatch(/^prod: well\n/u);
+    expect(existsSync(files.store)).toBe(false);
+  });
+
+  it.each([
+    { name: "of another program", content: Buffer.from("no database") },
+    { name: "of an older version", content: olderStore() },
+  ])("is nothing where the store is $name, which stays as it is", async ({ content }) => {
+    await using files = await startClusterFiles();
+    writeFileSync(files.store, content);
+    expect((await call(["status", "--config", files.config])).out).toMatch(/^prod: well\n/u);
+    expect(readFileSync(files.store).equals(content)).toBe(true);
+  });
+});
+
+function olderStore(): Buffer {
+  const sqlite = new DatabaseSync(":memory:");
+  sqlite.exec(readFileSync(new URL("../store/sqlite/schema-5.sql", import.meta.url), "utf8"));
+  const directory = mkdtempSync(join(tmpdir(), "sealwatch-older-"));
+  const path = join(directory, "sealwatch.db");
+  sqlite.prepare("VACUUM INTO ?").run(path);
+  sqlite.close();
+  const content = readFileSync(path);
+  rmSync(directory, { recursive: true });
+  return content;
+}
