@@ -37,7 +37,7 @@ export function addAuditLogCommands(program: Command, { io, env, signal, done }:
     .addOption(jsonOption())
     .action(async ({ config, ...flags }: SearchFlags & { readonly config: string }) => {
       const { auditLogSearch } = await import("./subcommands/audit-log-search.ts");
-      const settings = async () => await (await import("./settings.ts")).settingsFor(io, config, env);
+      const settings = async () => await (await import("./settings.ts")).configFor(io, config, env);
       done(await auditLogSearch({ io, env, signal, stdin: process.stdin, settings }, flags));
     });
 }

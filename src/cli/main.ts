@@ -1,14 +1,14 @@
 import { Command, CommanderError, Option } from "commander";
 import { DEFAULT_CONFIG_FILE } from "../config/default-file.ts";
-import { packageVersion } from "../app/package-files.ts";
+import { packageVersion } from "../package/files.ts";
 import { EXIT } from "./io.ts";
 import { addAuditLogCommands } from "./audit-log-commands.ts";
 import { configOption, type Cli } from "./options.ts";
-import type { settingsFor as SettingsFor } from "./settings.ts";
 import { reportFailure } from "./report.ts";
 import { addRunCommands } from "./run-commands.ts";
 import { addSlackCommands } from "./slack-commands.ts";
 import type { RunbookTestOptions } from "./subcommands/runbook-test.ts";
+import { withConfig, withRunbooks } from "./with-settings.ts";
 
 /** Runs one subcommand and gives the exit code: 0 fine, 1 it did not work, 2 the input is wrong. Never throws. */
 export async function main(args: readonly string[], { io, env, signal }: Omit<Cli, "done">): Promise<number> {
@@ -25,9 +25,7 @@ export async function main(args: readonly string[], { io, env, signal }: Omit<Cl
 }
 
 // Each subcommand is loaded when it is used: `config check` needs neither Slack nor a database.
-const settingsFor: typeof SettingsFor = async (...given) => await (await import("./settings.ts")).settingsFor(...given);
-
-function createProgram(cli: Cli): Command {
+export function createProgram(cli: Cli): Command {
   const program = new Command("sealwatch")
     .description("Sees what Vault and OpenBao cannot say about themselves, and walks a human through the repair.")
     .version(packageVersion())
@@ -43,33 +41,27 @@ function createProgram(cli: Cli): Command {
   return program;
 }
 
-function addServerCommands(program: Command, { io, env, signal, done }: Cli): void {
+function addServerCommands(program: Command, cli: Cli): void {
+  const { io, env, signal, done } = cli;
   program
     .command("serve")
     .description("run exporter, Slack bot, Alertmanager webhook and pages")
     .addOption(configOption(env))
     .option("--web-config-file <file>", "exporter-toolkit's file of TLS and logins, instead of exporter.webConfigFile")
     .option("--compat-metrics", "also the nine metrics of the grapeshot/vault_exporter family")
-    .action(async ({ config, ...flags }: { config: string; webConfigFile?: string; compatMetrics?: boolean }) => {
-      const settings = await settingsFor(io, config, env);
-      done(
-        settings === undefined
-          ? EXIT.badInput
-          : await (await import("./subcommands/serve.ts")).serve(io, settings, env, flags),
-      );
-    });
+    .action(async ({ config, ...flags }: { config: string; webConfigFile?: string; compatMetrics?: boolean }) =>
+      done(await (await import("./subcommands/serve.ts")).serve(io, config, env, flags)),
+    );
   program
     .command("status [cluster]")
-    .description("say how every node is, without a token; exit code 1 when a cluster is not well")
+    .description(
+      "say what is wrong with the clusters, what helps, and how every node is; exit code 1 when one is not well",
+    )
     .addOption(configOption(env))
     .option("--json", "print JSON", false)
     .action(async (cluster: string | undefined, { config, json }: { config: string; json: boolean }) => {
-      const settings = await settingsFor(io, config, env);
-      done(
-        settings === undefined
-          ? EXIT.badInput
-          : await (await import("./subcommands/status.ts")).status(io, settings, { cluster, env, json }),
-      );
+      const { status } = await import("./subcommands/status.ts");
+      await withConfig(cli, config, async (settings) => await status(io, settings, { cluster, env, json }));
     });
   program
     .command("doctor [cluster]")
@@ -79,12 +71,8 @@ function addServerCommands(program: Command, { io, env, signal, done }: Cli): vo
     .addOption(configOption(env))
     .option("--json", "print JSON", false)
     .action(async (cluster: string | undefined, { config, json }: { config: string; json: boolean }) => {
-      const settings = await settingsFor(io, config, env);
-      done(
-        settings === undefined
-          ? EXIT.badInput
-          : await (await import("./subcommands/doctor.ts")).doctor(io, settings, { cluster, env, json }),
-      );
+      const { doctor } = await import("./subcommands/doctor.ts");
+      await withRunbooks(cli, config, async (settings) => await doctor(io, settings, { cluster, env, json }));
     });
   program
     .command("demo")
@@ -97,7 +85,8 @@ function addServerCommands(program: Command, { io, env, signal, done }: Cli): vo
     );
 }
 
-function addAuthorCommands(program: Command, { io, env, done }: Cli): void {
+function addAuthorCommands(program: Command, cli: Cli): void {
+  const { io, env, done } = cli;
   const runbook = program.command("runbook").description("work on runbooks");
   runbook
     .command("lint [paths...]")
@@ -139,12 +128,8 @@ function addAuthorCommands(program: Command, { io, env, done }: Cli): void {
     .addOption(configOption(env))
     .option("--json", "print JSON", false)
     .action(async (part: string | undefined, { config, json }: { config: string; json: boolean }) => {
-      const settings = await settingsFor(io, config, env);
-      done(
-        settings === undefined
-          ? EXIT.badInput
-          : (await import("./subcommands/policy.ts")).printPolicy(io, settings, part ?? "all", json),
-      );
+      const { printPolicy } = await import("./subcommands/policy.ts");
+      await withRunbooks(cli, config, async (settings) => printPolicy(io, settings, part ?? "all", json));
     });
   program
     .command("docs")

@@ -2,17 +2,13 @@ import type { Command } from "commander";
 import { addAnswers } from "./answer-commands.ts";
 import { EXIT } from "./io.ts";
 import { configOption, idTokenOption, jsonOption, type Cli, type WithConfig, type WithTerminal } from "./options.ts";
+import { withConfig } from "./with-settings.ts";
 
 /** Adds the subcommands about runs: the terminal has everything that Slack has. */
 export function addRunCommands(program: Command, cli: Cli): void {
   const withTerminal: WithTerminal = async ({ config, idTokenFile }, task) => {
-    const { settingsFor } = await import("./settings.ts");
-    const settings = await settingsFor(cli.io, config, cli.env);
-    cli.done(
-      settings === undefined
-        ? EXIT.badInput
-        : await task({ io: cli.io, settings, env: cli.env, idTokenFile, signal: cli.signal }),
-    );
+    const { io, env, signal } = cli;
+    await withConfig(cli, config, async (settings) => await task({ io, settings, env, idTokenFile, signal }));
   };
   const run = addRun(program, cli, withTerminal);
   addVerify(run, cli, withTerminal);
@@ -67,17 +63,25 @@ function addVerify(run: Command, cli: Cli, withTerminal: WithTerminal): void {
     });
 }
 
-type ExportOptions = WithConfig & { readonly format: string; readonly output?: string };
+type ExportOptions = WithConfig & { readonly format?: string; readonly output?: string };
 
 function addExport(run: Command, cli: Cli, withTerminal: WithTerminal): void {
   run
     .command("export <run>")
     .description("write a run as a post-mortem: every step, gate, person and entry, with the hashes that prove it")
     .addOption(configOption(cli.env))
-    .option("--format <name>", "markdown, for people, or json, which `run verify --file` verifies", "markdown")
+    .option("--format <name>", "markdown, for people, or json, which `run verify --file` verifies (default: markdown)")
+    .addOption(jsonOption())
     .option("-o, --output <file>", "a new file instead of the terminal")
     .action(async (runId: string, _options: ExportOptions, command: Command) => {
-      const { format, output, ...options } = command.optsWithGlobals<ExportOptions>();
+      // `run` has --json too, and takes it wherever it stands.
+      const options = command.optsWithGlobals<ExportOptions>();
+      const { json, output, format = json ? "json" : "markdown" } = options;
+      if (json && format !== "json") {
+        cli.io.err(`sealwatch run export: --json and --format ${format} contradict each other`);
+        cli.done(EXIT.badInput);
+        return;
+      }
       const { writeExport } = await import("./subcommands/run-export.ts");
       await withTerminal(options, async (terminal) => await writeExport(terminal, runId, { format, output }));
     });

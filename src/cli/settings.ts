@@ -1,17 +1,29 @@
-import { loadSettings, type Settings } from "../app/load-settings.ts";
+import type { ConfigSettings, Settings } from "../app/load-settings.ts";
+import { loadConfig } from "../config/load.ts";
 import type { Io } from "./io.ts";
 import { reportFindings } from "./report.ts";
 
 /** Environment as the subcommands get it. */
 export type Env = Readonly<Record<string, string | undefined>>;
 
-/** Loads the settings for a subcommand and prints what is wrong; undefined when they are not good. */
+/** Loads the configuration for a subcommand and prints what is wrong, and what it goes on without; undefined when it cannot. */
+export async function configFor(io: Io, file: string, env: Env): Promise<ConfigSettings | undefined> {
+  const loading = await loadConfig({ file, env });
+  reportFindings(io, loading.ok ? loading.warnings : loading.findings, false);
+  if (loading.ok) return { file, config: loading.config };
+  if (loading.rest === undefined) return undefined;
+  const { config, leftOut } = loading.rest;
+  if (leftOut.length > 0)
+    io.err(`sealwatch: goes on without what is wrong: ${leftOut.map(({ part }) => part).join(", ")}`);
+  return { file, config, leftOut };
+}
+
+/** Loads the configuration and all runbooks for a subcommand. Broken runbooks are printed, and the others given. */
 export async function settingsFor(io: Io, file: string, env: Env): Promise<Settings | undefined> {
-  const loading = await loadSettings(file, env);
-  if (!loading.ok) {
-    reportFindings(io, loading.findings, false);
-    return undefined;
-  }
-  reportFindings(io, loading.warnings, false);
-  return loading.settings;
+  const settings = await configFor(io, file, env);
+  if (settings === undefined) return undefined;
+  const { loadRunbooks } = await import("../app/load-settings.ts");
+  const catalog = await loadRunbooks(settings);
+  reportFindings(io, catalog.findings, false);
+  return { ...settings, ...catalog };
 }

@@ -1,15 +1,16 @@
 import { Option, type Command } from "commander";
 import type { ChannelKinds } from "../slack/setup/needs.ts";
-import { EXIT } from "./io.ts";
 import { configOption, jsonOption, type Cli } from "./options.ts";
 import type { SlackManifestOptions } from "./subcommands/slack-manifest.ts";
+import { withConfig } from "./with-settings.ts";
 
 const KINDS = ["public", "private", "both"] satisfies ChannelKinds[];
 
 type WithConfig = { readonly config: string };
 
 /** Adds `sealwatch slack …`: what to set up in Slack, and whether it is set up. */
-export function addSlackCommands(program: Command, { io, env, done }: Cli): void {
+export function addSlackCommands(program: Command, cli: Cli): void {
+  const { io, env, done } = cli;
   const slack = program.command("slack").description("set up the Slack app");
   slack
     .command("check")
@@ -19,12 +20,8 @@ export function addSlackCommands(program: Command, { io, env, done }: Cli): void
     .addOption(configOption(env))
     .addOption(jsonOption())
     .action(async ({ config, json }: WithConfig & { json: boolean }) => {
-      const settings = await (await import("./settings.ts")).settingsFor(io, config, env);
-      done(
-        settings === undefined
-          ? EXIT.badInput
-          : await (await import("./subcommands/slack-check.ts")).slackCheck(io, settings, { env, json }),
-      );
+      const { slackCheck } = await import("./subcommands/slack-check.ts");
+      await withConfig(cli, config, async (settings) => await slackCheck(io, settings, { env, json }));
     });
   slack
     .command("manifest")

@@ -111,7 +111,10 @@ describe("answering a run from a terminal", () => {
       runId: "R1",
       by: "bob",
     });
-    expect(JSON.parse((await answer(files, "abort", "R9", "--reason", "x", "--json")).out || "{}")).toEqual({});
+    expect(JSON.parse((await answer(files, "abort", "R9", "--reason", "x", "--json")).out)).toMatchObject({
+      ok: false,
+      code: "no-such-run",
+    });
   });
 });
 

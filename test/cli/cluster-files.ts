@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { systemClock, terminalUser } from "../../src/app/system.ts";
+import type { SimulationOptions } from "../../src/sandbox/vault/create-state.ts";
 import type { SimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/start-simulated-cluster.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
@@ -15,9 +16,12 @@ export type ClusterFiles = AsyncDisposable & {
 };
 
 /** Starts a cluster called prod, and writes a configuration whose person of this terminal is alice. */
-export async function startClusterFiles(parts: object = {}): Promise<ClusterFiles> {
+export async function startClusterFiles(
+  parts: object = {},
+  simulation: Partial<SimulationOptions> = {},
+): Promise<ClusterFiles> {
   const directory = await temporaryDirectory();
-  const cluster = await startSimulatedCluster({ clock: systemClock, clusterName: "prod" });
+  const cluster = await startSimulatedCluster({ clock: systemClock, clusterName: "prod", ...simulation });
   const config = join(directory.path, "sealwatch.yaml");
   const store = join(directory.path, "sealwatch.db");
   await writeFile(

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { openClusters } from "../../app/clusters.ts";
 import { loginDependencies } from "../../app/login-dependencies.ts";
-import type { Settings } from "../../app/load-settings.ts";
+import type { ConfigSettings } from "../../app/load-settings.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import { suggestion } from "../../lib/nearest.ts";
@@ -20,7 +20,7 @@ export type AskedCluster = {
 };
 
 /** Finds the configured cluster by its name, or the only one; throws reason `not-found`. */
-export function clusterOf({ config: { clusters } }: Settings, name: string | undefined): ClusterConfig {
+export function clusterOf({ config: { clusters } }: ConfigSettings, name: string | undefined): ClusterConfig {
   const [only] = clusters;
   if (name === undefined && clusters.length === 1 && only !== undefined) return only;
   const found = clusters.find((each) => each.name === name);

@@ -1,14 +1,13 @@
-import { mkdtemp, mkdir, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { actions, checks } from "../../actions/registry.ts";
 import { policyFor } from "../../actions/policy.ts";
-import { startApp, type App } from "../../app/app.ts";
+import { startWholeApp, type WholeApp } from "../../app/app.ts";
 import { createCleanup } from "../../app/cleanup.ts";
 import { declarations } from "../../app/core.ts";
 import { loadSettings } from "../../app/load-settings.ts";
-import { builtinRunbooks } from "../../app/package-files.ts";
+import { builtinRunbooks } from "../../package/files.ts";
 import { systemClock, systemIds } from "../../app/system.ts";
 import { loadCatalog } from "../../catalog/load.ts";
 import { createCollectors } from "../../exporter/registry.ts";
@@ -18,13 +17,14 @@ import { mergePolicy, type PolicyRule } from "../../lib/vault-policy.ts";
 import { startAlerting } from "../../sandbox/alerting/start-alerting.ts";
 import { startSlackStandIn, type SlackStandIn } from "../../sandbox/slack/stand-in.ts";
 import { CLUSTER, startDemoOpenBao, startDemoSimulation, type DemoCluster } from "./demo-cluster.ts";
+import { createDemoDirectory } from "./demo-directory.ts";
 
 /** The people of the demo. */
 export const PEOPLE = { alice: "U0ALICE", bob: "U0BOB", carol: "U0CAROL", dave: "U0DAVE" } as const;
 
 /** DemoWorld is everything that the demo runs, in one process, on loopback. */
 export type DemoWorld = AsyncDisposable & {
-  readonly app: App;
+  readonly app: WholeApp;
   readonly cluster: DemoCluster;
   readonly slack: SlackStandIn;
   /** The configuration that it runs with. */
@@ -39,13 +39,13 @@ export async function startDemoWorld(options: {
 }): Promise<DemoWorld> {
   const cleanup = createCleanup();
   try {
-    const directory = await mkdtemp(join(tmpdir(), "sealwatch-demo-"));
-    cleanup.add(async () => await rm(directory, { recursive: true, force: true }));
+    const directory = createDemoDirectory();
+    cleanup.add(directory.remove);
     const policy = await fullPolicy();
     const cluster =
       options.vaultBin === undefined
         ? await startDemoSimulation(policy)
-        : await startDemoOpenBao(options.vaultBin, directory, policy);
+        : await startDemoOpenBao(options.vaultBin, directory.path, policy);
     cleanup.add(async () => await cluster[Symbol.asyncDispose]());
     const secrets = {
       SLACK_BOT: `xoxb-${systemIds.next("demo")}`,
@@ -62,10 +62,10 @@ export async function startDemoWorld(options: {
       clock: systemClock,
     });
     cleanup.add(async () => await slack[Symbol.asyncDispose]());
-    const configFile = await writeConfig({ directory, cluster, slack, port: options.port });
+    const configFile = await writeConfig({ directory: directory.path, cluster, slack, port: options.port });
     const settings = await loadSettings(configFile, secrets);
     if (!settings.ok) throw new Error(settings.findings.map(formatFinding).join("\n"));
-    const app = await startApp({ settings: settings.settings, env: secrets, logger: options.logger });
+    const app = await startWholeApp({ settings: settings.settings, env: secrets, logger: options.logger });
     cleanup.add(app.stop);
     const alerting = startAlerting({ address: app.address, token: secrets.WEBHOOK, everyMs: 500 });
     cleanup.add(async () => await alerting[Symbol.asyncDispose]());

@@ -10,6 +10,8 @@ export type Diagnosis = {
   readonly seen: string;
   /** What to change, to the line; absent when nothing is to be done. */
   readonly fix?: string;
+  /** What would do harm now, with the reasons. */
+  readonly notNow?: string;
 };
 
 /** Creates a diagnosis that needs nothing done. */

@@ -1,6 +1,7 @@
 import type { ClusterConfig } from "../../config/schema.ts";
 import type { Collector, NativeSample } from "../../exporter/collector.ts";
-import type { NodeProbe } from "../../exporter/probe-nodes.ts";
+import type { Judgement } from "../../diagnosis/judge.ts";
+import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { Timestamp } from "../../lib/clock.ts";
@@ -38,6 +39,8 @@ export type ClusterExam = {
   readonly config: ClusterConfig;
   readonly at: Timestamp;
   readonly product: Product;
+  /** What is wrong with the cluster, as everybody tells it. */
+  readonly judgement: Judgement;
   readonly nodes: readonly NodeExam[];
   readonly active: Outcome<VaultNode>;
   /** The collectors in use. */

@@ -1,9 +1,10 @@
 import type { ClusterConfig } from "../../config/schema.ts";
 import type { Collector } from "../../exporter/collector.ts";
 import { nativeSamples } from "../../exporter/native-samples.ts";
-import { isUnsealed, probeNodes } from "../../exporter/probe-nodes.ts";
-import type { NodeProbe } from "../../exporter/probe-nodes.ts";
-import { withoutStrangers } from "../../exporter/without-strangers.ts";
+import { isUnsealed, probeNodes } from "../../diagnosis/probe-nodes.ts";
+import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
+import { withoutStrangers } from "../../diagnosis/without-strangers.ts";
+import type { LookAtCluster } from "../../actions/services.ts";
 import type { Clock, Timers } from "../../lib/clock.ts";
 import type { VaultCluster, VaultNode } from "../../vault/cluster.ts";
 import type { Capabilities } from "../../vault/endpoints/capabilities-self.ts";
@@ -21,6 +22,7 @@ import { samplePath } from "./sample-path.ts";
 export type ExaminationOptions = {
   readonly config: ClusterConfig;
   readonly cluster: VaultCluster;
+  readonly diagnose: LookAtCluster;
   readonly collectors: readonly Collector[];
   /** Names of the actions in use that call Vault. */
   readonly actions: readonly string[];
@@ -51,9 +53,10 @@ const SLOW_MS = 1500;
  * token for each action in use, which is revoked at once. Never throws.
  */
 export async function examineCluster(options: ExaminationOptions): Promise<ClusterExam> {
-  const { config, cluster, collectors, wantsStandbyMetrics, clock } = options;
+  const { config, cluster, diagnose, collectors, wantsStandbyMetrics, clock } = options;
   const limits = { timeoutMs: CALL_MS, signal: AbortSignal.timeout(TOTAL_MS) };
-  const [looks, active, product] = await Promise.all([
+  const [judgement, looks, active, product] = await Promise.all([
+    diagnose(cluster, limits),
     Promise.all(cluster.nodes.map(async (node) => await lookAt(node, options, limits))),
     outcome(cluster.activeNode(limits)),
     cluster.product(limits),
@@ -72,7 +75,8 @@ export async function examineCluster(options: ExaminationOptions): Promise<Clust
     }),
   );
   const operator = activeAmong(probes, valueOf(active)) === undefined ? undefined : await tryOperator(options, limits);
-  return { config, at: clock.now(), product, nodes, active, collectors, wantsStandbyMetrics, token, operator };
+  const at = clock.now();
+  return { config, at, product, judgement, nodes, active, collectors, wantsStandbyMetrics, token, operator };
 }
 
 /** Tells whether a cluster is configured with a token for reading, of whatever kind. */

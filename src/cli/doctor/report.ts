@@ -12,11 +12,14 @@ export type ReportRow = {
   readonly seen: string;
   /** Null: nothing is to be done. */
   readonly fix: string | null;
+  /** What must not be done now, with the reasons; null when nothing is forbidden. */
+  readonly notNow: string | null;
 };
 
 /** Makes a row of a diagnosis. */
-export function toRow(cluster: string | null, rule: string, { level, node, seen, fix }: Diagnosis): ReportRow {
-  return { cluster, rule, level, node: node ?? null, seen, fix: fix ?? null };
+export function toRow(cluster: string | null, rule: string, { level, seen, ...rest }: Diagnosis): ReportRow {
+  const { node = null, fix = null, notNow = null } = rest;
+  return { cluster, rule, level, node, seen, fix, notNow };
 }
 
 /** Writes rows for people: one line each, what to change below it, and the sum at the end. */
@@ -34,9 +37,10 @@ const MARKS: Readonly<Record<Level, string>> = { ok: "ok", warning: "WARNING", p
 
 function block(rows: readonly ReportRow[]): readonly string[] {
   const lines = table(rows.map(({ level, rule, node, seen }) => [`  ${MARKS[level]}`, rule, node ?? "", seen]));
-  return rows.flatMap(({ fix, seen }, index) => {
+  return rows.flatMap(({ fix, notNow, seen }, index) => {
     const line = lines[index] ?? "";
-    return fix === null ? [line] : [line, `${" ".repeat(line.length - seen.length)}→ ${fix}`];
+    const below = [...(fix === null ? [] : [`→ ${fix}`]), ...(notNow === null ? [] : [`NOT NOW: ${notNow}`])];
+    return [line, ...below.map((text) => `${" ".repeat(line.length - seen.length)}${text}`)];
   });
 }
 

@@ -7,6 +7,7 @@ import { members } from "./rules/members.ts";
 import { metricsAccess } from "./rules/metrics-access.ts";
 import { operator } from "./rules/operator.ts";
 import { permissions } from "./rules/permissions.ts";
+import { problems } from "./rules/problems.ts";
 import { reachable } from "./rules/reachable.ts";
 import { sealed } from "./rules/sealed.ts";
 import { telemetry } from "./rules/telemetry.ts";
@@ -23,6 +24,7 @@ export const rules: readonly Rule[] = [
   members,
   clock,
   version,
+  problems,
   token,
   permissions,
   operator,

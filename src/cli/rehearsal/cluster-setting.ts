@@ -5,7 +5,7 @@ export function settingOf(shared: ClusterSetting, own: ClusterSetting): ClusterS
   return { ...shared, ...own };
 }
 
-/** Lists the names of a cluster's nodes. */
-export function nodeNames({ nodes = 3 }: ClusterSetting): readonly string[] {
+/** Lists the names of a cluster's nodes; a server without raft is alone. */
+export function nodeNames({ storage = "raft", nodes = storage === "raft" ? 3 : 1 }: ClusterSetting): readonly string[] {
   return typeof nodes === "number" ? Array.from({ length: nodes }, (_, index) => `vault-${index}`) : nodes;
 }

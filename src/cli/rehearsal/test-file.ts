@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { Role } from "../../access/person.ts";
-import { REFUSALS } from "../../engine/decision.ts";
+import { REFUSALS } from "../../engine/refusals.ts";
 import { DANGERS } from "../../lib/danger.ts";
 import { FAILURE_REASONS } from "../../lib/failure.ts";
 import { REVOCATION_LIST_NAME } from "../../lib/revocation-list.ts";
@@ -44,6 +44,10 @@ export const ClusterSetting = z.strictObject({
     .union([z.int().min(1).max(9), z.array(Words).min(1).max(9)], "a number of nodes, or a list of their names")
     .optional()
     .describe("How many nodes (vault-0, vault-1 …), or their names; default: 3."),
+  storage: z
+    .enum(["raft", "file", "inmem"])
+    .optional()
+    .describe("Where it keeps its data; `file` and `inmem` are one server alone, without raft; default: raft."),
   version: Words.optional().describe("Version of all nodes; default: 2.7.2, of `vault` 1.21.2."),
   seal: Words.optional().describe(
     "Type of the seal; all but `shamir`, the default, unseal by themselves while the KMS works.",

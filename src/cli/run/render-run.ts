@@ -21,11 +21,11 @@ const SHORT_HASH = 12;
 /** One thing to print about a run. `key` tells whether it was printed already. */
 export type RunLine = { readonly key: string; readonly lines: readonly string[] };
 
-/** Gives everything there is to say about a run so far, in order; what was printed before is recognised by its key. */
-export function renderRun(run: OpenRun | FinishedRun): readonly RunLine[] {
+/** Gives everything there is to say about a run so far, in order, but for steps whose key is in `printed`: a run may have a thousand of them. */
+export function renderRun(run: OpenRun | FinishedRun, printed: ReadonlySet<string> = new Set()): readonly RunLine[] {
   return [
     ...banner(run),
-    ...run.steps.filter(({ attempts }) => attempts > 0).map(renderStep),
+    ...run.steps.filter((step) => step.attempts > 0 && !printed.has(stepKey(step))).map(renderStep),
     ...run.gates.flatMap((record) => renderGate(record, run.id)),
     ...run.notes.map((note, index) => ({ key: `note:${index}`, lines: indented(noteText(note), "    ") })),
     ...run.evidence.map((evidence, index) => ({ key: `evidence:${index}`, lines: [evidenceText(evidence)] })),
@@ -77,6 +77,10 @@ function renderGate({ gate, outcome, text }: GateRecord, runId: string): readonl
   ];
 }
 
+function stepKey({ id, attempts, status }: StepRecord): string {
+  return `step:${id}:${attempts}:${status}`;
+}
+
 function renderStep(step: StepRecord): RunLine {
   const took =
     step.startedAt !== undefined && step.endedAt !== undefined
@@ -86,7 +90,7 @@ function renderStep(step: StepRecord): RunLine {
   const place = stepPlace(step.id);
   const text = step.text === undefined || step.text === "" ? [] : indented(step.text, `      ${indent}`);
   return {
-    key: `step:${step.id}:${step.attempts}:${step.status}`,
+    key: stepKey(step),
     lines: [
       [
         `  ${indent}${MARKS[step.status]} ${step.title}${place === undefined ? "" : ` [${place}]`}${took}`,

@@ -1,5 +1,7 @@
 import { openCore, type Core } from "../../app/core.ts";
+import { loadRunbook } from "../../app/load-settings.ts";
 import { createLogger } from "../../app/logger.ts";
+import type { LoadedCatalog } from "../../catalog/load.ts";
 import type { Actor } from "../../access/person.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import { digest, reportRun } from "../../run-export/report.ts";
@@ -29,17 +31,19 @@ export async function startRun(
   const who = whoIsThere(terminal);
   // With --json the document is the result, and everything else is for the human beside it.
   const io: Io = json ? { ...terminal.io, out: terminal.io.err } : terminal.io;
-  return await withCore(terminal, async (core) => {
+  const catalog = await loadRunbook(terminal.settings, runbook);
+  const start = async (core: Core): Promise<number> => {
     const by = await who();
     await core.runs.begin();
     const origin = { surface: "cli" } as const;
     const answer = await core.runs.start({ runbook, inputs, by, origin, dryRun, drill });
     if (!answer.ok) return refused(terminal.io, answer, json);
-    io.out(`${answer.runId}: ${terminal.settings.runbooks.get(runbook)?.runbook.title ?? runbook}`);
+    io.out(`${answer.runId}: ${catalog.runbooks.get(runbook)?.runbook.title ?? runbook}`);
     const code = await followRun(answer.runId, { io, runs: core.runs, who, signal: terminal.signal });
     await tellResult(terminal.io, core, { runId: answer.runId, dryRun, json });
     return code;
-  });
+  };
+  return await withCore(terminal, start, catalog);
 }
 
 type Ended = { readonly runId: string; readonly dryRun: boolean; readonly json: boolean };
@@ -72,7 +76,7 @@ export async function askRun(terminal: RunTerminal, runId: string, make: MakeReq
   const who = whoIsThere(terminal);
   return await withCore(terminal, async (core) => {
     const loaded = await core.runs.get(runId);
-    if (loaded === undefined) return await noSuchRun(terminal.io, core, runId);
+    if (loaded === undefined) return await noSuchRun(terminal.io, core, runId, json);
     const by = await who();
     const request = await make(loaded.run, by);
     if (request === undefined) return EXIT.failed;
@@ -84,15 +88,17 @@ export async function askRun(terminal: RunTerminal, runId: string, make: MakeReq
   });
 }
 
-/** Opens the core for as long as a task takes. */
+/** Opens the core for as long as a task takes. Only who starts a run needs runbooks: a run that there is has its own. */
 export async function withCore(
   { settings, env }: Pick<RunTerminal, "settings" | "env">,
   task: (core: Core) => Promise<number>,
+  { runbooks, broken }: Pick<LoadedCatalog, "runbooks" | "broken"> = { runbooks: new Map(), broken: [] },
 ): Promise<number> {
   const core = await openCore({
     config: settings.config,
     env,
-    catalog: () => settings.runbooks,
+    catalog: () => runbooks,
+    files: { broken: () => broken, isLoaded: () => true },
     logger: createLogger("warn"),
   });
   try {
@@ -123,11 +129,11 @@ export function refused(io: Io, { why, code }: Omit<Refusal, "ok">, json = false
 type Refusal = Extract<RunAnswer, { ok: false }>;
 
 /** Says that there is no such run, with the nearest that there is. */
-export async function noSuchRun(io: Io, core: Core, runId: string): Promise<number> {
+export async function noSuchRun(io: Io, core: Core, runId: string, json = false): Promise<number> {
   const known = await core.runs.summaries({ limit: 100 });
   const near = suggestion(
     runId,
     known.map(({ id }) => id),
   );
-  return refused(io, { why: `there is no run "${runId}"${near}`, code: "no-such-run" });
+  return refused(io, { why: `there is no run "${runId}"${near}`, code: "no-such-run" }, json);
 }

@@ -1,5 +1,5 @@
 import type { Actor } from "../../access/person.ts";
-import type { Settings } from "../../app/load-settings.ts";
+import type { ConfigSettings } from "../../app/load-settings.ts";
 import { createLogger } from "../../app/logger.ts";
 import { openPeople } from "../../app/open-people.ts";
 import { systemClock, terminalUser } from "../../app/system.ts";
@@ -9,7 +9,7 @@ import type { Env } from "../settings.ts";
 
 /** Where somebody is and how they say who they are. */
 export type Whereabouts = {
-  readonly settings: Settings;
+  readonly settings: ConfigSettings;
   readonly env: Env;
   /** File of the ID token that says who is there; undefined: the user of the operating system. */
   readonly idTokenFile?: string | undefined;

@@ -1,4 +1,4 @@
-import type { Settings } from "../../app/load-settings.ts";
+import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock } from "../../app/system.ts";
 import { createDirectoryLists } from "../../investigation/directory-lists.ts";
 import { hashValue, hashValues } from "../../investigation/hash-values.ts";
@@ -22,7 +22,7 @@ export type SearchWorld = {
   readonly env: Env;
   readonly signal: AbortSignal;
   readonly stdin: AsyncIterable<Buffer>;
-  readonly settings: () => Promise<Settings | undefined>;
+  readonly settings: () => Promise<ConfigSettings | undefined>;
 };
 
 type Search = Extract<ParsedSearch, { ok: true }>;
@@ -81,7 +81,8 @@ async function hashed(
   if (device === undefined) return undefined;
   const plain = hashOf === undefined ? undefined : await readValues(hashOf, stdin);
   return await withActiveNode(cluster, signal, async (node) => {
-    if (plain !== undefined) return { plain, hashes: await hashValues({ node, device, signal }, plain) };
+    if (plain !== undefined)
+      return { plain: new Set(plain), hashes: new Set(await hashValues({ node, device, signal }, plain)) };
     await hashValue({ node, device, signal }, "sealwatch");
     return undefined;
   });
@@ -90,7 +91,7 @@ async function hashed(
 type Listing = Reading & {
   readonly found: Found;
   readonly cluster: AskedCluster;
-  readonly settings: Settings;
+  readonly settings: ConfigSettings;
   readonly name: string;
 };
 

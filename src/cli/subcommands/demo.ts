@@ -10,6 +10,9 @@ import { reportFailure } from "../report.ts";
 /** What the demo takes. */
 export type DemoOptions = { readonly tour: boolean; readonly vaultBin?: string; readonly port: string };
 
+/** As a shell says it of a program that Ctrl-C ended. */
+const INTERRUPTED = 130;
+
 /** Starts everything embedded; plays the tour and ends, or runs until Ctrl-C and takes faults from the keyboard. */
 export async function demo(
   io: Io,
@@ -30,9 +33,11 @@ export async function demo(
     logger: createLogger("error"),
   });
   printAddresses(io, world);
+  if (options.tour && signal.aborted) return INTERRUPTED;
   if (!options.tour) return await play(io, world, signal);
   try {
-    await playTour(world, io);
+    await Promise.race([playTour(world, io), once(signal, "abort")]);
+    if (signal.aborted) return INTERRUPTED;
     io.out(`(${formatDuration(performance.now() - begun)})`);
     return EXIT.fine;
   } catch (error) {

@@ -1,16 +1,21 @@
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { actions, checks } from "../../actions/registry.ts";
 import { policyFor } from "../../actions/policy.ts";
 import { declarations } from "../../app/core.ts";
-import { builtinRunbooks, packageRoot } from "../../app/package-files.ts";
+import { builtinRunbooks, packageRoot } from "../../package/files.ts";
 import { loadCatalog } from "../../catalog/load.ts";
 import { DEFAULT_COLLECTORS } from "../../config/sections/exporter.ts";
 import { configJsonSchema } from "../../config/json-schema.ts";
 import { actionsPage } from "../../docgen/actions-page.ts";
 import { configurationPage } from "../../docgen/configuration-page.ts";
+import { problemAlerts, withInhibitions, withProblemWords } from "../../docgen/problem-alerts.ts";
+import { problemsPage } from "../../docgen/problems-page.ts";
 import { metricsPage } from "../../docgen/metrics-page.ts";
 import { runbooksPage } from "../../docgen/runbooks-page.ts";
+import { PROBLEMS } from "../../diagnosis/problems/index.ts";
+import { TroubleRecord } from "../../docgen/trouble-record.ts";
+import { troublesPage } from "../../docgen/troubles-page.ts";
 import { createCollectors } from "../../exporter/registry.ts";
 import { mergePolicy, renderPolicy } from "../../lib/vault-policy.ts";
 import { runbookJsonSchema } from "../../runbook/json-schema.ts";
@@ -29,8 +34,15 @@ export async function generatedFiles(): Promise<ReadonlyMap<string, string>> {
   const byDefault = createCollectors({ backups: [], enabled: DEFAULT_COLLECTORS });
   const { runbooks } = await loadCatalog({ directory: builtinRunbooks, declarations });
   const sources = { runbooks: [...runbooks.values()].map(({ runbook }) => runbook), checks, actions };
+  const takesNode = (id: string): boolean => runbooks.get(id)?.runbook.inputs["node"]?.type === "node";
+  const alerts = problemAlerts(PROBLEMS, takesNode);
+  const troubles = await readTroubles();
   return new Map<string, string>([
     ["docs/metrics.md", metricsPage(collectors, await metricsSections())],
+    ["docs/problems.md", problemsPage(PROBLEMS)],
+    ["alerts/problems.rules.yaml", alerts],
+    ["alerts/alertmanager.example.yaml", withInhibitions(await readAlerts("alertmanager.example.yaml"), PROBLEMS)],
+    ...(troubles.length === 0 ? [] : [["docs/troubles.md", troublesPage(troubles)] as const]),
     ["docs/actions.md", actionsPage(checks.values(), actions.values())],
     ["docs/runbooks.md", runbooksPage([...runbooks.values()].map(shownRunbook), await readDrillRecords())],
     ["docs/configuration.md", configurationPage(configJsonSchema())],
@@ -41,7 +53,8 @@ export async function generatedFiles(): Promise<ReadonlyMap<string, string>> {
     ["docs/policies/runbooks.hcl", renderPolicy(policyFor(sources))],
     ...mintingFiles(),
     ...manifestFiles(),
-    ...(await copiesFor("helm/sealwatch/files/alerts", "alerts", ".rules.yaml")),
+    ...(await rulesByHand()),
+    ["helm/sealwatch/files/alerts/problems.rules.yaml", alerts],
     ...(await copiesFor("helm/sealwatch/files/runbooks", "runbooks", ".yaml")),
   ]);
 }
@@ -55,6 +68,23 @@ function mintingFiles(): readonly (readonly [string, string])[] {
     ["docs/policies/operator.hcl", renderPolicy(operatorPolicy([setup]))],
     ["docs/policies/actions.sh", mintingCommands(mintingFor(setup, policies), setup.program)],
   ];
+}
+
+/** The chart's copies of the rules, and the rules themselves where they take words from the problems. */
+async function rulesByHand(): Promise<readonly (readonly [string, string])[]> {
+  const copies = await copiesFor("helm/sealwatch/files/alerts", "alerts", ".rules.yaml");
+  return copies.flatMap(([copy, text]) => {
+    const paths = text.includes("{{/* says */}}") ? [copy, `alerts/${basename(copy)}`] : [copy];
+    return paths.map((path) => [path, withProblemWords(text, PROBLEMS)] as const);
+  });
+}
+
+async function readTroubles(): Promise<readonly TroubleRecord[]> {
+  return TroubleRecord.array().parse(JSON.parse(await readFile(join(packageRoot, "docs", "troubles.json"), "utf8")));
+}
+
+async function readAlerts(name: string): Promise<string> {
+  return await readFile(join(packageRoot, "alerts", name), "utf8");
 }
 
 /** A chart reads only files inside itself, so it holds copies. */

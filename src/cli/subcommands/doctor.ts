@@ -3,13 +3,13 @@ import { loginDependencies } from "../../app/login-dependencies.ts";
 import { usedCollectors } from "../../app/exporter-setup.ts";
 import type { Settings } from "../../app/load-settings.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
+import { createTerminalDiagnosis } from "../../app/terminal-diagnosis.ts";
 import type { ClusterConfig } from "../../config/schema.ts";
 import { createCollectors } from "../../exporter/registry.ts";
 import { silentLogger, type LogFacts } from "../../lib/logger.ts";
 import { suggestion } from "../../lib/nearest.ts";
-import type { VaultCluster } from "../../vault/cluster.ts";
 import { usedActions } from "../policy/policy-sources.ts";
-import { examineCluster } from "../doctor/examine-cluster.ts";
+import { examineCluster, type ExaminationOptions } from "../doctor/examine-cluster.ts";
 import { examineProgram } from "../doctor/examine-program.ts";
 import { renderRows, toRow } from "../doctor/report.ts";
 import type { ReportRow } from "../doctor/report.ts";
@@ -31,10 +31,10 @@ export async function doctor(io: Io, settings: Settings, { cluster, env, json }:
   }
   const tell = (message: string, facts?: LogFacts): void =>
     io.err(`${String(facts?.["cluster"] ?? "sealwatch")}: ${message}: ${String(facts?.["why"] ?? "")}`);
-  // Nothing is remembered: an examination must not pin what it came to doubt.
+  const { identityMemory, look } = createTerminalDiagnosis({ store: settings.config.store, clusters: wanted }, env);
   const clusters = openClusters(wanted, {
     env,
-    identityMemory: { load: () => undefined, save: () => {} },
+    identityMemory,
     // A login that fails is a finding; why the search for nodes fails is told nowhere else.
     login: loginDependencies(env, silentLogger),
     logger: { ...silentLogger, warn: tell, error: tell },
@@ -43,7 +43,7 @@ export async function doctor(io: Io, settings: Settings, { cluster, env, json }:
     await clusters.discover();
     const judge = async (config: ClusterConfig): Promise<readonly ReportRow[]> => {
       const opened = clusters.byName.get(config.name);
-      return opened === undefined ? [] : await judgeCluster(io, settings, { config, cluster: opened });
+      return opened === undefined ? [] : await judgeCluster(io, settings, { config, cluster: opened, diagnose: look });
     };
     const rows = [...(await Promise.all(wanted.map(judge))).flat(), ...(await judgeProgram(settings, env))];
     if (json) io.out(JSON.stringify(rows, undefined, 2));
@@ -57,19 +57,19 @@ export async function doctor(io: Io, settings: Settings, { cluster, env, json }:
 async function judgeCluster(
   io: Io,
   settings: Settings,
-  { config, cluster }: { readonly config: ClusterConfig; readonly cluster: VaultCluster },
+  examined: Pick<ExaminationOptions, "config" | "cluster" | "diagnose">,
 ): Promise<readonly ReportRow[]> {
+  const { name: cluster } = examined.config;
   const exam = await examineCluster({
-    config,
-    cluster,
+    ...examined,
     collectors: createCollectors({ backups: [], enabled: [...usedCollectors(settings.config)] }),
     actions: usedActions(settings),
     wantsStandbyMetrics: wantsStandbyMetrics(settings.config.exporter),
     clock: systemClock,
     timers: systemTimers,
-    onSlow: (node) => io.err(`${config.name}: ${node} has not answered yet`),
+    onSlow: (node) => io.err(`${cluster}: ${node} has not answered yet`),
   });
-  return rules.flatMap(({ name, judge }) => judge(exam).map((diagnosis) => toRow(config.name, name, diagnosis)));
+  return rules.flatMap(({ name, judge }) => judge(exam).map((diagnosis) => toRow(cluster, name, diagnosis)));
 }
 
 function wantsStandbyMetrics({ passthrough, modules }: Settings["config"]["exporter"]): boolean {

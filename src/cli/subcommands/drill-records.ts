@@ -1,6 +1,6 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { packageRoot } from "../../app/package-files.ts";
+import { packageRoot } from "../../package/files.ts";
 import type { CatalogEntry } from "../../catalog/entry.ts";
 import { DrillRecord } from "../../docgen/drill-record.ts";
 import type { ShownRunbook } from "../../docgen/runbooks-page.ts";

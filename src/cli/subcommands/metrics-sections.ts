@@ -1,3 +1,4 @@
+import { PART_FAMILY } from "../../app/parts-told.ts";
 import { selfGauges } from "../../app/self-gauges.ts";
 import type { MetricsSection } from "../../docgen/metrics-page.ts";
 import { compat } from "../../exporter/compat.ts";
@@ -35,13 +36,18 @@ export async function metricsSections(): Promise<readonly MetricsSection[]> {
       help: "What passes between this program and Slack. They are there when Slack is configured.",
       families: Object.values(SLACK_FAMILIES),
     },
-    { title: "The program", help: "The program of itself; without `vault_cluster`.", families: await ownFamilies() },
+    {
+      title: "The program",
+      help: "The program of itself; without `vault_cluster`.",
+      families: [PART_FAMILY, ...(await ownFamilies())],
+    },
   ];
 }
 
 async function ownFamilies(): Promise<MetricsSection["families"]> {
   const good = { status: () => ({ successful: true, attemptedAt: 0, succeededAt: 0, findings: [] }) };
-  const gauges = selfGauges({ config: good, runbooks: good, web: good });
+  const runbooks = { ...good, broken: () => [{ id: "x", file: "x.yaml", alerts: [], findings: [] }] };
+  const gauges = selfGauges({ config: good, runbooks, web: good, leftOut: () => [] });
   const families = await createSelf({ version: "", nodeVersion: "", gauges }).families();
   return families.map(({ name, help, type, samples }) => ({
     name: name as `sealwatch_${string}`,

@@ -18,6 +18,9 @@ import { policySources } from "../policy/policy-sources.ts";
 export const POLICY_PARTS = ["all", "exporter", "runbooks", "operator", "actions", "investigation"] as const;
 export type PolicyPart = (typeof POLICY_PARTS)[number];
 
+/** The parts that the runbooks in use decide on. */
+const OF_RUNBOOKS: readonly PolicyPart[] = ["all", "runbooks", "actions"];
+
 /** The parts that are one policy; `actions` is one for each action. */
 type OnePolicy = Exclude<PolicyPart, "actions">;
 
@@ -97,6 +100,11 @@ export function printPolicy(io: Io, settings: Settings, part: string, json: bool
   const known = POLICY_PARTS.find((candidate) => candidate === part);
   if (known === undefined) {
     io.err(`sealwatch policy: there is no part "${part}"${suggestion(part, POLICY_PARTS)}`);
+    return EXIT.badInput;
+  }
+  const isWrong = (settings.leftOut ?? []).length > 0 || (settings.findings.length > 0 && OF_RUNBOOKS.includes(known));
+  if (isWrong) {
+    io.err("sealwatch policy: a policy without this would take away what it needs; correct it first");
     return EXIT.badInput;
   }
   const data = (): unknown => (known === "actions" ? mintings(settings) : policyRules(settings, known));

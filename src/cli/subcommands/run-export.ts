@@ -1,4 +1,4 @@
-import { writeFile } from "node:fs/promises";
+import { rmSync, writeFileSync } from "node:fs";
 import { readExport } from "../../app/read-export.ts";
 import { EXIT } from "../io.ts";
 import { noSuchRun, withCore, type RunTerminal } from "../run/start-run.ts";
@@ -28,9 +28,18 @@ export async function writeExport(
       io.exact(text);
       return EXIT.fine;
     }
-    // Evidence is not written over by a second thought.
-    await writeFile(output, text, { flag: "wx", mode: 0o600 });
+    writeNew(output, text);
     io.err(`${runId}: written to ${output}`);
     return EXIT.fine;
   });
+}
+
+/** Writes evidence, never over what is there. In one go, and taken away when it fails: half of it would be none. */
+function writeNew(file: string, text: string): void {
+  try {
+    writeFileSync(file, text, { flag: "wx", mode: 0o600 });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EEXIST") rmSync(file, { force: true });
+    throw error;
+  }
 }

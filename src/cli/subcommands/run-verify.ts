@@ -20,7 +20,7 @@ export async function verifyRun(
     const broken = await core.store.runs.verify(runId);
     const stored = await core.store.runs.read(runId).catch(() => []);
     const last = stored.at(-1);
-    if (last === undefined && broken === undefined) return await noSuchRun(io, core, runId);
+    if (last === undefined && broken === undefined) return await noSuchRun(io, core, runId, json);
     const why = broken === undefined ? strayHead(noted, stored) : brokenText(broken);
     const head = digest(last?.hash ?? "");
     if (json) io.out(JSON.stringify({ runId, ok: why === undefined, entries: stored.length, head, why }, undefined, 2));

@@ -1,4 +1,4 @@
-import { builtinRunbooks } from "../../app/package-files.ts";
+import { builtinRunbooks } from "../../package/files.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import { EXIT, type Io } from "../io.ts";

@@ -1,6 +1,7 @@
 import { viewRun } from "../../engine/view.ts";
-import type { LoadedRun } from "../../runner/ports.ts";
-import { EXIT } from "../io.ts";
+import { toFailure } from "../../lib/failure.ts";
+import type { ListedRun, LoadedRun, RunService } from "../../runner/ports.ts";
+import { EXIT, type Io } from "../io.ts";
 import { table } from "../report.ts";
 import { withCore, type RunTerminal } from "../run/start-run.ts";
 
@@ -10,30 +11,56 @@ export async function listRuns(
   { json, limit }: { readonly json: boolean; readonly limit: number },
 ): Promise<number> {
   return await withCore(terminal, async (core) => {
-    const runs = await core.runs.list({ limit });
-    if (json) terminal.io.out(JSON.stringify(runs.map(asJson), undefined, 2));
-    else for (const line of rows(runs)) terminal.io.out(line);
+    if (json)
+      terminal.io.out(JSON.stringify(await tellEach(asJson, core.runs, { io: terminal.io, limit }), undefined, 2));
+    else {
+      const rows = await tellEach(asRow, core.runs, { io: terminal.io, limit });
+      const lines = rows.length === 0 ? ["no runs"] : table([HEADINGS, ...rows]);
+      for (const line of lines) terminal.io.out(line);
+    }
     return EXIT.fine;
   });
 }
 
-function rows(runs: readonly LoadedRun[]): readonly string[] {
-  if (runs.length === 0) return ["no runs"];
-  return table([
-    ["RUN", "RUNBOOK", "CLUSTER", "STATE", "STARTED", "BY", ""],
-    ...runs.map(({ run }) => {
-      const view = viewRun(run);
-      return [
-        run.id,
-        run.runbook.id,
-        run.cluster,
-        `${view.state}${marks(run)}`,
-        new Date(run.startedAt).toISOString(),
-        run.startedBy.name,
-        view.stateText,
-      ];
-    }),
-  ]);
+/** So many runs are held at once: each has its whole timeline with it. */
+const AT_ONCE = 50;
+
+/** Gives what is told of each run, newest first, and keeps nothing else of it. One that cannot be read costs only itself. */
+async function tellEach<T>(
+  tell: (run: LoadedRun) => T,
+  runs: RunService,
+  { io, limit }: { readonly io: Io; readonly limit: number },
+): Promise<readonly T[]> {
+  const told: T[] = [];
+  const load = async ({ id }: ListedRun): Promise<LoadedRun | undefined> => {
+    try {
+      return await runs.get(id);
+    } catch (error) {
+      io.err(`run ${id} is left out: ${toFailure(error).message}`);
+      return undefined;
+    }
+  };
+  const listed = await runs.summaries({ limit });
+  for (let from = 0; from < listed.length; from += AT_ONCE) {
+    const loaded = await Promise.all(listed.slice(from, from + AT_ONCE).map(load));
+    told.push(...loaded.filter((run) => run !== undefined).map(tell));
+  }
+  return told;
+}
+
+const HEADINGS = ["RUN", "RUNBOOK", "CLUSTER", "STATE", "STARTED", "BY", ""];
+
+function asRow({ run }: LoadedRun): readonly string[] {
+  const view = viewRun(run);
+  return [
+    run.id,
+    run.runbook.id,
+    run.cluster,
+    `${view.state}${marks(run)}`,
+    new Date(run.startedAt).toISOString(),
+    run.startedBy.name,
+    view.stateText,
+  ];
 }
 
 function marks({ dryRun, drill }: LoadedRun["run"]): string {

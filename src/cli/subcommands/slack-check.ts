@@ -1,4 +1,4 @@
-import type { Settings } from "../../app/load-settings.ts";
+import type { ConfigSettings } from "../../app/load-settings.ts";
 import type { SecretSource } from "../../config/sections/secret.ts";
 import { readSecret } from "../../config/secret-source.ts";
 import { channelsOf, membersOf, needsOf, userGroupsOf, type ChannelKinds } from "../../slack/setup/needs.ts";
@@ -20,16 +20,24 @@ import { checkRow, renderChecks, type CheckRow } from "../slack-check/row.ts";
 export type SlackCheckOptions = { readonly env: Env; readonly json: boolean; readonly timeoutMs?: number };
 
 /** Asks Slack whether everything that the configuration wants is there; 1 when there is a problem. It posts nothing and reads no message. */
-export async function slackCheck(io: Io, settings: Settings, options: SlackCheckOptions): Promise<number> {
+export async function slackCheck(io: Io, settings: ConfigSettings, options: SlackCheckOptions): Promise<number> {
   const { slack } = settings.config;
   if (slack === undefined) {
     io.err("sealwatch slack check: no Slack is configured; docs/slack.md says how");
     return EXIT.badInput;
   }
+  // The findings about the file have named them.
+  if (!(await areThere([slack.botToken, slack.appToken, slack.signingSecret, slack.deletionToken], options.env)))
+    return EXIT.badInput;
   const rows = await check({ ...settings.config, slack }, options);
   if (options.json) io.out(JSON.stringify(rows, undefined, 2));
   else for (const line of renderChecks(rows)) io.out(line);
   return rows.some(({ level }) => level === "problem") ? EXIT.failed : EXIT.fine;
+}
+
+async function areThere(secrets: readonly (SecretSource | undefined)[], env: Env): Promise<boolean> {
+  const reads = secrets.flatMap((source) => (source === undefined ? [] : [readSecret(source, { env })]));
+  return (await Promise.allSettled(reads)).every(({ status }) => status === "fulfilled");
 }
 
 async function check(config: Configured, { env, timeoutMs }: SlackCheckOptions): Promise<readonly CheckRow[]> {

@@ -1,9 +1,12 @@
 import { Cluster } from "../../../src/config/schema.ts";
 import type { NativeSample } from "../../../src/exporter/collector.ts";
-import type { NodeProbe } from "../../../src/exporter/probe-nodes.ts";
+import type { NodeProbe } from "../../../src/diagnosis/probe-nodes.ts";
 import type { FailureReason } from "../../../src/lib/failure.ts";
 import type { ClusterExam, NodeExam, Outcome, TokenExam } from "../../../src/cli/doctor/examination.ts";
 import type { ListenerCertificate } from "../../../src/vault/listener.ts";
+import { judge, type Judgement } from "../../../src/diagnosis/judge.ts";
+import type { Problem } from "../../../src/diagnosis/problem.ts";
+import { seen, type Sketch } from "../../diagnosis/seen.ts";
 import { fakeNode, health, leader } from "../../vault/fake-node.ts";
 
 /** When every exam took place. */
@@ -17,7 +20,7 @@ export function failed(reason: FailureReason, message = `cannot read it: ${reaso
 }
 
 /** A certificate without fault, with changes. */
-export function certificate(changes: Partial<ListenerCertificate> = {}): ListenerCertificate {
+function certificate(changes: Partial<ListenerCertificate> = {}): ListenerCertificate {
   const notAfter = changes.chainNotAfter ?? NOW + 90 * DAY;
   return { notBefore: NOW - DAY, notAfter, chainNotAfter: notAfter, nameMismatch: false, trusted: true, ...changes };
 }
@@ -45,6 +48,7 @@ export function node(
       healthMs: 3,
       clockSkewSeconds: 0,
       failure: undefined,
+      refusals: [],
       ...probe,
     },
     openMetrics: failed("denied"),
@@ -88,6 +92,11 @@ export function tokenExam(changes: Partial<TokenExam> = {}): TokenExam {
   };
 }
 
+/** What these problems say of a cluster; without any, that all is well. */
+export function judgement(sketch: Sketch = {}, ...problems: readonly Problem[]): Judgement {
+  return judge(problems, seen(sketch), undefined).judgement;
+}
+
 /** A cluster of three nodes without fault, with changes; `config` changes its configuration. */
 export function exam(changes: Partial<Omit<ClusterExam, "config">> & { readonly config?: object } = {}): ClusterExam {
   const { config, ...rest } = changes;
@@ -96,6 +105,7 @@ export function exam(changes: Partial<Omit<ClusterExam, "config">> & { readonly 
   return {
     at: NOW,
     product: "openbao",
+    judgement: judgement(),
     nodes,
     active:
       active === undefined

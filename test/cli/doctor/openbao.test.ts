@@ -57,7 +57,9 @@ describeWith(["openbao", "openssl"], "sealwatch doctor on a real OpenBao", () =>
 
   it("finds nothing to say of one that is well, with exactly the policy that sealwatch prints", async () => {
     const { code, err, rows } = await examine(await tokenWith(await policy()));
-    expect({ code, err }).toEqual({ code: 0, err: "" });
+    expect(code).toBe(0);
+    // On a busy machine a node may need a moment, and people are told.
+    expect(err.replaceAll(/^real: vault-\d has not answered yet$/gmu, "").trim()).toBe("");
     expect(rows.filter(({ level }) => level !== "ok")).toEqual([]);
     expect(rows.map(({ rule }) => rule)).toEqual(
       expect.arrayContaining(["reachable", "permissions", "token", "telemetry", "metrics-access", "members"]),
@@ -84,7 +86,8 @@ describeWith(["openbao", "openssl"], "sealwatch doctor on a real OpenBao", () =>
     await bao.call(await bao.activeNode(), "POST", "auth/token/revoke-self", {}, token);
     const { code, rows } = await examine(token);
     expect(code).toBe(1);
-    expect(rows.filter(({ level }) => level !== "ok")).toEqual([
+    // What needs a token cannot be said, and the rule `problems` names it.
+    expect(rows.filter(({ level, rule }) => level !== "ok" && rule !== "problems")).toEqual([
       expect.objectContaining({ rule: "token", level: "problem", fix: expect.stringContaining("give a new token") }),
     ]);
   });

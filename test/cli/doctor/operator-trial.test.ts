@@ -1,9 +1,11 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { actions } from "../../../src/actions/registry.ts";
+import { createLookAtCluster } from "../../../src/app/look-at-cluster.ts";
 import { systemClock, systemTimers } from "../../../src/app/system.ts";
 import type { Diagnosis } from "../../../src/cli/doctor/diagnosis.ts";
 import { examineCluster } from "../../../src/cli/doctor/examine-cluster.ts";
 import { operator } from "../../../src/cli/doctor/rules/operator.ts";
+import { createDiagnosis } from "../../../src/diagnosis/diagnosis.ts";
 import { usedActions } from "../../../src/cli/policy/policy-sources.ts";
 import { describeWith } from "../../support/real.ts";
 import { startOperatorWorld, type OperatorWorld } from "../../vault/operator/operator-world.ts";
@@ -25,6 +27,7 @@ describeWith(["openbao"], "sealwatch doctor on a real OpenBao that mints", () =>
     const exam = await examineCluster({
       config,
       cluster: world.cluster,
+      diagnose: createLookAtCluster(createDiagnosis(), systemClock),
       collectors: [],
       actions: usedActions(world.settings),
       wantsStandbyMetrics: false,

@@ -2,8 +2,13 @@ import { readdirSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import type { ClusterExam, OperatorTrial } from "../../../src/cli/doctor/examination.ts";
 import { rules } from "../../../src/cli/doctor/rules.ts";
-import { health, leader } from "../../vault/fake-node.ts";
-import { DAY, NOW, activeNode, certificate, exam, failed, node, sample, tokenExam } from "./exam.ts";
+import { BY_RULE } from "../../../src/cli/doctor/told-problems.ts";
+import { defineProblem, type Problem } from "../../../src/diagnosis/problem.ts";
+import { hangingLeader } from "../../../src/diagnosis/problems/hanging-leader.ts";
+import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
+import { silentNode } from "../../../src/diagnosis/problems/silent-node.ts";
+import { leader } from "../../vault/fake-node.ts";
+import { DAY, NOW, activeNode, exam, failed, judgement, node, sample, tokenExam } from "./exam.ts";
 
 const MINTING = { operator: { auth: { method: "kubernetes", role: "sealwatch-operator" } } };
 
@@ -18,9 +23,9 @@ const folder = new URL("../../../src/cli/doctor/rules/", import.meta.url);
 function said(name: string, judged: ClusterExam): readonly string[] {
   const rule = rules.find((each) => each.name === name);
   if (rule === undefined) throw new Error(`there is no rule ${name}`);
-  return rule.judge(judged).map(({ level, node: of, seen, fix }) => {
+  return rule.judge(judged).map(({ level, node: of, seen, fix, notNow }) => {
     const subject = of === undefined ? "" : ` ${of}`;
-    return `${level}${subject}: ${seen}${fix === undefined ? "" : ` → ${fix}`}`;
+    return `${level}${subject}: ${seen}${fix === undefined ? "" : ` → ${fix}`}${notNow === undefined ? "" : ` NOT NOW: ${notNow}`}`;
   });
 }
 
@@ -28,6 +33,13 @@ describe("rules", () => {
   it("are every file of the folder, each with a name of its own", () => {
     const files = readdirSync(folder).map((file) => file.replace(/\.ts$/u, ""));
     expect(rules.map(({ name }) => name).sort()).toEqual(files.sort());
+  });
+
+  it("on the cluster tell problems that there are, each by one of them", () => {
+    const told = Object.values(BY_RULE).flat();
+    const known = PROBLEMS.map(({ name }) => name);
+    expect(told.filter((name) => !known.includes(name))).toEqual([]);
+    expect(new Set(told).size).toBe(told.length);
   });
 
   it.each(rules)("$name finds no fault in a cluster that is well, and says so", ({ judge }) => {
@@ -57,6 +69,14 @@ describe("rules", () => {
   });
 });
 
+/** A problem of each rule. */
+const NAMES: Readonly<Record<string, string>> = {
+  sealed: "sealed-node",
+  identity: "foreign-node",
+  leader: "no-leader",
+  certificate: "certificate-other-name",
+};
+
 const withUuids = ["vault-0", "vault-1", "vault-2"].map((host, index) => ({
   nodeId: `0a1b2c3d-0000-0000-0000-00000000000${index}`,
   address: `${host}:8201`,
@@ -64,123 +84,88 @@ const withUuids = ["vault-0", "vault-1", "vault-2"].map((host, index) => ({
   voter: true,
 }));
 
+/** A problem that is there in every look, at vault-1. */
+const problemCalled = (name: string, severity: Problem["severity"] = "critical"): Problem =>
+  defineProblem({
+    name,
+    severity,
+    says: "{node} of {cluster} limps.",
+    helps: "Help it.",
+    forbids: { restart: "it would fall" },
+    alert: "VaultLimps",
+    runbook: "limping",
+    settlesMs: 0,
+    find: () => [{ node: "vault-1", detail: "left foot" }],
+  });
+const LIMPS =
+  "vault-1: vault-1 of prod limps. (left foot) → Help it. (runbook limping) NOT NOW: restart, because it would fall";
+
 const rows: readonly { name: string; rule: string; judged: ClusterExam; expected: readonly string[] }[] = [
+  ...["sealed", "identity", "leader", "certificate"].map((rule) => ({
+    name: "a problem of its own, which ends the program with 1 even when it is a warning elsewhere",
+    rule,
+    judged: exam({ nodes: [node("vault-1")], judgement: judgement({}, problemCalled(NAMES[rule] ?? "", "warning")) }),
+    expected: [`problem ${LIMPS}`],
+  })),
   {
-    name: "a node that does not answer",
-    rule: "reachable",
+    name: "metrics that are switched off, once for each node",
+    rule: "telemetry",
     judged: exam({
-      nodes: [
-        node("vault-0", {
-          state: "unreachable",
-          failure: {
-            reason: "timeout",
-            retryable: true,
-            message: "cannot read sys/health on vault-0: it hangs; check its disk",
-          },
-        }),
-      ],
+      nodes: [activeNode(), node("vault-1", {}, { tokenMetrics: failed("disabled") })],
+      judgement: judgement({}, problemCalled("no-telemetry", "warning")),
     }),
-    expected: ["problem vault-0: cannot read sys/health on vault-0: it hangs → check its disk"],
+    expected: [`warning ${LIMPS}`],
+  },
+  {
+    name: "a warning",
+    rule: "problems",
+    judged: exam({ judgement: judgement({}, problemCalled("limping-node", "warning")) }),
+    expected: [`warning ${LIMPS}`],
+  },
+  {
+    name: "a critical problem",
+    rule: "problems",
+    judged: exam({ judgement: judgement({}, problemCalled("limping-node")) }),
+    expected: [`problem ${LIMPS}`],
+  },
+  {
+    name: "what cannot be said",
+    rule: "problems",
+    judged: exam({ judgement: judgement({}, { ...problemCalled("limping-node"), needs: ["members"] }) }),
+    expected: ["warning: not known: limping-node, because members was not told → ask again in a moment"],
+  },
+  {
+    name: "what is only the consequence of another problem, with its name",
+    rule: "reachable",
+    judged: exam({ judgement: judgement({ nodes: { "vault-0": "silent" } }, hangingLeader, silentNode) }),
+    expected: [
+      "problem vault-0: vault-0 of prod takes connections and does not answer: it is busy or hangs, and still has its data. → mend its cause first: hanging-leader",
+      expect.stringMatching(/^ok vault-1: standby, \S+, answers in 3 ms$/u) as unknown as string,
+      expect.stringContaining("ok vault-2: standby") as unknown as string,
+    ],
+  },
+  {
+    name: "a node that does not answer, and of which no problem speaks",
+    rule: "reachable",
+    judged: exam({ judgement: judgement({ only: ["vault-0"], nodes: { "vault-0": "refuses-us" } }) }),
+    expected: ["problem vault-0: vault-0 is refuses-us → see what answers at this address"],
   },
   {
     name: "a search that found nothing",
     rule: "reachable",
-    judged: exam({ nodes: [], config: { discovery: { type: "dns", name: "vault-internal" } } }),
+    judged: exam({
+      judgement: judgement({ only: [] }),
+      config: { discovery: { type: "dns", name: "vault-internal" } },
+    }),
     expected: ["problem: no node is known → see clusters[].discovery (dns) of prod, and what its search said above"],
-  },
-  {
-    name: "a sealed node",
-    rule: "sealed",
-    judged: exam({ nodes: [activeNode(), node("vault-1", { state: "sealed" })] }),
-    expected: ["problem vault-1: sealed (seal unknown) → sealwatch run sealed-node cluster=prod node=vault-1"],
-  },
-  {
-    name: "a node without data",
-    rule: "sealed",
-    judged: exam({ nodes: [node("vault-1", { state: "uninitialized" })] }),
-    expected: ["problem vault-1: it has no data → let it join its cluster (see its log), or give it back its volume"],
-  },
-  {
-    name: "a certificate that ends soon",
-    rule: "certificate",
-    judged: exam({ nodes: [withCertificate({ chainNotAfter: NOW + 20 * DAY })] }),
-    expected: [
-      "warning vault-1: its certificate ends on 2026-02-04, in 20 d → renew it, and reload the listener (SIGHUP)",
-    ],
-  },
-  {
-    name: "a certificate that has ended",
-    rule: "certificate",
-    judged: exam({ nodes: [withCertificate({ chainNotAfter: NOW - 1, trusted: false })] }),
-    expected: ["problem vault-1: its certificate ended on 2026-01-15 → renew it, and reload the listener (SIGHUP)"],
-  },
-  {
-    name: "a certificate for another name",
-    rule: "certificate",
-    judged: exam({
-      nodes: [withCertificate({ nameMismatch: true })],
-      config: { tls: { serverName: "vault.internal" } },
-    }),
-    expected: [
-      "problem vault-1: its certificate is not for vault.internal → set tls.serverName to a name in the certificate",
-    ],
-  },
-  {
-    name: "a certificate of nobody we know",
-    rule: "certificate",
-    judged: exam({ nodes: [withCertificate({ trusted: false })] }),
-    expected: ["problem vault-1: no authority of ours vouches for its certificate → name its authority in tls.caFile"],
-  },
-  {
-    name: "another cluster at an address",
-    rule: "identity",
-    judged: exam({
-      nodes: [
-        activeNode(),
-        node("vault-1", { failure: { reason: "wrong-cluster", retryable: false, message: "m; n" } }),
-      ],
-    }),
-    expected: [
-      "problem: another cluster answers for vault-1 → correct the addresses, or set clusters[].clusterId to the new id when the cluster was rebuilt",
-    ],
-  },
-  {
-    name: "nobody who leads",
-    rule: "leader",
-    judged: exam({ nodes: [node("vault-1", { leader: leader() })] }),
-    expected: [
-      "problem: cannot find the active node of prod: none → unseal or start nodes until a majority of the voters serves",
-    ],
   },
   {
     name: "a leader that is not configured",
     rule: "leader",
-    judged: exam({ nodes: [node("vault-1")] }),
+    judged: exam({ judgement: judgement({ only: ["vault-1"] }) }),
     expected: [
-      "problem: cannot find the active node of prod: none → list https://vault-0:8200 under clusters[].nodes if it lives: a standby goes on naming a leader that is gone",
+      "warning: the nodes name https://vault-0:8200 as their leader, which is not configured → list https://vault-0:8200 under clusters[].nodes if it lives: a standby goes on naming a leader that is gone",
     ],
-  },
-  {
-    name: "two who call themselves active",
-    rule: "leader",
-    judged: exam({ nodes: [activeNode(), node("vault-1", { leader: leader({ isSelf: true }) })] }),
-    expected: [
-      "problem: vault-0 and vault-1 both call themselves active → ask again: an election ends within seconds, a split does not",
-    ],
-  },
-  {
-    name: "a server that is not configured",
-    rule: "members",
-    judged: exam({ nodes: [activeNode(), node("vault-1")] }),
-    expected: [
-      "warning: raft knows servers that are not configured: vault-2 (vault-2:8201) → list each under clusters[].nodes by its own API address, with raftNodeId when its name is another",
-    ],
-  },
-  {
-    name: "servers whose ids are UUIDs, which their hosts tell apart",
-    rule: "members",
-    judged: exam({ token: tokenExam({ raft: { value: { index: 1, servers: withUuids } } }) }),
-    expected: ["ok: raft knows 3 servers, and all are configured"],
   },
   {
     name: "one address behind which a leader has another",
@@ -194,31 +179,32 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
     ],
   },
   {
-    name: "a clock that is off",
+    name: "a clock of ours that is off",
     rule: "clock",
-    judged: exam({ nodes: [activeNode({ clockSkewSeconds: 2 }), node("vault-1", { clockSkewSeconds: -40 })] }),
+    judged: exam({ judgement: judgement({ nodes: clocksAhead(40) }) }),
     expected: [
-      "warning vault-1: its clock is 40 s behind ours → synchronise both with NTP (chronyc tracking); TTLs and JWTs are judged by it",
-    ],
-  },
-  {
-    name: "two versions",
-    rule: "version",
-    judged: exam({ nodes: [activeNode(), node("vault-1", { health: health({ version: "2.6.0" }) })] }),
-    expected: [
-      expect.stringMatching(
-        /^warning: different versions: \S+ on vault-0; 2\.6\.0 on vault-1 → finish the upgrade: the standbys first, the active node last$/u,
-      ) as unknown as string,
+      "warning: this machine's clock is 40 s behind the nodes' → synchronise it with NTP (chronyc tracking); JWTs and certificates are judged by it",
     ],
   },
   {
     name: "another product than the configured one",
     rule: "version",
-    judged: exam({
-      nodes: [activeNode({ health: health({ hasVaultOnlyKeys: true }) })],
-      config: { product: "openbao" },
-    }),
+    judged: exam({ config: { product: "openbao" } }),
     expected: ["warning: the nodes answer as HashiCorp's Vault does → set clusters[].product of prod to vault"],
+  },
+  {
+    name: "a server that is not configured",
+    rule: "members",
+    judged: exam({ nodes: [activeNode(), node("vault-1")] }),
+    expected: [
+      "warning: raft knows servers that are not configured: vault-2 (vault-2:8201) → remove from raft what is gone for good, and list the others under clusters[].nodes by their own API address, with raftNodeId where the name is another",
+    ],
+  },
+  {
+    name: "servers whose ids are UUIDs, which their hosts tell apart",
+    rule: "members",
+    judged: exam({ token: tokenExam({ raft: { value: { index: 1, servers: withUuids } } }) }),
+    expected: ["ok: raft knows 3 servers, and all are configured"],
   },
   {
     name: "no token at all",
@@ -231,10 +217,10 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a token that nobody knows",
     rule: "token",
-    judged: exam({ token: tokenExam({ token: failed("denied") }) }),
-    expected: [
-      "problem: cannot read it: denied → give a new token when it has expired; a valid one lacks Vault's `default` policy (or its lines for lookup-self and capabilities-self)",
-    ],
+    judged: exam({
+      token: tokenExam({ token: failed("denied", "cannot read it: the token is not valid (403); give a new one") }),
+    }),
+    expected: ["problem: cannot read it: the token is not valid (403) → give a new one"],
   },
   {
     name: "a login that fails",
@@ -401,7 +387,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a server without a telemetry stanza",
     rule: "telemetry",
-    judged: exam({ nodes: [activeNode({}, { tokenMetrics: failed("refused") })] }),
+    judged: exam({ nodes: [activeNode({}, { tokenMetrics: failed("disabled") })] }),
     expected: [
       'warning vault-0: it has no metrics of its own: Prometheus is off → add to its configuration: telemetry { prometheus_retention_time = "24h" disable_hostname = true }',
     ],
@@ -481,9 +467,9 @@ describe("judging", () => {
   });
 });
 
-function withCertificate(changes: Parameters<typeof certificate>[0]) {
-  const shown = certificate(changes);
-  return node("vault-1", { listener: { resolveMs: 0, connectMs: 1, tlsMs: 1, certificate: shown } });
+function clocksAhead(seconds: number) {
+  const view = { clockSkewSeconds: seconds };
+  return { "vault-0": { view }, "vault-1": { view }, "vault-2": { view } };
 }
 
 function settings(changes: { readonly prometheusRetentionMs?: number }) {

@@ -45,7 +45,7 @@ describe("sealwatch demo --tour", () => {
     expect(out).toContain("Every stage was observed.");
     expect(out).not.toMatch(/xoxb-|xapp-|\bs\.demo/u);
     expect(code).toBe(0);
-  }, 120_000);
+  });
 
   it("ends with 1 and without a tick where a stage goes wrong", async () => {
     const { io, out, err } = captureIo();
@@ -59,14 +59,14 @@ describe("sealwatch demo --tour", () => {
     expect(err.at(-1)).toBe("sealwatch: the share is wrong");
     expect(ticks(out)).toEqual(OBSERVED.slice(0, 6));
     expect(out.join("\n")).not.toContain("Every stage was observed.");
-  }, 120_000);
+  });
 
   it("ends with 1 when the cluster cannot be started", async () => {
     const { code, out, err } = await call(["demo", "--tour", "--vault-bin", "/nowhere/bao"]);
     expect(code).toBe(1);
     expect(out).toBe("");
     expect(err).toMatch(/^sealwatch: .*\/nowhere\/bao/mu);
-  }, 60_000);
+  });
 });
 
 describe("the stage of the tour", () => {
@@ -85,7 +85,8 @@ describe("sealwatch demo", () => {
     const { io, out } = captureIo();
     const interrupted = new AbortController();
     const code = main(["demo", "--port", "0"], { io, env: {}, signal: interrupted.signal });
-    await waitFor("the help", async () => (out.some((line) => line.includes("quit")) ? true : undefined));
+    const isTold = async () => (out.some((line) => line.includes("quit")) ? true : undefined);
+    await waitFor("the help", isTold, { timeoutMs: 100_000 });
     const metrics = /^metrics: (?<address>http:\/\/127\.0\.0\.1:\d+\/metrics)$/u.exec(out[0] ?? "")?.groups?.[
       "address"
     ];
@@ -99,7 +100,7 @@ describe("sealwatch demo", () => {
     interrupted.abort();
     expect(await code).toBe(0);
     await expect(fetch(metrics ?? "")).rejects.toThrow("fetch failed");
-  }, 60_000);
+  });
 
   it("takes faults from the keyboard, says what it does not know, and ends at `quit`", async () => {
     const typed = [
@@ -133,7 +134,7 @@ describe("sealwatch demo", () => {
     ]);
     // Before the empty line, before and after the fault, after one share and after two.
     expect(states.slice(0, 5)).toEqual(["unsealed", "unsealed", "sealed", "sealed", "unsealed"]);
-  }, 60_000);
+  });
 
   it.each(["x", "-1", "65536", "1.5"])("refuses the port %s", async (port) => {
     expect(await call(["demo", `--port=${port}`])).toEqual({

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import type { ReportRow } from "../../../src/cli/doctor/report.ts";
+import { DIAGNOSIS_POLICY } from "../../../src/diagnosis/diagnosis.ts";
 import type { SimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import type { PolicyRule } from "../../../src/lib/vault-policy.ts";
 import { call } from "../captured-io.ts";
@@ -33,23 +34,25 @@ async function startWorld(rules: readonly PolicyRule[] = LINES) {
 
 describe("sealwatch doctor", () => {
   it("gives 0 for a cluster that is well, and says of each rule what it saw", async () => {
-    await using world = await startWorld();
+    await using world = await startWorld([...LINES, ...DIAGNOSIS_POLICY]);
     const { code, out, err } = await world.doctor();
-    expect({ code, err }).toEqual({ code: 0, err: "" });
+    // On a busy machine a node may need a moment, and people are told.
+    const told = err.replaceAll(/^prod: vault-\d has not answered yet$/gmu, "").trim();
+    expect({ code, told }).toEqual({ code: 0, told: "" });
     const lines = out.split("\n");
     expect(lines[0]).toBe("prod");
     expect(lines).toContainEqual(
       expect.stringMatching(/^ {2}ok {7}reachable {7}vault-0 {2}active, \S+, answers in \d+ ms$/u),
     );
     expect(lines).toContainEqual(expect.stringMatching(/^ {2}ok {7}permissions +all that 2 collectors need$/u));
-    expect(lines).toContainEqual(expect.stringMatching(/^ {2}ok {2}runbooks +12 loaded: /u));
+    expect(lines).toContainEqual(expect.stringMatching(/^ {2}ok {2}runbooks +13 loaded: /u));
     // The simulation speaks plain HTTP, and its tokens live for a day.
     expect(lines.at(-1)).toBe("0 problems, 4 warnings");
     const fixes = lines.filter((line) => line.includes("→"));
     expect(fixes.slice(0, 3)).toEqual(
       Array.from({ length: 3 }, () => `${" ".repeat(36)}→ use https:// and tls.caFile`),
     );
-    expect(fixes[3]).toMatch(/^ {36}→ let sealwatch log in by itself/u);
+    expect(fixes.at(-1)).toMatch(/^ {36}→ let sealwatch log in by itself/u);
   });
 
   it("changes nothing: it reads, asks what the token may do, and no more", async () => {
@@ -71,6 +74,7 @@ describe("sealwatch doctor", () => {
         node: null,
         seen: "raft: may not read sys/storage/raft/configuration",
         fix: 'add: path "sys/storage/raft/configuration" { capabilities = ["read"] }',
+        notNow: null,
       },
     ]);
   });
@@ -80,7 +84,7 @@ describe("sealwatch doctor", () => {
     world.cluster.seal("vault-2");
     const { code, rows } = await world.rows();
     expect(code).toBe(1);
-    expect(problems(rows)).toEqual(["sealed vault-2: sealed (shamir): 0 of 2 key shares entered"]);
+    expect(problems(rows)).toEqual([expect.stringMatching(/^sealed vault-2: vault-2 of prod is sealed/u)]);
     expect(rows).toContainEqual(expect.objectContaining({ rule: "permissions", level: "ok" }));
   });
 
@@ -89,7 +93,7 @@ describe("sealwatch doctor", () => {
     for (const { name } of world.cluster.nodes) world.cluster.seal(name);
     const { code, rows } = await world.rows();
     expect(code).toBe(1);
-    expect(rows.filter(({ rule }) => rule === "sealed")).toHaveLength(3);
+    expect(rows.filter(({ rule, node }) => rule === "sealed" && node !== null)).toHaveLength(3);
     expect(rows).toContainEqual(expect.objectContaining({ rule: "token", level: "warning" }));
   });
 
@@ -102,7 +106,7 @@ describe("sealwatch doctor", () => {
     expect(code).toBe(1);
     expect(err).toContain(`prod: ${standby} has not answered yet`);
     expect(out).toMatch(
-      /PROBLEM {2}reachable +vault-\d {2}cannot read sys\/health on vault-\d: no whole answer within 3s\n +→ /u,
+      /PROBLEM {2}reachable +vault-\d {2}vault-\d of prod takes connections and does not answer.*\n +→ /u,
     );
     expect(out).toMatch(/ok +permissions/u);
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { packageRoot } from "../../../src/app/package-files.ts";
+import { packageRoot } from "../../../src/package/files.ts";
 import { call } from "../captured-io.ts";
 import { startClusterFiles } from "../cluster-files.ts";
 
@@ -150,10 +150,12 @@ describe("sealwatch policy", () => {
     ]);
   });
 
-  it("asks for nothing that changes anything when no runbook does", async () => {
+  it("prints no policy of runbooks while one is broken, for it would take permissions away; others it does", async () => {
     await using files = await startClusterFiles({ runbooks: { directory: join(import.meta.dirname, "no-runbooks") } });
-    const { code } = await call(["policy", "runbooks", "--config", files.config]);
-    expect(code).toBe(2);
+    const { code, out, err } = await call(["policy", "runbooks", "--config", files.config]);
+    expect({ code, out }).toEqual({ code: 2, out: "" });
+    expect(err).toMatch(/no-runbooks:1:1: cannot be read \(ENOENT\).*correct it first/su);
+    expect((await call(["policy", "exporter", "--config", files.config])).code).toBe(0);
   });
 
   it("names the nearest part when there is none of that name", async () => {

@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
@@ -40,6 +40,31 @@ describe("sealwatch runbook lint", () => {
       code: 0,
       out: "2 runbook(s) good, 0 finding(s)",
       err: "",
+    });
+  });
+
+  it("refuses a path where no runbook lies, for a typing error in a pipeline must not be green for ever", async () => {
+    const nested = join(directory, "team");
+    await mkdir(nested);
+    await writeFile(join(nested, "one.yaml"), text("one", SAY));
+    await writeFile(join(directory, "one.test.yaml"), "runbook: one\ntests: []\n");
+    await writeFile(join(directory, "notes.txt"), "hello");
+    for (const [path, says] of [
+      [directory, "there is no runbook here: no *.yaml that is no *.test.yaml; subdirectories are not looked into"],
+      [join(directory, "taem"), "cannot be read (ENOENT)"],
+      [join(directory, "notes.txt"), "is no runbook; the file of one is called <id>.yaml"],
+      [join(directory, "one.test.yaml"), "there is no runbook here"],
+    ] as const) {
+      const { code, err, out } = await call(["runbook", "lint", path]);
+      expect({ code, out }).toEqual({ code: 2, out: "0 runbook(s) good, 1 finding(s)" });
+      expect(err).toContain(`${path}:1:1: ${says}`);
+    }
+  });
+
+  it("lints the runbooks that sealwatch ships when no path is given", async () => {
+    expect(await call(["runbook", "lint"])).toMatchObject({
+      code: 0,
+      out: expect.stringMatching(/^[1-9]\d* runbook\(s\) good, 0 finding\(s\)$/u),
     });
   });
 

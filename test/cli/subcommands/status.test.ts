@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
-import { printStatus, type NodeStatus } from "../../../src/cli/subcommands/status.ts";
-import type { VaultCluster } from "../../../src/vault/cluster.ts";
-import { call, captureIo } from "../captured-io.ts";
+import { DIAGNOSIS_POLICY } from "../../../src/diagnosis/diagnosis.ts";
+import type { NodeStatus } from "../../../src/cli/status/report.ts";
+import { call } from "../captured-io.ts";
 import { startClusterFiles } from "../cluster-files.ts";
 
 describe("sealwatch status", () => {
@@ -12,6 +12,7 @@ describe("sealwatch status", () => {
     expect(code).toBe(0);
     expect(out.split("\n")).toEqual([
       "prod: well",
+      expect.stringMatching(/^ {2}not known: .*leader-writes-nothing.*, because no token is configured for reading; /u),
       expect.stringMatching(/^ {2}vault-0 {2}active {3}\S+ {2}seal shamir$/u),
       expect.stringMatching(/^ {2}vault-1 {2}standby {2}\S+ {2}seal shamir$/u),
       expect.stringMatching(/^ {2}vault-2 {2}standby {2}\S+ {2}seal shamir$/u),
@@ -34,7 +35,60 @@ describe("sealwatch status", () => {
     // One of three is no majority: it leads nobody.
     expect(out).toMatch(/^ {2}vault-0\s+standby /mu);
     expect(out).toMatch(/^ {2}vault-1\s+sealed\s+\S+\s+seal shamir: 1 of 2 key shares entered$/mu);
-    expect(out).toMatch(/^ {2}vault-2\s+unreachable\s.*cannot/mu);
+    expect(out).toMatch(/^ {2}vault-2\s+not running\s.*cannot/mu);
+  });
+
+  it("calls a single server without high availability well, and not when it is sealed", async () => {
+    await using files = await startClusterFiles({}, { storage: "inmem" });
+    expect(await json(files.config)).toMatchObject({ code: 0, nodes: [{ node: "vault-0", state: "active" }] });
+    files.cluster.seal("vault-0");
+    expect(await json(files.config)).toMatchObject({ code: 1, nodes: [{ node: "vault-0", state: "sealed" }] });
+  });
+
+  it("says of a silent node that it gave no answer, and of the others how they are", async () => {
+    await using files = await startClusterFiles();
+    files.cluster.freeze("vault-2");
+    const { code, nodes } = await json(files.config);
+    files.cluster.thaw("vault-2");
+    expect({ code, states: nodes.map(({ state, contact }) => [state, contact]) }).toEqual({
+      code: 1,
+      states: [
+        ["active", "answers"],
+        ["standby", "answers"],
+        ["unreachable", "silent"],
+      ],
+    });
+  });
+
+  it("looks twice when an election is under way, and takes it for no trouble", async () => {
+    await using files = await startClusterFiles({}, { electionMs: 1000 });
+    const leader = files.cluster.leader() ?? "";
+    files.cluster.seal(leader);
+    files.cluster.unseal(leader);
+    expect(files.cluster.leader()).toBeUndefined();
+    expect(await json(files.config)).toMatchObject({ code: 0 });
+  });
+
+  it("uses the token where there is one, and then knows whether writes end", async () => {
+    await using files = await startClusterFiles();
+    files.cluster.policy("s.canary000000000000000000", DIAGNOSIS_POLICY);
+    const { code, out } = await call(["status", "--config", files.config], {
+      VAULT_TOKEN: "s.canary000000000000000000",
+    });
+    expect(code).toBe(0);
+    expect(out).toMatch(/^prod: well$/mu);
+    expect(out).not.toContain("leader-writes-nothing");
+  });
+
+  it("says that it does not log in, and makes no token", async () => {
+    await using files = await startClusterFiles();
+    const nodes = files.cluster.nodes.map(({ name, address }) => ({ name, address }));
+    const auth = { method: "approle", roleId: "r", secretId: { env: "SECRET_ID" } };
+    await using other = await startClusterFiles({ clusters: [{ name: "prod", nodes, auth }] });
+    const { code, out } = await call(["status", "--config", other.config]);
+    expect(code).toBe(0);
+    expect(out).toContain("because this command does not log in; sealwatch doctor does");
+    expect(files.cluster.calls.every(({ method }) => method === "GET")).toBe(true);
   });
 
   it("works when every node is sealed", async () => {
@@ -62,10 +116,11 @@ describe("sealwatch status", () => {
     await using files = await startClusterFiles();
     const { code, nodes } = await json(files.config);
     expect(code).toBe(0);
+    const common = { contact: "answers", version: expect.any(String), detail: "seal shamir" };
     expect(nodes).toEqual([
-      { node: "vault-0", state: "active", version: expect.any(String), detail: "seal shamir" },
-      { node: "vault-1", state: "standby", version: expect.any(String), detail: "seal shamir" },
-      { node: "vault-2", state: "standby", version: expect.any(String), detail: "seal shamir" },
+      { node: "vault-0", state: "active", ...common },
+      { node: "vault-1", state: "standby", ...common },
+      { node: "vault-2", state: "standby", ...common },
     ]);
   });
 
@@ -104,27 +159,6 @@ describe("sealwatch status", () => {
     expect((await call(["status"], { SEALWATCH_CONFIG: files.config })).code).toBe(0);
   });
 });
-
-describe("printStatus", () => {
-  it.each([
-    { name: "one active node among standbys", standby: [false, true, true], well: true },
-    { name: "standbys that nobody leads", standby: [true, true, true], well: false },
-    { name: "two nodes that both call themselves active", standby: [false, false, true], well: false },
-  ])("judges $name", async ({ standby, well }) => {
-    const { io, out } = captureIo();
-    expect(await printStatus(io, [clusterOf(standby)], false)).toBe(well);
-    expect(out[0]).toBe(well ? "prod: well" : "prod: NOT well");
-  });
-});
-
-function clusterOf(standby: readonly boolean[]): VaultCluster {
-  const nodes = standby.map((isStandby, index) => ({
-    name: `vault-${index}`,
-    health: async () => ({ initialized: true, sealed: false, standby: isStandby, version: "2.7.2" }),
-    sealStatus: async () => ({ type: "shamir" }),
-  }));
-  return { name: "prod", nodes } as unknown as VaultCluster;
-}
 
 async function json(config: string): Promise<{ readonly code: number; readonly nodes: readonly NodeStatus[] }> {
   const { code, out } = await call(["status", "--json", "--config", config]);

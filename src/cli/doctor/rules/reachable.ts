@@ -1,25 +1,38 @@
+import type { NodeView } from "../../../diagnosis/picture.ts";
 import { ok, problem } from "../diagnosis.ts";
+import type { Diagnosis } from "../diagnosis.ts";
+import type { ClusterExam } from "../examination.ts";
 import type { Rule } from "../rule.ts";
+import { tellProblems } from "../told-problems.ts";
 
-/** Whether every node answers, and whether what answers is ours. */
+/** Whether every node answers. */
 export const reachable: Rule = {
   name: "reachable",
-  help: "Every configured node answers sys/health, and belongs to the cluster.",
-  judge: ({ config, nodes }) => {
-    if (nodes.length === 0) {
+  help: "Every configured node answers.",
+  judge: (exam) => {
+    const { config, judgement } = exam;
+    if (judgement.nodes.length === 0) {
       const where = config.discovery === undefined ? "nodes" : `discovery (${config.discovery.type})`;
       return [problem("no node is known", `see clusters[].${where} of ${config.name}, and what its search said above`)];
     }
-    return nodes.map(({ probe: { node, state, health, healthMs, failure } }) => {
-      if (failure !== undefined) {
-        const { why, advice } = halves(failure.message);
-        return problem(why, advice, node.name);
-      }
-      const version = health?.version === "" ? "version hidden" : health?.version;
-      return ok(`${state}, ${version}, answers in ${healthMs} ms`, node.name);
+    const told = tellProblems(exam, "reachable");
+    return judgement.nodes.flatMap((view) => {
+      const of = told.filter(({ node }) => node === view.name);
+      return of.length > 0 ? of : [judgeNode(exam, view)];
     });
   },
 };
+
+function judgeNode({ nodes }: ClusterExam, view: NodeView): Diagnosis {
+  if (view.contact !== "answers") {
+    const { why, advice } = halves(view.why.message);
+    return problem(why, advice, view.name);
+  }
+  const { state, version } = view.word;
+  const ms = nodes.find(({ probe }) => probe.node.name === view.name)?.probe.healthMs;
+  const answers = ms === undefined ? "answers" : `answers in ${ms} ms`;
+  return ok(`${state}, ${version === "" ? "version hidden" : version}, ${answers}`, view.name);
+}
 
 /** An error of ours is `cannot …: why; what to do`. */
 function halves(message: string): { readonly why: string; readonly advice: string } {

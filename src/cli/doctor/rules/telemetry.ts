@@ -6,6 +6,7 @@ import { failureOf, valueOf } from "../examination.ts";
 import type { ClusterExam, NodeExam } from "../examination.ts";
 import { USAGE_GAUGES } from "../metric-names.ts";
 import type { Rule } from "../rule.ts";
+import { tellProblems } from "../told-problems.ts";
 
 /** What we would write; `docs/` of both products show 30 s, which drops what is written rarely. */
 const STANZA = 'telemetry { prometheus_retention_time = "24h" disable_hostname = true }';
@@ -23,8 +24,10 @@ export const telemetry: Rule = {
   help: "Vault's own metrics: on, kept long enough, with the cluster's name, and with usage gauges.",
   judge: (exam) => {
     const pages = exam.nodes.filter((node) => metricsOf(node) !== undefined);
+    const told = tellProblems(exam, "telemetry");
     const bad = [
-      ...exam.nodes.flatMap((node) => judgeStanza(exam, node)),
+      ...told,
+      ...exam.nodes.flatMap(judgeStanza).filter(({ node }) => told.every((each) => each.node !== node)),
       ...judgeRetention(exam),
       ...pages.flatMap(judgeName),
       ...judgeUsage(exam),
@@ -39,16 +42,10 @@ function metricsOf({ tokenMetrics, openMetrics }: NodeExam): readonly NativeSamp
   return valueOf(tokenMetrics) ?? valueOf(openMetrics);
 }
 
-/**
- * The question is always right, so 400 means that Prometheus is off; but a standby answers 400 to whoever brings no valid token, too
- * ("cannot forward local-only request").
- */
-function judgeStanza({ token }: ClusterExam, exam: NodeExam): readonly Diagnosis[] {
-  const { node, state } = exam.probe;
-  const valid = valueOf(token?.token) !== undefined;
-  const answer = valid ? exam.tokenMetrics : state === "active" ? exam.openMetrics : undefined;
-  if (failureOf(answer)?.reason !== "refused") return [];
-  return [warning("it has no metrics of its own: Prometheus is off", `add to its configuration: ${STANZA}`, node.name)];
+function judgeStanza({ probe, tokenMetrics, openMetrics }: NodeExam): readonly Diagnosis[] {
+  if (![tokenMetrics, openMetrics].some((answer) => failureOf(answer)?.reason === "disabled")) return [];
+  const fix = `add to its configuration: ${STANZA}`;
+  return [warning("it has no metrics of its own: Prometheus is off", fix, probe.node.name)];
 }
 
 function judgeRetention({ token }: ClusterExam): readonly Diagnosis[] {

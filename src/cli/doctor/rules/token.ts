@@ -19,7 +19,7 @@ export const token: Rule = {
     if (exam.token === undefined)
       return [warning("the token was not tried: no node is active", "see the rule `leader`")];
     const failure = failureOf(exam.token.token);
-    if (failure !== undefined) return [judgeFailure(exam, failure)];
+    if (failure !== undefined) return [judgeFailure(failure)];
     return [judgeLife(exam)];
   },
 };
@@ -31,13 +31,9 @@ function judgeAbsence({ collectors, config }: ClusterExam): Diagnosis {
   return warning(`none is configured: these collectors show nothing: ${idle.join(", ")}`, fix);
 }
 
-function judgeFailure({ config }: ClusterExam, { message, reason }: Failure): Diagnosis {
+function judgeFailure({ message }: Failure): Diagnosis {
   const at = message.lastIndexOf("; ");
-  const fix =
-    reason === "denied" && config.auth === undefined
-      ? "give a new token when it has expired; a valid one lacks Vault's `default` policy (or its lines for lookup-self and capabilities-self)"
-      : message.slice(at + 2);
-  return problem(message.slice(0, at), fix);
+  return problem(message.slice(0, at), message.slice(at + 2));
 }
 
 function judgeLife({ config, token: exam }: ClusterExam): Diagnosis {

@@ -18,27 +18,74 @@ export type Wire = {
   /** Brings a request to a node; undefined when the program died before its answer was there. */
   readonly carry: (node: string, request: SimulatedRequest) => Promise<Reply | undefined>;
   readonly died: Promise<void>;
+  /** Whether nothing listens at a node's address. */
+  readonly isClosed: (node: string) => boolean;
   readonly timers: Timers;
   /** Is told that something waits for a node that hangs, and gives the function that says it does no more. */
   readonly hangs: () => () => void;
 };
 
+const CONNECTED = { resolveMs: undefined, connectMs: 0, tlsMs: undefined, certificate: undefined };
+
 /** Creates the real transport with the network cut out: what it sends reaches a simulated node of this process, on the test's time. */
 export function createInProcessTransport(node: NodeAddress, wire: Wire): VaultTransport {
-  const request = async (options: Dispatcher.RequestOptions): Promise<unknown> =>
-    await answered(wire, node.name, toRequest(options), options.signal as AbortSignal);
+  const dispatch: Dispatcher["dispatch"] = (options, handler) => {
+    void deliver(handler, async (signal) => await answered(wire, node.name, toRequest(options), signal));
+    return true;
+  };
   const source = (token: string) => ({ read: async () => new Secret(token) });
   return {
     ...createVaultTransport({
       node,
       tokens: { read: source(TOKENS.reading), operate: source(TOKENS.actions) },
-      dispatcher: { request } as unknown as Dispatcher,
+      dispatcher: { dispatch } as unknown as Dispatcher,
     }),
-    probeListener: async () => ({ resolveMs: undefined, connectMs: 0, tlsMs: undefined, certificate: undefined }),
+    probeListener: async () =>
+      wire.isClosed(node.name) ? { ...CONNECTED, connectMs: undefined, refused: true } : CONNECTED,
   };
 }
 
-function toRequest({ path, method, headers, body }: Dispatcher.RequestOptions): SimulatedRequest {
+/** Tells of an answer as undici does. */
+async function deliver(
+  handler: Dispatcher.DispatchHandler,
+  answer: (signal: AbortSignal) => Promise<Answered>,
+): Promise<void> {
+  const abort = new AbortController();
+  const controller = controllerOf(abort);
+  handler.onRequestStart?.(controller, undefined);
+  try {
+    const { statusCode, headers, body } = await answer(abort.signal);
+    handler.onResponseStart?.(controller, statusCode, headers);
+    if (body.length > 0) handler.onResponseData?.(controller, body);
+    handler.onResponseEnd?.(controller, {});
+  } catch (error) {
+    handler.onResponseError?.(controller, error as Error);
+  }
+}
+
+/** An answer comes in one piece, so that there is nothing to pause. */
+function controllerOf(abort: AbortController): Dispatcher.DispatchController {
+  return {
+    get aborted() {
+      return abort.signal.aborted;
+    },
+    get reason() {
+      return (abort.signal.reason as Error | undefined) ?? null;
+    },
+    paused: false,
+    abort: (reason) => abort.abort(reason),
+    pause: () => {},
+    resume: () => {},
+  };
+}
+
+type Answered = {
+  readonly statusCode: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Buffer;
+};
+
+function toRequest({ path, method, headers, body }: Dispatcher.DispatchOptions): SimulatedRequest {
   const { pathname, searchParams } = new URL(path, "http://node");
   const sent = headers as Readonly<Record<string, string>>;
   return {
@@ -51,7 +98,7 @@ function toRequest({ path, method, headers, body }: Dispatcher.RequestOptions): 
   };
 }
 
-async function answered(wire: Wire, node: string, request: SimulatedRequest, signal: AbortSignal): Promise<unknown> {
+async function answered(wire: Wire, node: string, request: SimulatedRequest, signal: AbortSignal): Promise<Answered> {
   for (;;) {
     const reply = await wire.carry(node, request);
     signal.throwIfAborted();
@@ -65,7 +112,7 @@ async function answered(wire: Wire, node: string, request: SimulatedRequest, sig
     if (reply.takesMs !== undefined) await hanging(wait(reply.takesMs, wire.timers), wire, signal);
     if (reply.fault === "drop-before" || reply.fault === "drop-after-effect") throw brokenBy("ECONNRESET");
     const { statusCode, headers = {}, body } = reply.answer;
-    return { statusCode, headers: { "content-type": "application/json", ...headers }, body: chunksOf(bytesOf(body)) };
+    return { statusCode, headers: { "content-type": "application/json", ...headers }, body: bytesOf(body) };
   }
 }
 
@@ -90,10 +137,6 @@ function bytesOf(body: unknown): Buffer {
   if (body === undefined) return Buffer.alloc(0);
   if (Buffer.isBuffer(body)) return body;
   return Buffer.from(typeof body === "string" ? body : `${JSON.stringify(body)}\n`);
-}
-
-async function* chunksOf(bytes: Buffer): AsyncGenerator<Buffer> {
-  if (bytes.length > 0) yield bytes;
 }
 
 function brokenBy(code: string): Error {

@@ -1,8 +1,11 @@
 import { checks } from "../../../actions/registry.ts";
 import type { Action, Check } from "../../../actions/action.ts";
-import type { ActionServices, PastRun } from "../../../actions/services.ts";
-import type { Timers } from "../../../lib/clock.ts";
+import type { ActionServices, LookAtCluster, PastRun } from "../../../actions/services.ts";
+import type { Clock, Timers } from "../../../lib/clock.ts";
 import { wait } from "../../../lib/wait.ts";
+import { createLookAtCluster } from "../../../app/look-at-cluster.ts";
+import { withBackups } from "../../../app/with-backups.ts";
+import { createDiagnosis } from "../../../diagnosis/diagnosis.ts";
 import { createSnapshotTarget } from "../../../backup/snapshot-target.ts";
 import { silentLogger } from "../../../lib/logger.ts";
 import type { RunStore } from "../../../runner/ports.ts";
@@ -63,6 +66,7 @@ export function createInstance({ stage, rehearsed, number }: InstanceOptions): I
           timers,
           hangs: life.hangs,
           died: life.died,
+          isClosed: (at) => stage.cluster.ask(at, HEALTH).kind === "refused",
           carry: async (at, request) => {
             if (!life.lives()) return undefined;
             const reply = await stage.carry(at, request);
@@ -78,7 +82,11 @@ export function createInstance({ stage, rehearsed, number }: InstanceOptions): I
     locks: mortal(stage.store.locks, life),
     holders: mortal(stage.store.holders, life),
     holder: `instance-${number}`,
-    services: { ...servicesOf(stage, setting), ...bodyOf(stage, timers, life) },
+    services: {
+      ...servicesOf(stage, setting),
+      ...bodyOf(stage, timers, life),
+      diagnose: diagnoseAt(stage.time.clock),
+    },
     checks: new Map([...checks].map(([key, check]) => [key, countedCheck(check, life)])),
     actions: new Map([...actions].map(([key, action]) => [key, countedAction(action, life)])),
     clusters: new Map([[name, cluster]]),
@@ -92,6 +100,23 @@ export function createInstance({ stage, rehearsed, number }: InstanceOptions): I
   });
   return { service, busy: life.busy, hanging: life.hanging, died: life.died, end: life.end };
 }
+
+/** The simulated clusters have no backups. */
+function diagnoseAt(clock: Clock): LookAtCluster {
+  return createLookAtCluster(
+    withBackups(createDiagnosis(), () => []),
+    clock,
+  );
+}
+
+const HEALTH = {
+  method: "GET",
+  path: "sys/health",
+  query: new URLSearchParams(),
+  token: undefined,
+  forwardingForbidden: false,
+  body: {},
+};
 
 type Life = {
   readonly lives: () => boolean;

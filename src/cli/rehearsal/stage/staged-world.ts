@@ -4,16 +4,18 @@ import { createFaults } from "../../../sandbox/vault/faults.ts";
 import { settle } from "../../../sandbox/vault/leadership.ts";
 import { createTokenAccess } from "../../../sandbox/vault/token-access.ts";
 import type { World } from "../../../sandbox/vault/world.ts";
+import { nodeNames } from "../cluster-setting.ts";
 import type { ClusterSetting } from "../test-file.ts";
 import { stagedTokens } from "./staged-lists.ts";
 
 /** Makes the simulated cluster that a test describes, without its faults. */
 export function createStagedWorld(setting: ClusterSetting, clock: Clock): World {
-  const { nodes = 3, seal = "shamir", shares = 5, threshold = 3, name = "prod", product = "openbao" } = setting;
+  const { storage = "raft", seal = "shamir", shares = 5, threshold = 3, name = "prod", product = "openbao" } = setting;
   const state = createState(
     {
       clock,
-      ...(typeof nodes === "number" ? { nodes } : { names: nodes }),
+      names: nodeNames(setting),
+      storage,
       product,
       sealType: seal,
       shares,

@@ -1,0 +1,71 @@
+/*
+ * Calls the program for many command lines in one process, which costs one start: `node lines-process.ts LINES.json TOLD.json`. Each line has the
+ * real terminal; what reached the two streams is written to the second file, with every command of the program and its options.
+ */
+import { readFile, writeFile } from "node:fs/promises";
+import type { Command } from "commander";
+import { createTerminal, type Io } from "../../src/cli/io.ts";
+import { createProgram, main } from "../../src/cli/main.ts";
+
+/** A command line, and what is done while it runs. */
+export type Line = {
+  readonly args: readonly string[];
+  /** As soon as this is printed the command is ended, as by Ctrl-C; a server after it gave the page of `get`. */
+  readonly until?: string | undefined;
+  readonly get?: string | undefined;
+  /** What a person types; without it nobody is there. */
+  readonly typed?: readonly string[] | undefined;
+};
+
+/** What came out of a line. */
+export type Told = { readonly code: number; readonly out: string; readonly err: string; readonly page: string };
+
+/** Ends only what hangs: on a busy machine the demo may need a minute to start. */
+const LONGEST_MS = 120_000;
+
+async function tell({ args, until, get, typed }: Line): Promise<Told> {
+  const told = { out: "", err: "", page: "" };
+  const ended = new AbortController();
+  const end = async (): Promise<void> => {
+    const address = /listens on (?<address>\S+)/u.exec(told.err)?.groups?.["address"] ?? "";
+    if (get !== undefined) told.page = await (await fetch(address + get)).text();
+    ended.abort();
+    process.emit("SIGTERM", "SIGTERM");
+  };
+  let seen = until === undefined;
+  const take = (stream: "out" | "err") => (text: string | Uint8Array) => {
+    told[stream] += String(text);
+    if (!seen && (told.out + told.err).includes(until ?? "")) {
+      seen = true;
+      setTimeout(() => void end(), 0);
+    }
+    return true;
+  };
+  const { stdout, stderr } = process;
+  stdout.write = take("out");
+  stderr.write = take("err");
+  const left = [...(typed ?? [])];
+  const ask: Io["ask"] = async () => left.shift();
+  const io = typed === undefined ? createTerminal() : { ...createTerminal(), interactive: true, ask };
+  const late = new Promise<number>((resolve) => void setTimeout(() => resolve(-1), LONGEST_MS).unref());
+  try {
+    const code = await Promise.race([main(args, { io, env: process.env, signal: ended.signal }), late]);
+    return { code, ...told };
+  } finally {
+    // The streams' own ways to write are below.
+    for (const stream of [stdout, stderr]) Reflect.deleteProperty(stream, "write");
+  }
+}
+
+function optionsOf(command: Command, path: readonly string[] = []): readonly string[] {
+  const own = command.options.map(({ long, short }) => [...path, long ?? short].join(" "));
+  return [...own, ...command.commands.flatMap((each) => optionsOf(each, [...path, each.name()]))];
+}
+
+const [, , linesFile = "", toldFile = ""] = process.argv;
+const lines = JSON.parse(await readFile(linesFile, "utf8")) as readonly Line[];
+const told: Told[] = [];
+for (const line of lines) told.push(await tell(line));
+const cli = { io: createTerminal(), env: {}, signal: new AbortController().signal, done: () => {} };
+await writeFile(toldFile, JSON.stringify({ told, options: optionsOf(createProgram(cli)) }));
+process.exit(0);

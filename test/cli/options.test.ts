@@ -1,0 +1,359 @@
+import { execFile } from "node:child_process";
+import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
+import { terminalUser } from "../../src/app/system.ts";
+import { attemptId, T0, toAttempted, toGate, toManual } from "../engine/run-specification.ts";
+import { startClusterFiles, type ClusterFiles } from "./cluster-files.ts";
+import { keepRuns } from "./kept-runs.ts";
+import { startSlackFiles, TOKENS } from "./slack-files.ts";
+import type { Line, Told } from "./lines-process.ts";
+
+/*
+ * Every option of every command, by the real program: each case says what the option changes in what comes out. The list of options is the
+ * program's own, so that an option without a case fails here.
+ */
+
+/** The line with the option shows something, and the line without it does not. */
+type Case = Omit<Line, "args"> & {
+  readonly without?: string;
+  readonly with: string;
+  readonly shows: RegExp | ((told: Told) => boolean);
+};
+
+const SEARCH = "audit-log search --file audit.log";
+const STALE = "run stale-backup cluster=prod destination=nightly";
+const isJson = ({ out }: Told): boolean => {
+  try {
+    return typeof JSON.parse(out) === "object";
+  } catch {
+    return false;
+  }
+};
+
+/** Answers to a run with what they must be given, each to a run of its own. */
+const ANSWERS: Readonly<Record<string, string>> = {
+  approve: "approve approve",
+  reject: "reject reject --reason no",
+  answer: "answer answer yes",
+  confirm: "confirm confirm",
+  retry: "retry retry",
+  reopen: "reopen reopen",
+  skip: "skip skip --reason no",
+  "mark-done": "mark-done mark-done --reason no",
+  abort: "abort abort --reason no",
+  "take-over": "take-over take-over",
+  note: "note note dark",
+  "hand-over": "hand-over hand-over --to carol",
+  attach: "attach attach values",
+  "break-lock": "break-lock prod --reason no",
+};
+const PRINTING: Readonly<Record<string, string>> = {
+  status: "status",
+  doctor: "doctor",
+  "run verify": "run verify kept",
+  "run export": "run export kept",
+  runs: "runs",
+  locks: "locks",
+  policy: "policy exporter",
+  "slack check": "slack check --config slack.yaml",
+  "audit-log search": SEARCH,
+};
+const CONFIGURED: Readonly<Record<string, string>> = {
+  ...ANSWERS,
+  ...PRINTING,
+  serve: "serve",
+  run: STALE,
+  follow: "follow follow",
+  "slack manifest": "slack manifest",
+  "audit-log search": `${SEARCH} --hash-of values --device a`,
+};
+
+const eachOf = (lines: Readonly<Record<string, string>>, option: string, make: (line: string) => Case) =>
+  Object.fromEntries(Object.entries(lines).map(([command, line]) => [`${command} ${option}`, make(line)]));
+
+const cases: Readonly<Record<string, Case>> = {
+  "--version": { without: "--help", with: "--version", shows: ({ out }) => /^\d+\.\d+\.\d+\n$/u.test(out) },
+  ...eachOf(CONFIGURED, "--config", (line) => ({ with: `${line} --config missing.yaml`, shows: /missing\.yaml/u })),
+  ...eachOf(ANSWERS, "--id-token-file", (line) => ({ with: `${line} --id-token-file no-token`, shows: /no-token/u })),
+  ...eachOf({ ...ANSWERS, ...PRINTING }, "--json", (line) => ({
+    without: line,
+    with: `${line} --json`,
+    shows: isJson,
+  })),
+
+  "serve --web-config-file": { with: "serve --web-config-file no-logins.yaml", shows: /no-logins\.yaml/u },
+  "serve --compat-metrics": {
+    without: "serve",
+    with: "serve --compat-metrics",
+    until: "listens on",
+    get: "/metrics",
+    shows: ({ page }) => /^vault_up\b/mu.test(page),
+  },
+  "demo --port": {
+    with: "demo --port=0",
+    until: "or Ctrl-C",
+    shows: ({ out }) => /^metrics: http:\/\/127\.0\.0\.1:(?!9410)\d+/mu.test(out),
+  },
+  "demo --tour": { without: "demo --port=0", with: "demo --tour", until: "vault: a", shows: /03:0\d {2}/u },
+  "demo --vault-bin": { with: "demo --port=0 --vault-bin /nowhere/bao", shows: /\/nowhere\/bao/u },
+
+  "run --id-token-file": { with: `${STALE} --id-token-file no-token`, shows: /no-token/u },
+  "run --dry-run": {
+    without: STALE,
+    with: `${STALE} --dry-run`,
+    until: "in this order",
+    shows: ({ code }) => code === 0,
+  },
+  "run --drill": {
+    without: `${STALE} --json`,
+    with: `${STALE} --json --drill`,
+    until: "in this order",
+    shows: ({ out }) => /"drill": true/u.test(out),
+  },
+  "run --json": { without: STALE, with: `${STALE} --json`, until: "in this order", shows: isJson },
+  "run verify --file": { with: "run verify --file no-export.json", shows: /no-export\.json/u },
+  "run verify --head": {
+    without: "run verify kept",
+    with: "run verify kept --head 0123456789ab",
+    shows: ({ code }) => code === 1,
+  },
+  "run export --format": { without: "run export kept", with: "run export kept --format=json", shows: isJson },
+  "run export --output": {
+    without: "run export kept",
+    with: "run export kept --output kept.md",
+    shows: /written to kept\.md/u,
+  },
+  "follow --id-token-file": {
+    with: "follow follow --id-token-file no-token",
+    typed: ["confirm-manual"],
+    until: "no-token",
+    shows: /no-token/u,
+  },
+  "runs --limit": { without: "runs", with: "runs --limit=1", shows: ({ out }) => out.trim().split("\n").length === 2 },
+
+  "approve --phrase": { without: "approve gate1", with: "approve gate1 --phrase=prod", shows: /bob: taken/u },
+  "approve --plan": { with: "approve gate2 --phrase=prod --plan=0123456789ab", shows: /plan/u },
+  "approve --break-glass": {
+    without: "approve gate3 --phrase=prod",
+    with: "approve gate4 --phrase=prod --break-glass",
+    shows: ({ code }) => code === 2,
+  },
+  "approve --reason": {
+    without: "approve gate5 --phrase=prod --break-glass",
+    with: "approve gate5 --phrase=prod --break-glass --reason=asleep",
+    shows: /bob: taken/u,
+  },
+  "retry --reason": { without: "retry R1", with: "retry R1 --reason=seen", shows: /bob: taken/u },
+  ...Object.fromEntries(
+    ["reject gate6", "skip manual1", "mark-done R1", "abort manual2", "break-lock prod"].map((line) => [
+      `${line.split(" ")[0]} --reason`,
+      { without: line, with: `${line} --reason=why`, shows: ({ err }: Told) => !err.includes("required option") },
+    ]),
+  ),
+  "hand-over --to": { with: "hand-over manual3 --to=nobody-here", shows: /nobody-here/u },
+  "attach --name": {
+    without: "attach manual3 values",
+    with: "attach manual3 values --name=evidence",
+    shows: /^evidence: /mu,
+  },
+
+  "runbook lint --json": { without: "runbook lint books", with: "runbook lint books --json", shows: isJson },
+  "runbook lint --sarif": { without: "runbook lint books", with: "runbook lint books --sarif", shows: /sarif-schema/u },
+  "runbook test --only": { with: "runbook test books --only=urgent", shows: /^1 test\(s\), 0 failed/mu },
+  "runbook test --crash-everywhere": {
+    without: "runbook test books --only=urgent",
+    with: "runbook test books --only=urgent --crash-everywhere",
+    shows: /the program killed \d+ times/u,
+  },
+  "runbook test --coverage": {
+    without: "runbook test books --only=urgent",
+    with: "runbook test books --only=urgent --coverage",
+    shows: ({ code }) => code === 1,
+  },
+  "runbook test --json": {
+    without: "runbook test books --only=urgent",
+    with: "runbook test books --only=urgent --json",
+    shows: isJson,
+  },
+  "config check --json": { without: "config check", with: "config check --json", shows: isJson },
+  "docs --check": { with: "docs --check", shows: /file\(s\) not current/u },
+
+  "slack manifest --mode": {
+    without: "slack manifest",
+    with: "slack manifest --mode=http --url=https://x.example",
+    shows: /request_url/u,
+  },
+  "slack manifest --url": {
+    with: "slack manifest --mode=http --url=https://watch.example",
+    shows: /https:\/\/watch\.example/u,
+  },
+  "slack manifest --channels": {
+    without: "slack manifest",
+    with: "slack manifest --channels=private",
+    shows: /groups:/u,
+  },
+
+  "audit-log search --file": { with: "audit-log search --file=no.log", shows: /no\.log/u },
+  "audit-log search --from": { without: SEARCH, with: `${SEARCH} --from=2026-01-02T00:00:00Z`, shows: /^1 request/mu },
+  "audit-log search --to": { without: SEARCH, with: `${SEARCH} --to=2026-01-02T00:00:00Z`, shows: /^1 request/mu },
+  "audit-log search --path": { without: SEARCH, with: `${SEARCH} --path=sys/`, shows: /^1 request/mu },
+  "audit-log search --operation": { without: SEARCH, with: `${SEARCH} --operation=update`, shows: /^1 request/mu },
+  "audit-log search --display-name": { without: SEARCH, with: `${SEARCH} --display-name=ci`, shows: /^1 request/mu },
+  "audit-log search --entity": { without: SEARCH, with: `${SEARCH} --entity=e1`, shows: /^1 request/mu },
+  "audit-log search --accessor": {
+    without: SEARCH,
+    with: `${SEARCH} --accessor=hmac-sha256:aaaaaaaaaaaa`,
+    shows: /^1 request/mu,
+  },
+  "audit-log search --paths": { without: SEARCH, with: `${SEARCH} --paths`, shows: /secret\/app/u },
+  "audit-log search --hash-of": { with: `${SEARCH} --hash-of=values`, shows: /--hash-of needs --device/u },
+  "audit-log search --device": { with: `${SEARCH} --hash-of=values --device=nowhere`, shows: /nowhere/u },
+  "audit-log search --list": { without: SEARCH, with: `${SEARCH} --list=leaked`, shows: /--list needs --accessor/u },
+  "audit-log search --most-tokens": {
+    without: SEARCH,
+    with: `${SEARCH} --most-tokens=none`,
+    shows: /--most-tokens takes/u,
+  },
+  "audit-log search --cluster": {
+    with: `${SEARCH} --hash-of=values --device=a --cluster=prodd`,
+    shows: /no "prodd"; did you mean "prod"/u,
+  },
+  "audit-log search --token-file": {
+    with: `${SEARCH} --hash-of=values --device=a --token-file=no-token`,
+    shows: /no-token/u,
+  },
+};
+
+/** How options may be written: what comes out of the line, and its exit code. */
+const forms: readonly (readonly [string, string, RegExp | ((told: Told) => boolean)])[] = [
+  ["the option of a command that its parent has too", "run export --json kept", isJson],
+  ["the same before the subcommand", "run --json export kept", isJson],
+  ["two that contradict each other", "run export kept --json --format=markdown", /--json and --format markdown/u],
+  [
+    "an option that is given twice: the last counts",
+    "runs --limit 7 --limit 1",
+    ({ out }) => out.trim().split("\n").length === 2,
+  ],
+  ["one that may be given twice: both count", `${SEARCH} --operation read --operation update`, /^2 requests/mu],
+  ["an option before the argument", "status --json prod", isJson],
+  ["an unknown option", "runs --limitt 3", /unknown option '--limitt'[^]*Did you mean --limit\?/u],
+  ["an unknown command", "statsu", /unknown command 'statsu'[^]*Did you mean status\?/u],
+  ["a run that is not there, for programs", "abort kep --reason x --json", ({ out }) => /"no-such-run"/u.test(out)],
+];
+
+const unknownOutcome = [
+  ...toAttempted,
+  {
+    type: "RecordPerformed",
+    at: T0 + 7,
+    attempt: attemptId,
+    epoch: 0,
+    outcome: { ok: true, value: {} },
+    credential: undefined,
+  },
+  { type: "RecordProbe", at: T0 + 60_000, attempt: attemptId, verdict: "unknown", evidence: "nobody can tell" },
+] as const;
+
+const record = (id: string, day: string, request: object, auth: object) =>
+  JSON.stringify({ time: `2026-01-0${day}T12:00:00Z`, type: "request", auth, request: { id, ...request } });
+
+let slack: Awaited<ReturnType<typeof startSlackFiles>>;
+let files: ClusterFiles;
+let told: ReadonlyMap<string, Told>;
+let options: readonly string[];
+
+beforeAll(async () => {
+  const access = {
+    people: [
+      { name: "bob", role: "approver", cli: terminalUser() },
+      { name: "carol", role: "responder", slack: "none" },
+    ],
+    breakGlass: { enabled: true, role: "approver" },
+  };
+  files = await startClusterFiles({ access, listen: "127.0.0.1:0", runbooks: { directory: "books" } });
+  const { directory } = files;
+  slack = await startSlackFiles();
+  await copyFile(slack.config, join(directory, "slack.yaml"));
+  await mkdir(join(directory, "books"));
+  for (const name of ["stale-backup.yaml", "stale-backup.test.yaml"])
+    await copyFile(fileURLToPath(new URL(`../../runbooks/${name}`, import.meta.url)), join(directory, "books", name));
+  await writeFile(join(directory, "values"), "a value\n");
+  const log = [
+    record(
+      "1",
+      "1",
+      { operation: "read", path: "secret/app" },
+      { accessor: "hmac-sha256:aaaaaaaaaaaa", display_name: "ci", entity_id: "e1" },
+    ),
+    record(
+      "2",
+      "3",
+      { operation: "update", path: "sys/mounts" },
+      { accessor: "hmac-sha256:bbbbbbbbbbbb", display_name: "web", entity_id: "e2" },
+    ),
+  ];
+  await writeFile(join(directory, "audit.log"), `${log.join("\n")}\n`);
+  const gates = [1, 2, 3, 4, 5, 6].map((number) => [`gate${number}`, toGate] as const);
+  const manuals = ["manual1", "manual2", "manual3", "kept", "follow", ...Object.keys(ANSWERS)].map(
+    (id) => [id, toManual] as const,
+  );
+  await keepRuns(files, Object.fromEntries([...manuals, ...gates, ["R1", unknownOutcome]]), {
+    began: Date.now(),
+    locked: { runId: "kept", since: Date.now() },
+  });
+
+  // What carries runs comes last: it would carry the others' on.
+  const carries = ({ until }: Case): number => Number(until !== undefined);
+  const lines = new Map<string, Line>();
+  for (const { without, with: line, until, get, typed } of Object.values(cases).toSorted(
+    (left, right) => carries(left) - carries(right),
+  ))
+    for (const each of [without, line])
+      if (each !== undefined) lines.set(each, { args: each.split(" "), until, get, typed });
+  for (const [, line] of forms) lines.set(line, { args: line.split(" ") });
+  await writeFile(join(directory, "lines.json"), JSON.stringify([...lines.values()]));
+  const child = fileURLToPath(new URL("lines-process.ts", import.meta.url));
+  await promisify(execFile)(process.execPath, [child, "lines.json", "told.json"], {
+    cwd: directory,
+    env: { PATH: process.env["PATH"], ...TOKENS },
+  });
+  const answer = JSON.parse(await readFile(join(directory, "told.json"), "utf8"));
+  told = new Map([...lines.keys()].map((line, index) => [line, answer.told[index]]));
+  ({ options } = answer);
+}, 300_000);
+
+afterAll(async () => {
+  await slack[Symbol.asyncDispose]();
+  await files[Symbol.asyncDispose]();
+});
+
+const toldBy = (line: string): Told => told.get(line) ?? { code: -2, out: "", err: "", page: "" };
+/** Shows what the line told when it is not as it should be. */
+function expectShown(line: string, shows: Case["shows"], wanted: boolean): void {
+  const seen = toldBy(line);
+  const shown = typeof shows === "function" ? shows(seen) : shows.test(seen.out + seen.err);
+  expect({ line, ...seen, shown }).toEqual({ line, ...seen, shown: wanted });
+}
+
+describe("the options of the program", () => {
+  it("each have a case here", () => {
+    expect(Object.keys(cases).toSorted()).toEqual(options.toSorted());
+  });
+
+  it.each(Object.entries(cases))("%s changes what comes out", (_option, { without, with: line, shows }) => {
+    expectShown(line, shows, true);
+    if (without !== undefined) expectShown(without, shows, false);
+  });
+
+  it.each(forms)("take %s", (_what, line, shows) => {
+    expectShown(line, shows, true);
+  });
+
+  it("say that a line is wrong with code 2, and nothing on the standard output", () => {
+    for (const line of ["runs --limitt 3", "statsu", "reject gate6"])
+      expect(toldBy(line)).toMatchObject({ code: 2, out: "" });
+  });
+});

@@ -1,0 +1,98 @@
+import { describe, expect, it } from "@jest/globals";
+import { renderStatus, toReport } from "../../../src/cli/status/report.ts";
+import { defineProblem } from "../../../src/diagnosis/problem.ts";
+import { tellCluster } from "../../../src/diagnosis/told-cluster.ts";
+import { judged, NOW } from "../../diagnosis/seen.ts";
+
+const rusts = defineProblem({
+  name: "rusting-node",
+  severity: "warning",
+  says: "{node} of {cluster} rusts.",
+  helps: "Oil {node}.",
+  forbids: { restart: "{node} would not start again" },
+  alert: "VaultRusts",
+  runbook: "oil",
+  settlesMs: 30_000,
+  find: () => [{ node: "vault-1", detail: "3 spots", since: NOW - 90_000 }],
+});
+const burns = defineProblem({ ...rusts, name: "burning-node", severity: "critical" });
+const none = defineProblem({ ...rusts, find: () => [] });
+
+describe("what `sealwatch status` says of a cluster", () => {
+  it("is first what is wrong, since when, what helps and what must not be done now, and then the nodes", () => {
+    expect(renderStatus(tellCluster(judged({}, { problem: burns })))).toEqual([
+      "prod: NOT well",
+      "  PROBLEM  vault-1 of prod rusts. (3 spots)",
+      "           for 1m 30s",
+      "           → Oil vault-1. (runbook oil)",
+      "  NOT NOW  restart, because vault-1 would not start again",
+      "  vault-0  active   2.2.2  seal shamir",
+      "  vault-1  standby  2.2.2  seal shamir",
+      "  vault-2  standby  2.2.2  seal shamir",
+    ]);
+  });
+
+  it.each([
+    { name: "well", problem: none, nodes: {}, says: "well", serves: true },
+    { name: "warned of", problem: rusts, nodes: {}, says: "serves, with 1 warning", serves: true },
+    { name: "in a critical state", problem: burns, nodes: {}, says: "NOT well", serves: false },
+    { name: "silent at a node", problem: none, nodes: { "vault-2": "silent" }, says: "NOT well", serves: false },
+    {
+      name: "led by nobody",
+      problem: none,
+      nodes: { "vault-0": { state: "standby" } },
+      says: "NOT well",
+      serves: false,
+    },
+    {
+      name: "led by two nodes",
+      problem: none,
+      nodes: { "vault-1": { state: "active" } },
+      says: "NOT well",
+      serves: false,
+    },
+  ] as const)("is `$says` when it is $name", ({ problem, nodes, says, serves }) => {
+    const judgement = judged({ nodes }, { problem });
+    const told = tellCluster(judgement);
+    expect(renderStatus(told)[0]).toBe(`prod: ${says}`);
+    expect(toReport(judgement, told).serves).toBe(serves);
+  });
+
+  it("names what cannot be said, in a line for each reason", () => {
+    const problem = defineProblem({ ...rusts, needs: ["writes"], find: () => [] });
+    expect(renderStatus(tellCluster(judged({}, { problem }))).slice(0, 2)).toEqual([
+      "prod: well",
+      "  not known: rusting-node, because writes was not told",
+    ]);
+  });
+
+  it("has everything for programs, too", () => {
+    const judgement = judged({}, { problem: rusts });
+    const { problems } = toReport(judgement, tellCluster(judgement));
+    expect(problems).toEqual([
+      {
+        problem: "rusting-node",
+        severity: "warning",
+        node: "vault-1",
+        says: "vault-1 of prod rusts.",
+        detail: "3 spots",
+        since: NOW - 90_000,
+        helps: "Oil vault-1.",
+        forbids: [{ remedy: "restart", why: "vault-1 would not start again" }],
+        runbook: "oil",
+      },
+    ]);
+  });
+
+  it.each([
+    { sketch: "silent", word: "silent" },
+    { sketch: "closed", word: "not running" },
+    { sketch: "unreached", word: "not reached" },
+    { sketch: "refuses-us", word: "refuses us" },
+    { sketch: { state: "removed" }, word: "removed" },
+    { sketch: { state: "empty" }, word: "uninitialized" },
+  ] as const)("calls a node $word, and never lost", ({ sketch, word }) => {
+    const lines = renderStatus(tellCluster(judged({ nodes: { "vault-2": sketch } }, { problem: none })));
+    expect(lines.at(-1)).toMatch(new RegExp(`^  vault-2  ${word} `, "u"));
+  });
+});
