@@ -26,6 +26,8 @@ export type SlackBot = {
   readonly publishAlert: (group: AlertGroup) => void;
   /** `connecting` also while every lost connection is made again. */
   readonly state: () => TransportState;
+  /** Why Slack cannot be spoken to at this moment, in words; undefined when it can. */
+  readonly trouble: () => string | undefined;
   /** How many connections of Socket Mode are open; undefined over HTTP. */
   readonly connections: () => number | undefined;
   /** What is to be sent, and whether this replica sends it. */
@@ -52,7 +54,7 @@ export async function startSlackBot(options: SlackBotOptions): Promise<SlackBot>
   const bot = createBot(options);
   const publisher = openPublisher(options, bot, delay);
   const work = createWork(bot.logger);
-  const { check, identity } = createTokenCheck({ ...bot, delay, signal: stopping.signal });
+  const { check, identity, refusal } = createTokenCheck({ ...bot, delay, signal: stopping.signal });
   const transport = openTransport(options, bot, check);
   const app = await createBoltApp(config, transport.receiver, bot.logger);
   listen(app, { bot, identity, track: work.track, ackBudgetMs, patienceMs });
@@ -68,6 +70,12 @@ export async function startSlackBot(options: SlackBotOptions): Promise<SlackBot>
   return {
     publishAlert: ({ key }) => publisher.note(`alert:${key}`),
     state: transport.state,
+    trouble: () => {
+      if (transport.state() !== "connected")
+        return `no connection to Slack: ${transport.why?.() ?? "none was made yet"}`;
+      const word = refusal();
+      return word === undefined ? undefined : `Slack refuses the bot token (${word})`;
+    },
     connections: transport.connections,
     status: publisher.status,
     handle: transport.handle,

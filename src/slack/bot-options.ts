@@ -5,6 +5,7 @@ import type { Clock, Timers } from "../lib/clock.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { TimedLock } from "../lib/timed-lock.ts";
+import type { RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { AlertStore, Inbox, MessageStore, Outbox, RunService } from "../runner/ports.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { Catalog } from "./bot.ts";
@@ -51,6 +52,8 @@ export type SlackBotOptions = {
   readonly insight: Insight;
   readonly observer?: SlackObserver;
   readonly catalog: Catalog;
+  /** Which runbooks are broken; default: none is. */
+  readonly files?: RunbookFiles;
   readonly clusters: readonly VaultCluster[];
   /** Gives the channel of a cluster's cards; default: the one channel. */
   readonly channelOf?: (cluster: string | undefined) => string;
@@ -67,6 +70,8 @@ export type SlackBotOptions = {
   readonly match: MatchAlert;
   /** Whether one person may go past a gate alone at this moment; default: nobody may. */
   readonly breakGlass?: () => boolean;
+  /** Says why runs cannot be read or written at this moment; undefined when they can. */
+  readonly whyNoRuns?: () => string | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger?: Logger;

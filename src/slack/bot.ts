@@ -2,6 +2,7 @@ import type { Actor } from "../access/person.ts";
 import type { Clock } from "../lib/clock.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { AlertStore, Inbox, MessageStore, Outbox, RunService } from "../runner/ports.ts";
+import type { RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { Runbook } from "../runbook/schema.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { Insight } from "./insight.ts";
@@ -11,7 +12,10 @@ import type { MatchAlert } from "./publish/match-alert.ts";
 import type { Turns } from "./publish/turns.ts";
 
 /** The runbooks of this moment, by id. */
-export type Catalog = () => ReadonlyMap<string, { readonly runbook: Runbook; readonly digest?: string }>;
+export type Catalog = () => ReadonlyMap<
+  string,
+  { readonly runbook: Runbook; readonly digest?: string; readonly file?: string }
+>;
 
 /** What every listener of the bot may use. */
 export type Bot = {
@@ -23,6 +27,8 @@ export type Bot = {
   readonly insight: Insight;
   readonly observer: SlackObserver;
   readonly catalog: Catalog;
+  /** Which runbooks are broken; default: none is. */
+  readonly files?: RunbookFiles;
   readonly clusters: readonly VaultCluster[];
   readonly match: MatchAlert;
   /** Gives the person behind a member id with the role they hold at this moment. */
@@ -31,6 +37,8 @@ export type Bot = {
   readonly forgetGroups?: () => void;
   /** Whether one person may go past a gate alone at this moment; default: nobody may. */
   readonly breakGlass?: () => boolean;
+  /** Says why runs cannot be read or written at this moment; undefined when they can. */
+  readonly whyNoRuns?: () => string | undefined;
   readonly outgoing: Outgoing;
   /** Runs works about one alert group one after another. */
   readonly inTurn: Turns;

@@ -1,25 +1,5 @@
+import type { ToldCluster } from "../diagnosis/told-cluster.ts";
 import type { Timestamp } from "../lib/clock.ts";
-
-/** What is known of a cluster without asking anybody now: what the last looks found, and when. */
-export type ClusterFacts = {
-  readonly cluster: string;
-  /** When it was looked at. */
-  readonly at: Timestamp;
-  /** `shamir`, `awskms` …; undefined while no node tells. */
-  readonly sealType: string | undefined;
-  readonly nodes: readonly NodeFacts[];
-  /** Healthy voters beyond quorum: how many more may be lost. Undefined where raft or the token to read it is missing. */
-  readonly margin: number | undefined;
-};
-
-/** A node as it was found. */
-export type NodeFacts = {
-  readonly name: string;
-  readonly state: "active" | "standby" | "no-leader" | "sealed" | "uninitialized" | "unreachable";
-  /** Key shares entered, of how many, while it is sealed by Shamir. */
-  readonly progress?: { readonly entered: number; readonly threshold: number };
-  readonly version: string | undefined;
-};
 
 /** A place where backups land, and the newest one there. */
 export type BackupFacts = {
@@ -62,8 +42,8 @@ export type DrillFacts = {
  * undefined, with the reason where there is one.
  */
 export type Insight = {
-  /** Reads a cluster's nodes now (token-free), at most once in five seconds for everybody who asks. */
-  readonly cluster: (name: string) => Promise<ClusterFacts | undefined>;
+  /** Looks at a cluster now, at most once in five seconds for everybody who asks. */
+  readonly cluster: (name: string) => Promise<ToldCluster | undefined>;
   readonly backups: () => Promise<readonly BackupFacts[]>;
   readonly leases: (cluster: string) => Promise<LeaseFacts>;
   readonly drills: () => Promise<readonly DrillFacts[]>;

@@ -18,6 +18,8 @@ export type TokenCheck = {
   readonly check: () => void;
   /** Gives who we are; where that is not known yet, waits for it for a second and a half, then undefined. */
   readonly identity: () => Promise<Identity | undefined>;
+  /** Slack's word for why it refuses the bot token; undefined when it does not. */
+  readonly refusal: () => string | undefined;
 };
 
 const LONGEST_PAUSE_MS = 60_000;
@@ -29,9 +31,12 @@ const IDENTITY_WITHIN_MS = 1500;
  */
 export function createTokenCheck(options: TokenCheckOptions): TokenCheck {
   let known: Identity | undefined;
+  let refusal: string | undefined;
   let checking: Promise<void> | undefined;
   const check = async (): Promise<void> => {
-    known = (await untilClear(options)) ?? known;
+    const told = await untilClear(options);
+    refusal = typeof told === "string" ? told : undefined;
+    if (typeof told === "object") known = told;
     checking = undefined;
   };
   const checkOnce = async (): Promise<void> => await (checking ??= check());
@@ -41,10 +46,17 @@ export function createTokenCheck(options: TokenCheckOptions): TokenCheck {
       if (known === undefined) await within(IDENTITY_WITHIN_MS, checkOnce());
       return known;
     },
+    refusal: () => refusal,
   };
 }
 
-async function untilClear({ outgoing, logger, delay, signal }: TokenCheckOptions): Promise<Identity | undefined> {
+/** Gives who we are, or the word by which Slack refuses the token; undefined when the signal ended first. */
+async function untilClear({
+  outgoing,
+  logger,
+  delay,
+  signal,
+}: TokenCheckOptions): Promise<Identity | string | undefined> {
   for (let failures = 0; !signal.aborted; failures++) {
     try {
       const identity = await outgoing.whoAmI();
@@ -54,7 +66,7 @@ async function untilClear({ outgoing, logger, delay, signal }: TokenCheckOptions
       const failure = sortSlackError(error);
       if (failure.kind === "refused") {
         logger.error("slack refuses the bot token; cards cannot be posted", { error: failure.error });
-        return undefined;
+        return failure.error;
       }
       logger.warn("cannot prove the bot token; trying again", { failures, kind: failure.kind });
       const least = failure.kind === "rate-limited" ? failure.waitMs : 0;

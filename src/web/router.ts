@@ -1,7 +1,9 @@
-import express, { type RequestHandler, type Router } from "express";
+import express, { type ErrorRequestHandler, type RequestHandler, type Router } from "express";
 import type { Clock } from "../lib/clock.ts";
-import { toFailure } from "../lib/failure.ts";
+import { FailureError, toFailure } from "../lib/failure.ts";
+import type { LeftOut } from "../lib/left-out.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
+import { whyMissing, type RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { Runbook } from "../runbook/schema.ts";
 import type { RunService } from "../runner/ports.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -9,6 +11,7 @@ import { createClusterReader, type ClusterReader } from "./cluster-reader.ts";
 import { sendPage } from "./page.ts";
 import { indexPage, type ReadRuns } from "./pages/index-page.ts";
 import { notFoundPage } from "./pages/not-found-page.ts";
+import { notNowPage } from "./pages/not-now-page.ts";
 import { runPage } from "./pages/run-page.ts";
 import { runbookPage } from "./pages/runbook-page.ts";
 import { prepareStart } from "./prepared-start.ts";
@@ -28,16 +31,31 @@ export type WebOptions = {
   readonly exportRun: (runId: string, format: ExportFormat) => Promise<string | undefined>;
   /** The current runbooks by id. */
   readonly catalog: () => ReadonlyMap<string, { readonly runbook: Runbook }>;
-  readonly clusters: readonly VaultCluster[];
+  /** Which runbooks are broken; default: none is. */
+  readonly files?: RunbookFiles;
+  /** Parts of the configuration that are wrong and left out; default: none. */
+  readonly leftOut?: () => readonly LeftOut[];
+  /** The clusters of this moment. */
+  readonly clusters: () => readonly VaultCluster[];
+  /** Looks at a cluster and says what is wrong with it. */
+  readonly look: ClusterReader;
   readonly clock: Clock;
   readonly logger?: Logger;
+  /** What of the program does not work at this moment, a sentence each; default: everything works. */
+  readonly troubles?: () => readonly string[];
 };
 
-type Web = Required<WebOptions> & { readonly readCluster: ClusterReader };
+type Web = Required<Omit<WebOptions, "files" | "leftOut">> &
+  Pick<WebOptions, "files" | "leftOut"> & { readonly readCluster: ClusterReader };
 
 /** Makes the router of the pages `/`, `/runbooks/:id`, `/runs/:id`, and of `/runs/:id.json` and `/runs/:id/export.md` and `.json`. All are GETs, and none changes anything. */
 export function createWebRouter(options: WebOptions): Router {
-  const web: Web = { logger: silentLogger, ...options, readCluster: createClusterReader(options.clock) };
+  const web: Web = {
+    logger: silentLogger,
+    troubles: () => [],
+    ...options,
+    readCluster: createClusterReader(options.look, options.clock),
+  };
   const router = express.Router();
   router.get("/", showIndex(web));
   router.get("/runbooks/:id", showRunbook(web));
@@ -45,18 +63,21 @@ export function createWebRouter(options: WebOptions): Router {
   router.get("/runs/:id/export.md", sendExport(web, "markdown"));
   router.get("/runs/:id/export.json", sendExport(web, "json"));
   router.get("/runs/:id", showRun(web));
+  router.use(answerFailure(web));
   return router;
 }
 
 function showIndex(web: Web): RequestHandler {
   return async (_request, response) => {
     const [clusters, open, finished] = await Promise.all([
-      Promise.all(web.clusters.map(web.readCluster)),
+      Promise.all(web.clusters().map(web.readCluster)),
       readRuns(web, { open: true, limit: MAX_RUNS }),
       readRuns(web, { open: false, limit: MAX_FINISHED }),
     ]);
+    const { files } = web;
     const runbooks = [...web.catalog().values()].map(({ runbook }) => runbook);
-    sendPage(response, indexPage({ clusters, open, finished, runbooks, now: web.clock.now() }));
+    const wrong = { leftOut: web.leftOut?.() ?? [], troubles: web.troubles() };
+    sendPage(response, indexPage({ ...wrong, clusters, open, finished, runbooks, files, now: web.clock.now() }));
   };
 }
 
@@ -65,11 +86,19 @@ function showRunbook(web: Web): RequestHandler<{ id: string }> {
     const catalog = web.catalog();
     const runbook = catalog.get(id)?.runbook;
     if (runbook === undefined) {
-      sendPage(response, notFoundPage({ kind: "runbook", name: id, known: [...catalog.keys()] }));
+      const why = whyMissing(id, web.files);
+      const known = [...catalog.keys()];
+      sendPage(
+        response,
+        why === undefined
+          ? notFoundPage({ kind: "runbook", name: id, known })
+          : notNowPage(why, "This runbook cannot be started"),
+      );
       return;
     }
-    const prepared = prepareStart(runbook, query, web.clusters);
-    const shown = prepared.cluster === undefined ? web.clusters : [prepared.cluster];
+    const known = web.clusters();
+    const prepared = prepareStart(runbook, query, known);
+    const shown = prepared.cluster === undefined ? known : [prepared.cluster];
     const [clusters, read] = await Promise.all([
       Promise.all(shown.map(web.readCluster)),
       readRuns(web, { open: true, limit: MAX_RUNS }),
@@ -114,6 +143,21 @@ function sendExport({ exportRun }: Web, format: ExportFormat): RequestHandler<{ 
     }
     const { type, ending } = EXPORTS[format];
     response.attachment(`${id}.${ending}`).type(type).send(text);
+  };
+}
+
+/** What is away for a while, such as the store, is no fault of the request: people read why, in words. */
+function answerFailure({ logger }: Web): ErrorRequestHandler {
+  return (error: unknown, request, response, next) => {
+    if (response.headersSent || !(error instanceof FailureError)) {
+      next(error);
+      return;
+    }
+    const { reason, message } = error;
+    logger.error("a page could not be shown", { path: request.path, reason, why: message });
+    if (request.path.endsWith(".json")) response.status(503).json({ error: message });
+    else if (request.path.endsWith(".md")) response.status(503).type("text/plain").send(`${message}\n`);
+    else sendPage(response, notNowPage(message));
   };
 }
 

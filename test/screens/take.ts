@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { chromium, type Browser } from "playwright-core";
-import { packageRoot } from "../../src/app/package-files.ts";
+import { packageRoot } from "../../src/package/files.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import type { StandInMessage } from "../../src/sandbox/slack/workspace.ts";
 import { ACTIONS } from "../../src/slack/ids.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { REFUSALS } from "../../src/engine/decision.ts";
+import { REFUSALS } from "../../src/engine/refusals.ts";
 import type { RunAnswer } from "../../src/runner/ports.ts";
 import { countRefusals } from "../../src/slack/count-refusals.ts";
 import type { SlackRefusal } from "../../src/slack/observer.ts";

@@ -3,6 +3,7 @@ import type { RunEvent } from "../../src/engine/events.ts";
 import { replay } from "../../src/engine/evolve.ts";
 import { summarize } from "../../src/runner/summarize.ts";
 import type { Clock } from "../../src/lib/clock.ts";
+import { alertGroupId } from "../../src/store/alert-group-id.ts";
 import { alertSubject, runSubject } from "../../src/store/subject.ts";
 import type {
   AlertGroup,
@@ -115,7 +116,9 @@ export function memoryAlerts(noting?: Noting): AlertStore & { readonly all: Map<
       await noting?.outbox.note(alertSubject(group.key), noting.clock.now());
     },
     get: async (key) => await Promise.resolve(all.get(key)),
+    find: async (id) => await Promise.resolve([...all.values()].find(({ key }) => alertGroupId(key) === id)),
     list: async () => await Promise.resolve([...all.values()]),
+    firing: async () => await Promise.resolve([...all.values()].filter(({ status }) => status === "firing")),
   };
 }
 

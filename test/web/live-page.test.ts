@@ -5,7 +5,7 @@ import type { LoadedRun } from "../../src/runner/ports.ts";
 import { createWebRouter } from "../../src/web/router.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { describeWith } from "../support/real.ts";
-import { fakeCluster } from "./fake-cluster.ts";
+import { fakeCluster, lookAt } from "./fake-cluster.ts";
 import { atGate, loaded, lostPeer, manual, NIGHT, resolved, shownRuns } from "./runs.ts";
 
 /** Chromium looks for its maker's hosts unless it is told not to. */
@@ -53,7 +53,8 @@ describeWith(["chromium"], "a run's page in a browser", () => {
       },
       exportRun: async () => undefined,
       catalog: () => new Map([[lostPeer.id, { runbook: lostPeer }]]),
-      clusters: [fakeCluster("prod", {})],
+      clusters: () => [fakeCluster("prod", [])],
+      look: lookAt,
       clock: { now: () => NIGHT + 120_000 },
     });
     return await startHttpServer({ listen, routers: [router] });

@@ -5,7 +5,8 @@ import { startHttpServer, type HttpServer } from "../../src/http/server.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import type { Runbook } from "../../src/runbook/schema.ts";
 import { createWebRouter, type WebOptions } from "../../src/web/router.ts";
-import { fakeCluster } from "./fake-cluster.ts";
+import { IS_SEALED, SEALED, toldProblem } from "../slack/told.ts";
+import { fakeCluster, lookAt } from "./fake-cluster.ts";
 import {
   asking,
   atGate,
@@ -26,20 +27,14 @@ afterEach(async () => {
   await Promise.all(servers.splice(0).map(async (server) => await server.close()));
 });
 
-const prod = () =>
-  fakeCluster("prod", {
-    "vault-0": { health: { standby: false } },
-    "vault-1": {},
-    "vault-2": { health: "unreachable", seal: "unreachable" },
-  });
-
 async function start(changes: Partial<WebOptions> & { runbook?: Runbook } = {}) {
   const runbook = changes.runbook ?? lostPeer;
   const router = createWebRouter({
     runs: shownRuns(),
     exportRun: async () => undefined,
     catalog: () => new Map([[runbook.id, { runbook }]]),
-    clusters: [prod(), fakeCluster("staging", { "stage-0": {} })],
+    clusters: () => [fakeCluster("prod", ["vault-0", "vault-1", "vault-2"]), fakeCluster("staging", ["stage-0"])],
+    look: lookAt,
     clock: { now: () => NIGHT + 120_000 },
     ...changes,
   });
@@ -68,9 +63,11 @@ describe("the overview", () => {
     const { status, html } = await get("/");
     const text = seen(html);
     expect(status).toBe(200);
-    expect(text).toContain("2 of 3 nodes are unsealed; vault-0 is active.");
-    expect(text).toContain("vault-2 unreachable cannot read vault-2: unreachable; look at it");
-    expect(text).toContain("No node is active. 1 of 1 nodes are unsealed");
+    expect(text).toContain(`Cluster prod NOT well ${IS_SEALED} 1 of 3 key shares entered, for 5m Start the runbook.`);
+    expect(html).toContain('href="/runbooks/sealed-node?cluster=prod&amp;node=vault-2"');
+    expect(text).toContain("Not now: restart, because vault-2 would come back sealed");
+    expect(text).toContain("vault-2 sealed seal shamir: 1 of 3 key shares entered https://vault-2:8200");
+    expect(text).toContain("Cluster staging well vault-0 active");
     expect(text).toMatch(/Open runs waiting A node is lost for good prod · vault-2 · R1 · started 2m ago by Alice/u);
     expect(text).toContain("next: 1 more approver, not Alice, after Bob");
     expect(text).toMatch(/Finished runs resolved A node is lost for good/u);
@@ -89,13 +86,34 @@ describe("the overview", () => {
     const { get } = await start({ runs: { get: fail, list: fail } });
     const text = seen((await get("/")).html);
     expect(text).toContain("The runs cannot be read: cannot list runs: the disk is full");
-    expect(text).toContain("vault-0 is active.");
+    expect(text).toContain(IS_SEALED);
   });
 
-  it("says that two nodes call themselves active", async () => {
-    const both = fakeCluster("prod", { a: { health: { standby: false } }, b: { health: { standby: false } } });
-    const { get } = await start({ clusters: [both] });
-    expect(seen((await get("/")).html)).toContain("a and b both call themselves active: an election, or a split.");
+  it("names broken runbooks with the place to correct, beside the good ones", async () => {
+    const findings = [
+      { file: "own.yaml", line: 7, column: 1, rule: "yaml-syntax", message: "it ends in the <b>middle" },
+    ];
+    const broken = () => [{ id: "own", file: "own.yaml", alerts: [], findings }];
+    const { get } = await start({ files: { broken, isLoaded: () => true } });
+    const text = seen((await get("/")).html);
+    expect(text).toContain("own broken own.yaml:7:1: it ends in the <b>middle (yaml-syntax)");
+    expect(text).toContain("lost-peer for VaultQuorumAtRisk");
+    const { status, html } = await get("/runbooks/own?cluster=prod");
+    expect(status).toBe(503);
+    expect(seen(html)).toContain("the runbook own cannot be started until this is corrected: own.yaml:7:1:");
+  });
+
+  it("does not say that there are no runbooks before they were read", async () => {
+    const files = { broken: () => [], isLoaded: () => false };
+    const { get } = await start({ catalog: () => new Map(), files });
+    expect(seen((await get("/")).html)).toContain("Runbooks They are not read yet.");
+    expect(seen((await get("/runbooks/lost-peer")).html)).toContain("the runbooks are not read yet");
+  });
+
+  it("says of a cluster what cannot be said", async () => {
+    const unknown = ["not known: leader-writes-nothing, because no token is configured"];
+    const { get } = await start({ look: async () => ({ ...SEALED, unknown }) });
+    expect(seen((await get("/")).html)).toContain(`${unknown[0]} vault-0 active`);
   });
 });
 
@@ -109,7 +127,7 @@ describe("a runbook's page", () => {
     expect(status).toBe(200);
     for (const part of [
       "A voter does not take part. raft counts it nobody hears of it Impact Nothing fails yet .",
-      "Cluster prod now 2 of 3 nodes are unsealed",
+      `Cluster prod now NOT well ${IS_SEALED}`,
       "/vault runbook lost-peer cluster=prod node=vault-2",
       "sealwatch run lost-peer cluster=prod node=vault-2",
       "Done when Raft's configuration does not list the node any more.",
@@ -426,7 +444,7 @@ describe("every page", () => {
     expect(policy).toMatch(
       /default-src 'none'; style-src 'sha256-[^']+'; script-src 'sha256-[^']+'; connect-src 'self'/u,
     );
-    expect(html).not.toMatch(/https?:\/\/(?!vault-\d\.example|stage-\d\.example)/u);
+    expect(html).not.toMatch(/https?:\/\/(?!vault-\d:8200)/u);
     expect(html).not.toMatch(/ (?:style|on\w+)=/u);
   });
 
@@ -457,6 +475,13 @@ describe("every page", () => {
         const { get } = await start({
           runs: shownRuns(loaded(hostile(text))),
           runbook: { ...lostPeer, meaning: text, title: text },
+          look: async () => ({
+            ...SEALED,
+            cluster: text,
+            notNow: text,
+            unknown: [text],
+            problems: [toldProblem(text, { detail: text, helps: text })],
+          }),
         });
         const query = `cluster=${encodeURIComponent(text)}`;
         for (const path of ["/", `/runbooks/lost-peer?${query}`, "/runs/R1", `/runs/${encodeURIComponent(text)}`]) {

@@ -2,12 +2,12 @@ import { covers } from "../../access/person.ts";
 import type { AlertGroup } from "../../runner/ports.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { Bot } from "../bot.ts";
-import { findGroup } from "../find-group.ts";
 import { openForm } from "../modals/open-form.ts";
 import { startRunModal, type StartRunForm } from "../modals/start-run.ts";
 import { openStartForm } from "../open-start-form.ts";
 import { missingInputs, withDefaults, type Inputs } from "../run-inputs.ts";
 import { openAlready, startedWords, startRun } from "../start-run.ts";
+import { offeredRunbooks } from "./offered-runbooks.ts";
 import { refusalOf, type ButtonHandler, type Click } from "./button.ts";
 
 /** Opens the runbook that answers an alert, with inputs from its labels; asks for those that the labels do not give. */
@@ -51,19 +51,24 @@ type Offer = {
 /** Reads what a button's value names, `alert:<group>` or `alert:<group>:<runbook>`, or says (mrkdwn) why there is nothing to start. */
 async function findOffer(bot: Bot, value: string): Promise<Offer | string> {
   const [, groupId = "", other] = value.split(":");
-  const group = await findGroup(bot, groupId);
+  const group = await bot.alerts.find(groupId);
   if (group?.status !== "firing") bot.observer.refused(group === undefined ? "unknown_action" : "stale");
   if (group === undefined) return "This alert is not known any more. `/vault runbook` lists what can be started.";
   if (group.status === "resolved") return "This alert is resolved. `/vault runbook` starts a runbook all the same.";
   const matched = bot.match(group);
   const found = bot.catalog().get(other ?? matched?.runbook ?? "");
-  if (found === undefined) return "No runbook answers this alert. `/vault runbook` lists what can be started.";
+  if (found === undefined) return whyNone(bot, group);
   const { runbook } = found;
   const running = await openAlready(bot, group.key, runbook.id);
   if (running !== undefined) return running;
   const given = Object.entries(matched?.inputs ?? {}).filter(([name]) => Object.hasOwn(runbook.inputs, name));
   const inputs = withDefaults(runbook, Object.fromEntries(given), bot.clusters);
   return { group, runbook, digest: found.digest, inputs };
+}
+
+function whyNone(bot: Bot, group: AlertGroup): string {
+  const { broken } = offeredRunbooks(bot, group);
+  return broken ?? "No runbook answers this alert. `/vault runbook` lists what can be started.";
 }
 
 function formOf({ clusters }: Bot, { value, place }: Click, { runbook, digest, inputs }: Offer): StartRunForm {

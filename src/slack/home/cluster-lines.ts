@@ -1,52 +1,20 @@
-import { bold, code, line } from "../render/mrkdwn.ts";
-import type { ClusterFacts, NodeFacts } from "../insight.ts";
+import { bold, code } from "../render/mrkdwn.ts";
+import { clusterState, problemLine } from "../render/cluster-words.ts";
 import type { HomeState } from "./home-state.ts";
 
-/** More nodes than this are counted. */
-const NAMED = 3;
-
-/** Writes a line for each cluster: first those that are not well. */
+/** Writes a line for each cluster, and one for its worst problem: first those that are not well. */
 export function clusterLines(clusters: HomeState["clusters"]): readonly string[] {
-  const lines = clusters.map(({ name, facts }) => ({ isWell: facts !== undefined && isWell(facts), name, facts }));
-  return [...lines.filter(({ isWell: well }) => !well), ...lines.filter(({ isWell: well }) => well)].map(
-    ({ isWell: well, name, facts }) =>
-      facts === undefined
-        ? `:grey_question: ${bold(name)} nothing is known of it now`
-        : `${well ? ":white_check_mark:" : ":warning:"} ${bold(name)} ${wordsOf(facts)}`,
-  );
-}
-
-function isWell({ nodes, margin }: ClusterFacts): boolean {
-  const leaders = nodes.filter(({ state }) => state === "active").length;
-  return leaders === 1 && nodes.every(serves) && (margin === undefined || margin > 0);
-}
-
-function serves({ state }: NodeFacts): boolean {
-  return state === "active" || state === "standby";
-}
-
-function wordsOf({ nodes, sealType, margin }: ClusterFacts): string {
-  const leaders = nodes.filter(({ state }) => state === "active");
-  const serving = nodes.filter(serves).length;
-  const leader =
-    leaders.length === 1
-      ? `${code(leaders[0]?.name ?? "")} leads`
-      : leaders.length === 0
-        ? "*no leader*"
-        : "*two nodes call themselves leader*";
-  const broken = nodes.filter((node) => !serves(node));
-  const named = broken.slice(0, NAMED).map(({ name, state }) => `${code(name)} ${state}`);
-  return [
-    `${serving} of ${nodes.length} serve`,
-    leader,
-    ...named,
-    ...(broken.length > NAMED ? [`${broken.length - NAMED} more are not well`] : []),
-    ...(sealType === undefined ? [] : [line(sealType, 40)]),
-    ...(margin === undefined ? [] : [marginWords(margin)]),
-  ].join(" · ");
-}
-
-function marginWords(margin: number): string {
-  if (margin < 0) return "*quorum is lost*";
-  return margin === 0 ? "*1 more loss stops it*" : `${margin} more may be lost`;
+  const isWell = ({ told }: HomeState["clusters"][number]): boolean =>
+    told?.serves === true && told.problems.length === 0;
+  return [...clusters.filter((each) => !isWell(each)), ...clusters.filter(isWell)].map(({ name, told }) => {
+    if (told === undefined) return `:grey_question: ${bold(name)} nothing is known of it now`;
+    const [worst, ...others] = told.problems;
+    const leader = told.nodes.find(({ state }) => state === "active");
+    return [
+      `${bold(name)} ${clusterState(told)}${leader === undefined ? "" : ` · ${code(leader.name, 80)} leads`}`,
+      ...(worst === undefined
+        ? []
+        : [`${problemLine(worst)}${others.length > 0 ? ` · and ${others.length} more` : ""}`]),
+    ].join("\n");
+  });
 }

@@ -1,8 +1,9 @@
 import type { OpenRun } from "../../engine/run.ts";
+import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
 import type { ListedRun } from "../../runner/ports.ts";
 import type { Bot } from "../bot.ts";
 import { KEYS } from "../ids.ts";
-import type { BackupFacts, ClusterFacts, DrillFacts } from "../insight.ts";
+import type { BackupFacts, DrillFacts } from "../insight.ts";
 
 /** A run that waits for people, with the addresses of its messages. */
 export type WaitingRun = {
@@ -18,7 +19,7 @@ export type HomeState = {
   readonly open: readonly ListedRun[];
   /** Those of them that wait for people: at gates first, and the oldest of each first. */
   readonly waiting: readonly WaitingRun[];
-  readonly clusters: readonly { readonly name: string; readonly facts: ClusterFacts | undefined }[];
+  readonly clusters: readonly { readonly name: string; readonly told: ToldCluster | undefined }[];
   readonly backups: readonly BackupFacts[];
   readonly drills: readonly DrillFacts[];
 };
@@ -37,7 +38,7 @@ export async function readHomeState(reader: HomeReader): Promise<HomeState> {
   const { runs, insight, clusters } = reader;
   const [open, facts, backups, drills] = await Promise.all([
     runs.summaries({ open: true, limit: OPEN_RUNS }),
-    Promise.all(clusters.map(async ({ name }) => ({ name, facts: await insight.cluster(name) }))),
+    Promise.all(clusters.map(async ({ name }) => ({ name, told: await insight.cluster(name) }))),
     insight.backups(),
     insight.drills(),
   ]);

@@ -64,7 +64,7 @@ export async function answered<T>(
   } catch (error) {
     if (error instanceof ReplayedError) throw error;
     bot.logger.error("cannot answer a slack interaction", { what, error: redact(toFailure(error).message) });
-    return failed(FAILED);
+    return failed(bot.whyNoRuns?.() ?? FAILED);
   }
 }
 

@@ -23,7 +23,7 @@ const FAILED =
  * Slack showed neither.
  */
 export async function openForm(
-  bot: Pick<Bot, "outgoing" | "logger">,
+  bot: Pick<Bot, "outgoing" | "logger" | "whyNoRuns">,
   { triggerId, title }: FormToOpen,
   draw: DrawForm,
 ): Promise<string | undefined> {
@@ -48,11 +48,11 @@ export async function openForm(
   }
 }
 
-async function drawn({ logger }: Pick<Bot, "logger">, draw: DrawForm): Promise<types.ModalView | string> {
+async function drawn(bot: Pick<Bot, "logger" | "whyNoRuns">, draw: DrawForm): Promise<types.ModalView | string> {
   try {
     return await draw();
   } catch (error) {
-    return failed({ logger }, "cannot draw a form for slack", error, FAILED);
+    return failed(bot, "cannot draw a form for slack", error, bot.whyNoRuns?.() ?? FAILED);
   }
 }
 

@@ -5,7 +5,6 @@ import type { Runbook } from "../../runbook/schema.ts";
 import type { RunAnswer } from "../../runner/ports.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { Bot } from "../bot.ts";
-import { findGroup } from "../find-group.ts";
 import { BLOCKS } from "../ids.ts";
 import type { Inputs } from "../run-inputs.ts";
 import { secretRefusal } from "../secret-refusal.ts";
@@ -87,6 +86,6 @@ function namesFor(type: string, { runbook, inputs }: Given, clusters: readonly V
 }
 
 async function originOf(bot: Bot, alert: string): Promise<{ surface: "slack"; alertGroup?: string }> {
-  const group = alert === "" ? undefined : await findGroup(bot, alert.replace(/^alert:/u, ""));
+  const group = alert === "" ? undefined : await bot.alerts.find(alert.replace(/^alert:/u, ""));
   return group === undefined ? { surface: "slack" } : { surface: "slack", alertGroup: group.key };
 }

@@ -1,7 +1,7 @@
 import type { SentMessage } from "../../runner/ports.ts";
 import type { Content, Wanted } from "../render/content.ts";
 import { closedDigest, CLOSED_UNSEEN, digestOf, partial } from "./digest.ts";
-import { givenUp, isInsteadOf } from "./ledger.ts";
+import { isInsteadOf } from "./ledger.ts";
 import { lookUp } from "./look-up.ts";
 import { refusalOf } from "./refusals.ts";
 import type { Sender, Thread } from "./sender.ts";
@@ -34,8 +34,7 @@ export async function edit(sender: Sender, { record, wanted, thread }: Editing):
     logger.warn("a message in slack can be edited no more; another is posted", { key: record.key, refusal });
     // What never changes was read: it only lacks a picture.
     if (wanted.mode === "once") return await ledger.remember({ ...record, digest }, undefined);
-    await ledger.remember(givenUp(record), undefined);
-    ledger.absent.add(record.key);
+    await ledger.giveUp(record);
   }
 }
 
@@ -55,14 +54,14 @@ export async function close(sender: Sender, closing: Closing): Promise<void> {
   } catch (error) {
     const refusal = refusalOf(error);
     if (refusal === "gone") await ledger.remember({ ...record, digest: CLOSED_UNSEEN }, undefined);
-    else if (refusal === "final") await ledger.remember(givenUp(record), undefined);
+    else if (refusal === "final") await ledger.giveUp(record);
     else throw error;
   }
 }
 
 async function closeUnseen(sender: Sender, { record, content, thread }: Closing): Promise<void> {
   const { outgoing, ledger } = sender;
-  const ts = (await lookUp(sender, [record], thread)).get(record.key);
+  const ts = (await lookUp(sender, [record], thread.place)).get(record.key);
   const replaces = isInsteadOf(record);
   if (ts !== undefined)
     return await ledger.remember({ ...record, ts, digest: replaces ? CLOSED_UNSEEN : "found" }, undefined);

@@ -1,4 +1,6 @@
+import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { MessageStore, SentMessage } from "../../runner/ports.ts";
+import type { Place } from "../outgoing.ts";
 import type { Content } from "../render/content.ts";
 import type { Recent } from "./recent.ts";
 
@@ -9,58 +11,77 @@ export type Records = ReadonlyMap<string, SentMessage>;
 export type Ledger = {
   /** Reads what is known of the messages whose keys begin so; writes before what the store could not take. Throws while the store fails. */
   readonly records: (prefix: string) => Promise<Records>;
-  /** Says in the store that a message may be in Slack from now on; throws when the store cannot take it, and then nothing may be posted. */
-  readonly begin: (key: string, channel: string, old: SentMessage | undefined) => Promise<void>;
+  /** Reads what is known of one message at this moment: what a plan read may be old. */
+  readonly get: (key: string) => Promise<SentMessage | undefined>;
+  /** Says in the store where a message may be in Slack from now on; throws when the store cannot take it, and then nothing may be posted. */
+  readonly begin: (key: string, place: Place, old: SentMessage | undefined) => Promise<void>;
   /** Remembers a message at once, then stores it: if the store fails, this process still does not post twice. */
   readonly remember: (message: SentMessage, content: Content | undefined) => Promise<void>;
+  /** Notes that a message is gone or can be edited no more, so that another is posted. Does nothing when another is there by now. */
+  readonly giveUp: (message: SentMessage) => Promise<void>;
   /** Keys that are not in Slack for certain, although the store does not say so: Slack refused them. */
   readonly absent: Set<string>;
   /** Keys that are on their way to Slack at this moment. */
   readonly posting: Set<string>;
 };
 
-/** How a record without a ts says that an old message was given up, and which. */
-const INSTEAD_OF = "instead-of:";
+/** How the digest of a record without a ts begins when an old message was given up: with that message's ts. */
+const INSTEAD_OF = /^instead-of:(?<ts>[\d.]*)/u;
+/** How it ends when a post may have been made: since when, and in which thread. */
+const POSTED = /posted-since:(?<since>\d+) in:(?<threadTs>[\d.]*)$/u;
 
 /** Makes a ledger over a store. */
-export function createLedger(messages: MessageStore, recent: Recent): Ledger {
+export function createLedger(messages: MessageStore, recent: Recent, clock: Clock): Ledger {
   const unstored = new Map<string, SentMessage>();
   const absent = new Set<string>();
   const store = async (message: SentMessage): Promise<void> => {
     await messages.put(message);
     if (unstored.get(message.key) === message) unstored.delete(message.key);
   };
+  const get = async (key: string): Promise<SentMessage | undefined> => unstored.get(key) ?? (await messages.get(key));
+  const remember = async (message: SentMessage, content: Content | undefined): Promise<void> => {
+    unstored.set(message.key, message);
+    if (message.ts !== undefined) absent.delete(message.key);
+    recent.note(message.key, content);
+    await store(message);
+  };
   return {
     records: async (prefix) => {
       for (const message of unstored.values()) await store(message);
       return new Map((await messages.list(prefix)).map((message) => [message.key, message]));
     },
-    begin: async (key, channel, old) => {
-      if (old !== undefined && old.ts === undefined && old.channel === channel) return;
-      await messages.put({ key, channel, ts: undefined, digest: "" });
+    get,
+    begin: async (key, { channel, threadTs }, old) => {
+      const [insteadOf] = INSTEAD_OF.exec(old?.digest ?? "") ?? [];
+      const posted = `posted-since:${clock.now()} in:${threadTs ?? ""}`;
+      const digest = insteadOf === undefined ? posted : `${insteadOf} ${posted}`;
+      await messages.put({ key, channel, ts: undefined, digest });
     },
     absent,
     posting: new Set(),
-    remember: async (message, content) => {
-      unstored.set(message.key, message);
-      if (message.ts !== undefined) absent.delete(message.key);
-      recent.note(message.key, content);
-      await store(message);
+    remember,
+    giveUp: async (message) => {
+      if ((await get(message.key))?.ts !== message.ts) return;
+      absent.add(message.key);
+      await remember({ ...message, ts: undefined, digest: `instead-of:${message.ts ?? ""}` }, undefined);
     },
   };
 }
 
-/** Gives the record of a message that can be edited no more: another takes its place. */
-export function givenUp(old: SentMessage): SentMessage {
-  return { ...old, ts: undefined, digest: `${INSTEAD_OF}${old.ts ?? ""}` };
-}
-
 /** Tells whether a record stands for a message that was given up. */
 export function isInsteadOf({ ts, digest }: SentMessage): boolean {
-  return ts === undefined && digest.startsWith(INSTEAD_OF);
+  return ts === undefined && INSTEAD_OF.test(digest);
 }
 
 /** Tells whether a message that was found in Slack is the one that was given up, or older. */
-export function isGivenUp(record: SentMessage, ts: string): boolean {
-  return record.digest.startsWith(INSTEAD_OF) && ts <= record.digest.slice(INSTEAD_OF.length);
+export function isGivenUp({ digest }: SentMessage, ts: string): boolean {
+  const old = INSTEAD_OF.exec(digest)?.groups?.["ts"];
+  return old !== undefined && ts <= old;
+}
+
+/** Tells where a message may be in Slack that was posted without an answer, and since when; undefined when its record does not say so. */
+export function postedIn({ channel, digest }: SentMessage): { place: Place; since: Timestamp } | undefined {
+  const { since, threadTs } = POSTED.exec(digest)?.groups ?? {};
+  if (since === undefined) return undefined;
+  return { place: { channel, threadTs: threadTs === "" ? undefined : threadTs }, since: Number(since) };
 }

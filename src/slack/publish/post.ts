@@ -2,7 +2,6 @@ import type { SentMessage } from "../../runner/ports.ts";
 import type { Wanted } from "../render/content.ts";
 import { sortSlackError } from "../slack-error.ts";
 import { digestOf, partial } from "./digest.ts";
-import type { Records } from "./ledger.ts";
 import { lookUp } from "./look-up.ts";
 import { merged } from "./merge.ts";
 import { refusalOf } from "./refusals.ts";
@@ -10,19 +9,21 @@ import type { Sender, Thread } from "./sender.ts";
 import { sendFitting, type SentForm } from "./send-fitting.ts";
 
 /** Messages that go out as one post. */
-export type Posting = { readonly batch: readonly Wanted[]; readonly thread: Thread; readonly records: Records };
+export type Posting = { readonly batch: readonly Wanted[]; readonly thread: Thread };
 
 /**
- * Posts messages that are missing. The store hears of it before; what it heard of and may be in Slack already is looked up first. Throws what
- * the Web API client throws.
+ * Posts messages that are missing. The store hears of it before; what it heard of and may be in Slack already is looked up first. Does nothing
+ * when one of them was posted since they were planned: the plans of several subjects may have it. Throws what the Web API client throws.
  */
 export async function post(sender: Sender, posting: Posting): Promise<void> {
   const { ledger } = sender;
-  const { batch, thread, records } = posting;
-  if (await findSome(sender, posting)) return;
+  const { batch, thread } = posting;
+  const known = await Promise.all(batch.map(async ({ key }) => await ledger.get(key)));
+  if (known.some((record) => record?.ts !== undefined)) return;
+  if (await findSome(sender, posting, known)) return;
   for (const { key } of batch) ledger.posting.add(key);
   try {
-    for (const { key } of batch) await ledger.begin(key, thread.place.channel, records.get(key));
+    for (const [index, { key }] of batch.entries()) await ledger.begin(key, thread.place, known[index]);
     // What was certain of the attempt before is not of this one.
     for (const { key } of batch) ledger.absent.delete(key);
     const sent = await attempt(sender, posting);
@@ -51,18 +52,21 @@ async function rememberAll(
 }
 
 /** Says whether some of the messages were in Slack after all: then what is missing is planned anew. */
-async function findSome(sender: Sender, { batch, thread, records }: Posting): Promise<boolean> {
+async function findSome(
+  sender: Sender,
+  { batch, thread }: Posting,
+  known: readonly (SentMessage | undefined)[],
+): Promise<boolean> {
   const { ledger } = sender;
-  const doubtful = batch
-    .map(({ key }) => records.get(key))
-    .filter((record): record is SentMessage => record !== undefined && !ledger.absent.has(record.key));
-  const found = await lookUp(sender, doubtful, thread);
-  for (const wanted of batch) {
-    const ts = found.get(wanted.key);
+  const doubtful = known.filter((record) => record !== undefined).filter(({ key }) => !ledger.absent.has(key));
+  const found = await lookUp(sender, doubtful, thread.place);
+  for (const record of doubtful) {
+    const ts = found.get(record.key);
     if (ts === undefined) continue;
     // What it says is not known, unless it never changes: then it is edited next.
-    const digest = wanted.mode === "once" ? await digestOf(wanted) : "found";
-    await ledger.remember({ key: wanted.key, channel: thread.place.channel, ts, digest }, undefined);
+    const wanted = batch.find(({ key }) => key === record.key);
+    const digest = wanted?.mode === "once" ? await digestOf(wanted) : "found";
+    await ledger.remember({ ...record, ts, digest }, undefined);
   }
   return found.size > 0;
 }
@@ -83,8 +87,7 @@ async function attempt(sender: Sender, { batch, thread }: Posting): Promise<Sent
     if (sortSlackError(error).kind !== "uncertain") for (const key of keys) ledger.absent.add(key);
     if (refusalOf(error) !== "no-thread" || root === undefined) throw error;
     logger.warn("a thread is gone from slack; its first message is posted again", { key: root.key });
-    await ledger.remember({ ...root, ts: undefined, digest: "" }, undefined);
-    ledger.absent.add(root.key);
+    await ledger.giveUp(root);
     return undefined;
   }
 }

@@ -31,9 +31,10 @@ export type SenderLockOptions = {
 /** Serves term after term until the signal ends; then the lock is given back at once. */
 export async function serveTerms(options: SenderLockOptions): Promise<void> {
   const { signal, timers, serve, onOther } = options;
+  const ask = createAsking(options);
   while (!signal.aborted) {
     const watched = watchTime(options.lock);
-    const kept = await tryToHold(options, watched.lock);
+    const kept = await ask(watched.lock);
     if (kept === undefined) {
       onOther();
       await wait(ASK_MS, timers, signal);
@@ -58,13 +59,25 @@ async function tried({ logger }: SenderLockOptions, term: Promise<void>): Promis
   }
 }
 
-async function tryToHold({ clock, timers, logger }: SenderLockOptions, lock: TimedLock): Promise<KeptLock | undefined> {
-  try {
-    return await holdLock({ lock, name: NAME, clock, timers, ttlMs: TTL_MS });
-  } catch (error) {
-    logger.warn("cannot ask who sends to slack; trying again", { error: toFailure(error).message });
-    return undefined;
-  }
+/** A store that is away for hours is asked every second, and complained of once. */
+function createAsking({
+  clock,
+  timers,
+  logger,
+}: SenderLockOptions): (lock: TimedLock) => Promise<KeptLock | undefined> {
+  let complaint: string | undefined;
+  return async (lock) => {
+    try {
+      const kept = await holdLock({ lock, name: NAME, clock, timers, ttlMs: TTL_MS });
+      complaint = undefined;
+      return kept;
+    } catch (error) {
+      const { message } = toFailure(error);
+      if (message !== complaint) logger.warn("cannot ask who sends to slack; trying again", { error: message });
+      complaint = message;
+      return undefined;
+    }
+  };
 }
 
 async function giveBack({ logger }: SenderLockOptions, kept: KeptLock): Promise<void> {

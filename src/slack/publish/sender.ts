@@ -1,4 +1,3 @@
-import type { Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { SentMessage } from "../../runner/ports.ts";
 import type { Attachments } from "../attachments/attachments.ts";
@@ -22,6 +21,4 @@ export type Thread = {
   readonly place: Place;
   /** The message that the thread hangs on; undefined in the channel. */
   readonly root: SentMessage | undefined;
-  /** Unix milliseconds before which nothing of it can have been posted. */
-  readonly since: Timestamp;
 };

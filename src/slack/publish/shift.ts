@@ -28,7 +28,7 @@ export function createShift(options: PublisherOptions, onQuiet: () => void): Shi
   return {
     serve: async ({ signal, isOurs }) => {
       const recent = createRecent(options.clock);
-      const ledger = createLedger(options.messages, recent);
+      const ledger = createLedger(options.messages, recent, options.clock);
       const sender = { ...options, attachments: options.attachments, recent, ledger, isOurs };
       const planOf = createPlanner({ ...options, drawing, sender, groups });
       dispatcher = createDispatcher({ ...options, planOf, lanes, probe, onQuiet, signal });

@@ -29,6 +29,8 @@ export type AlertCard = {
   readonly runbook: OfferedRunbook | undefined;
   /** Others that list the alert too. */
   readonly others?: readonly OfferedRunbook[];
+  /** Why the runbook that should answer cannot be started (mrkdwn); undefined: it can, or there is none. */
+  readonly broken?: string | undefined;
   /** Runs of this group, newest first. */
   readonly runs: readonly AnyRun[];
   readonly externalUrl: string;
@@ -47,8 +49,11 @@ export function alertCard(card: AlertCard): Content {
     context(
       nobody ? ":zzz: nobody is on it yet" : undefined,
       ...links(card),
-      card.runbook === undefined ? "no runbook answers this alert; see `/vault runbook`" : undefined,
+      card.runbook === undefined && card.broken === undefined
+        ? "no runbook answers this alert; see `/vault runbook`"
+        : undefined,
     ),
+    ...(resolved || card.broken === undefined ? [] : [section(`:warning: ${card.broken}`)]),
     ...(resolved || card.runbook === undefined ? [] : openButtons(card, card.runbook)),
   ];
   return { text: `${resolved ? "Resolved" : "Firing"}: ${line(alertNames(group))} ${where(group)}`, blocks };

@@ -1,35 +1,51 @@
-import type { ClusterFacts, NodeFacts } from "../insight.ts";
-import { code, line } from "./mrkdwn.ts";
+import type { ToldCluster, ToldNode, ToldProblem } from "../../diagnosis/told-cluster.ts";
+import { bold, line } from "./mrkdwn.ts";
 
+const SHOWN_PROBLEMS = 3;
 const SHOWN_NODES = 7;
+const LONGEST = 350;
 
-/** Says how a cluster stands, in one or two lines: its seal, how many more nodes may be lost, and each node that matters. */
-export function clusterWords({ sealType, margin, nodes }: ClusterFacts): string {
-  const seal = sealType === undefined ? undefined : `seal ${code(sealType, 40)}`;
-  const first = [seal, marginWords(margin)].filter((part) => part !== undefined).join(" · ");
-  const shown = nodes.toSorted((left, right) => weight(right) - weight(left)).slice(0, SHOWN_NODES);
-  const more = nodes.length > shown.length ? [`and ${nodes.length - shown.length} more`] : [];
-  const second = [...shown.map(nodeWords), ...more].join(", ");
-  return [first, second].filter((text) => text !== "").join("\n");
+/** Shows at a glance how a cluster is, in the words that the terminal and the web page use. */
+export function clusterState({ state, serves, problems }: Pick<ToldCluster, "state" | "serves" | "problems">): string {
+  if (!serves) return `:rotating_light: ${bold(state)}`;
+  return `${problems.length === 0 ? ":white_check_mark:" : ":warning:"} ${line(state)}`;
 }
 
-/** Says how many more voters may be lost; undefined where nobody can tell. */
-export function marginWords(margin: number | undefined): string | undefined {
-  if (margin === undefined) return undefined;
-  if (margin < 0) return ":rotating_light: *quorum is lost*";
-  if (margin === 0) return ":warning: *one more loss stops the cluster*";
-  return margin === 1 ? "one node may still be lost" : `${margin} nodes may still be lost`;
+/** A problem's sentence. What else a look saw is left out where a message stays and is edited: numbers change all the time. */
+export function problemLine({ severity, says, detail }: ToldProblem, withDetail = false): string {
+  const sign = severity === "critical" ? ":rotating_light:" : ":warning:";
+  return `${sign} ${line(withDetail && detail !== undefined ? `${says} (${detail})` : says, LONGEST)}`;
+}
+
+/** Says how a cluster stands: what is wrong, and each node that matters. */
+export function clusterWords(told: ToldCluster): string {
+  const { problems, nodes } = told;
+  const left = problems.length - SHOWN_PROBLEMS;
+  const shown = nodes.toSorted((first, second) => weight(second) - weight(first)).slice(0, SHOWN_NODES);
+  const more = nodes.length > shown.length ? [`and ${nodes.length - shown.length} more`] : [];
+  return [
+    clusterState(told),
+    ...problems.slice(0, SHOWN_PROBLEMS).map((problem) => problemLine(problem)),
+    ...(left > 0 ? [`and ${left} more`] : []),
+    [...shown.map(nodeWords), ...more].join(", "),
+  ]
+    .filter((text) => text !== "")
+    .join("\n");
+}
+
+/** Tells whether a node serves or could take over. */
+export function isServing({ state }: Pick<ToldNode, "state">): boolean {
+  return state === "active" || state === "standby";
 }
 
 /** What is wrong comes first. */
-function weight({ state }: NodeFacts): number {
+function weight({ state }: ToldNode): number {
   if (state === "active") return 1;
   return state === "standby" ? 0 : 2;
 }
 
-function nodeWords({ name, state, progress }: NodeFacts): string {
-  const shares = progress === undefined ? "" : ` (${progress.entered} of ${progress.threshold} key shares entered)`;
-  const bad = weight({ name, state, version: undefined }) === 2;
-  const words = state === "no-leader" ? "without a leader" : state;
-  return `${line(name, 60)} ${bad ? `*${words}*` : words}${shares}`;
+function nodeWords(node: ToldNode): string {
+  const { name, word, state, detail } = node;
+  if (isServing(node)) return `${line(name, 60)} ${word}`;
+  return `${line(name, 60)} *${word}*${state === "sealed" ? ` (${line(detail, 100)})` : ""}`;
 }

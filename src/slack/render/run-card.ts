@@ -1,7 +1,7 @@
+import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
 import type { OpenRun } from "../../engine/run.ts";
 import { viewRun } from "../../engine/view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import type { ClusterFacts } from "../insight.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
 import { stepsBlock } from "./card-steps.ts";
 import { clusterWords } from "./cluster-words.ts";
@@ -15,7 +15,7 @@ import { markWords, nowWords, progressOf, took, type AnyRun } from "./run-words.
 export type CardContext = {
   readonly externalUrl: string;
   readonly now: Timestamp;
-  readonly facts: ClusterFacts | undefined;
+  readonly facts: ToldCluster | undefined;
   readonly steps: "classic" | "plan";
 };
 
@@ -57,9 +57,8 @@ function standing(run: OpenRun, { now }: CardContext): readonly string[] {
   ];
 }
 
-function clusterSection(found: ClusterFacts): Block | undefined {
-  const words = clusterWords(found);
-  return words === "" ? undefined : section(`*Cluster* ${code(found.cluster, 100)}: ${words}`);
+function clusterSection(found: ToldCluster): Block {
+  return section(`*Cluster* ${code(found.cluster, 100)} ${clusterWords(found)}`);
 }
 
 function facts(run: AnyRun): readonly (string | undefined)[] {

@@ -1,7 +1,7 @@
+import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
 import type { Person } from "../../access/person.ts";
 import type { Gate, OpenRun } from "../../engine/run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import type { ClusterFacts } from "../insight.ts";
 
 /** What a run's messages need besides the run. */
 export type RunContext = {
@@ -14,7 +14,7 @@ export type RunContext = {
   readonly breakGlass: boolean;
   readonly now: Timestamp;
   /** What is known of the run's cluster; undefined while nothing is. */
-  readonly facts: ClusterFacts | undefined;
+  readonly facts: ToldCluster | undefined;
   /** How the card shows its steps. */
   readonly steps: "classic" | "plan";
   readonly waits: WaitWords;

@@ -2,6 +2,7 @@ import { covers, type Actor } from "../../access/person.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { Bot } from "../bot.ts";
 import { ACTIONS } from "../ids.ts";
+import { brokenRunbooks } from "../render/broken-runbooks.ts";
 import { buttons, context, say, section, type Block, type Content } from "../render/content.ts";
 import { code, line, link } from "../render/mrkdwn.ts";
 import { fitLines } from "./fit-lines.ts";
@@ -14,7 +15,11 @@ const BUTTON_TEXT = 70;
 
 /** Lists runbooks for a person: those first that answer an alert which fires now, then those for alerts, then the others; with a list to search in. */
 export async function listRunbooks(bot: Bot, actor: Actor, { runbooks, words }: Listing): Promise<Content> {
-  if (runbooks.length === 0) return say("There are no runbooks.");
+  const broken = brokenRunbooks(bot.files, bot.catalog);
+  if (runbooks.length === 0) {
+    const why = bot.files?.isLoaded() === false ? "The runbooks are not read yet." : "There are no runbooks.";
+    return broken.length === 0 ? say(why) : { text: why, blocks: broken };
+  }
   const firing = await firingRunbooks(bot);
   const answers = runbooks.filter(({ id }) => firing.has(id));
   const others = runbooks.filter(({ id }) => !firing.has(id));
@@ -31,6 +36,7 @@ export async function listRunbooks(bot: Bot, actor: Actor, { runbooks, words }: 
     blocks: [
       ...head,
       ...fitLines(lines, BUDGET, (left) => `_and ${left} more: search below, or see ${page}_`),
+      ...broken,
       ...answers.slice(0, MOST_BUTTONS).map(startButton),
       picker(),
       context(howTo(actor)),
@@ -74,7 +80,7 @@ function howTo({ role }: Actor): string {
 
 /** The ids of the runbooks that answer an alert group which fires now. */
 async function firingRunbooks({ alerts, match }: Bot): Promise<ReadonlySet<string>> {
-  const groups = (await alerts.list()).filter(({ status }) => status === "firing");
+  const groups = await alerts.firing();
   return new Set(groups.flatMap((group) => match(group)?.runbook ?? []));
 }
 

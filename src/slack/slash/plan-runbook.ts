@@ -4,6 +4,7 @@ import type { Bot } from "../bot.ts";
 import type { StartHow } from "../modals/start-run.ts";
 import { missingInputs, withDefaults, type Inputs } from "../run-inputs.ts";
 import { searchRunbooks } from "../suggest/search-runbooks.ts";
+import { missingWords } from "../render/broken-runbooks.ts";
 import { isNamed, readInputs } from "./read-inputs.ts";
 import { meant, shown } from "./shown.ts";
 
@@ -13,7 +14,7 @@ export type RunbookPlan =
   | { readonly kind: "refusal"; readonly text: string }
   | { readonly kind: "form" | "start"; readonly runbook: Runbook; readonly inputs: Inputs; readonly how: StartHow };
 
-type Knows = Pick<Bot, "catalog" | "clusters">;
+type Knows = Pick<Bot, "catalog" | "clusters" | "files">;
 
 /**
  * Plans what to do from what is in memory alone: list, search, ask for what is missing, or start. A search that finds one runbook opens its
@@ -29,6 +30,8 @@ export function planRunbook(bot: Knows, words: readonly string[]): RunbookPlan {
   if (first === undefined) return { kind: "list", runbooks: all, words: [] };
   const named = bot.catalog().get(first)?.runbook ?? bot.catalog().get(first.toLowerCase())?.runbook;
   if (named !== undefined) return planStart(bot, named, { words: rest, how, byName: true });
+  const why = missingWords(first.toLowerCase(), bot.files);
+  if (why !== undefined) return { kind: "refusal", text: why };
   const { searched, given } = splitSearch(plain, bot.clusters);
   const hits = searched.length === 0 ? [] : searchRunbooks(all, searched);
   const [hit, ...others] = hits;

@@ -1,38 +1,31 @@
+import type { ToldCluster, ToldNode } from "../../diagnosis/told-cluster.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import type { ClusterFacts, NodeFacts } from "../insight.ts";
+import { clusterState, isServing, problemLine } from "../render/cluster-words.ts";
 import { context, type Content } from "../render/content.ts";
-import { code, escape, link } from "../render/mrkdwn.ts";
+import { bold, code, line, link } from "../render/mrkdwn.ts";
 import { clustersNamed } from "./clusters-named.ts";
 import { fitLines } from "./fit-lines.ts";
 import type { Subcommand } from "./subcommand.ts";
 
-const SIGNS: Readonly<Record<NodeFacts["state"], string>> = {
-  active: ":large_green_circle: active",
-  standby: ":large_blue_circle: standby",
-  "no-leader": ":large_orange_circle: unsealed, knows no leader",
-  sealed: ":red_circle: *sealed*",
-  uninitialized: ":white_circle: not initialized",
-  unreachable: ":black_circle: *unreachable*",
-};
-
-/** With more clusters than this, healthy nodes are only counted. */
+/** With more clusters than this, problems are only named, and healthy nodes left out. */
 const IN_FULL = 3;
 const BUDGET = 8000;
+const LONGEST = 380;
 
-/** Shows every node of the clusters as it is now: seal type, leader, and how many more may be lost. */
+/** Says what is wrong with the clusters, what helps, and how every node is now. */
 export const status: Subcommand = {
   usage: "status [cluster]",
-  summary: "every node as it is now: sealed, active, standby, unreachable; seal type, margin, leader",
+  summary: "what is wrong with each cluster, what helps, and how every node is now",
   open: false,
   answer: async ({ clusters, insight, clock, externalUrl }, { words }) => {
     const named = clustersNamed(clusters, words);
     if ("refusal" in named) return named.refusal;
     const found = await Promise.all(
-      named.clusters.map(async ({ name }) => ({ name, facts: await insight.cluster(name) })),
+      named.clusters.map(async ({ name }) => ({ name, told: await insight.cluster(name) })),
     );
     const inFull = named.clusters.length <= IN_FULL;
-    const lines = found.flatMap(({ name, facts }) => clusterLines(name, facts, inFull));
+    const lines = found.flatMap(({ name, told }) => clusterLines(name, told, inFull));
     return draw(lines, { oldest: oldestOf(found), now: clock.now(), externalUrl });
   },
 };
@@ -44,54 +37,39 @@ function draw(lines: readonly string[], { oldest, now, externalUrl }: Looked): C
   const age =
     oldest === undefined ? "" : now - oldest < 1000 ? "read just now" : `read ${formatDuration(now - oldest)} ago`;
   const blocks = fitLines(lines, BUDGET, (left) => `_and ${left} more lines: name a cluster, or see ${page}_`);
-  return {
-    text: "Status of the clusters",
-    blocks: [...blocks, context(age === "" ? undefined : `${age}, node states without a token`)],
-  };
+  return { text: "Status of the clusters", blocks: [...blocks, context(age === "" ? undefined : age)] };
 }
 
-function oldestOf(found: readonly { readonly facts: ClusterFacts | undefined }[]): Timestamp | undefined {
-  const times = found.flatMap(({ facts }) => (facts === undefined ? [] : [facts.at]));
+function oldestOf(found: readonly { readonly told: ToldCluster | undefined }[]): Timestamp | undefined {
+  const times = found.flatMap(({ told }) => (told === undefined ? [] : [told.at]));
   return times.length === 0 ? undefined : Math.min(...times);
 }
 
-/** Every node when there is room, else those that are not well. */
-function clusterLines(name: string, facts: ClusterFacts | undefined, inFull: boolean): readonly string[] {
-  if (facts === undefined) return [`*${escape(name)}*: :grey_question: could not be looked at; see sealwatch's log`];
-  const shown = inFull ? facts.nodes : facts.nodes.filter(({ state }) => state !== "active" && state !== "standby");
+function clusterLines(name: string, told: ToldCluster | undefined, inFull: boolean): readonly string[] {
+  if (told === undefined) return [`${bold(name)} :grey_question: could not be looked at; see sealwatch's log`];
+  const { problems, notNow, unknown, nodes } = told;
+  const shown = inFull ? nodes : nodes.filter((node) => !isServing(node));
   return [
-    `*${escape(name)}*: ${summary(facts)}`,
-    ...shown.map((node) => `${SIGNS[node.state]}  ${code(node.name, 80)}${detail(node, facts)}`),
+    `${bold(name)} ${clusterState(told)}`,
+    ...problems.flatMap((problem) => [
+      `${problemLine(problem, true)} _${line(problem.age)}_`,
+      ...(inFull ? [`→ ${line(problem.advice, LONGEST)}`] : []),
+    ]),
+    ...(notNow === "" ? [] : [`:no_entry: *not now:* ${line(notNow, LONGEST)}`]),
+    ...(inFull ? unknown.map((text) => `:grey_question: ${line(text, LONGEST)}`) : []),
+    ...shown.map(nodeLine),
   ];
 }
 
-function summary(facts: ClusterFacts): string {
-  const states = [...new Set(facts.nodes.map((node) => node.state))];
-  const counts = states.map((state) => `${facts.nodes.filter((node) => node.state === state).length} ${state}`);
-  const parts = [counts.join(", ") || "no node is known", leaderWords(facts), sealWords(facts), marginWords(facts)];
-  return parts.filter((part) => part !== "").join("; ");
-}
+const SIGNS: Readonly<Partial<Record<ToldNode["state"], string>>> = {
+  active: ":large_green_circle:",
+  standby: ":large_blue_circle:",
+  sealed: ":red_circle:",
+};
 
-function leaderWords({ nodes }: ClusterFacts): string {
-  const [leader, ...others] = nodes.filter((node) => node.state === "active");
-  if (leader === undefined) return ":warning: no leader";
-  return others.length === 0 ? `leader ${code(leader.name, 80)}` : ":warning: two nodes call themselves leader";
-}
-
-function sealWords({ sealType }: ClusterFacts): string {
-  return sealType === undefined ? "" : `seal ${code(sealType, 40)}`;
-}
-
-/** Nobody knows it where raft is missing, or a token that may read it. */
-function marginWords({ margin }: ClusterFacts): string {
-  if (margin === undefined) return "";
-  if (margin < 0) return ":red_circle: *quorum is lost*";
-  if (margin === 0) return ":warning: *one more loss stops it*";
-  return `${margin} more ${margin === 1 ? "node" : "nodes"} may be lost`;
-}
-
-function detail({ state, progress, version }: NodeFacts, { sealType }: ClusterFacts): string {
-  if (state === "sealed" && progress !== undefined) return ` (${progress.entered} of ${progress.threshold} key shares)`;
-  if (state === "sealed" && sealType !== undefined && sealType !== "shamir") return ` (${escape(sealType)} unseals it)`;
-  return version === undefined || version === "" ? "" : ` (${escape(version)})`;
+function nodeLine(node: ToldNode): string {
+  const { name, state, word, version, detail } = node;
+  const facts = [version, detail].filter((text) => text !== "").join(", ");
+  const sign = SIGNS[state] ?? ":black_circle:";
+  return `${sign} ${isServing(node) ? word : `*${word}*`}  ${code(name, 80)}${facts === "" ? "" : ` (${line(facts, 200)})`}`;
 }

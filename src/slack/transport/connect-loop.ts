@@ -2,7 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Delay } from "../delay.ts";
 import type { SlackObserver } from "../observer.ts";
-import { sortSlackError } from "../slack-error.ts";
+import { sortSlackError, type SlackFailure } from "../slack-error.ts";
 import { within } from "../within.ts";
 import type { SocketClient } from "./guard-messages.ts";
 import type { TransportState } from "./transport.ts";
@@ -19,6 +19,8 @@ export type Held = {
   looping: boolean;
   /** Attempts that failed since the last connection. */
   fails: number;
+  /** Why the last of them failed. */
+  why?: string;
   openedAt: Timestamp;
   /** Connections in a row that ended soon. */
   shortLives: number;
@@ -68,10 +70,16 @@ async function attempt({ held, client, logger, connectMs }: Loop): Promise<void>
     }
     cutOff(client);
   } catch (thrown) {
-    error = thrown === undefined ? "the connection closed" : sortSlackError(thrown).kind;
+    error = thrown === undefined ? "the connection closed" : wordOf(sortSlackError(thrown));
   }
   held.fails += 1;
+  held.why = error;
   logger.warn("cannot connect to slack; trying again", { fails: held.fails, error });
+}
+
+/** Slack's own codes are worth reading; an error of the network may hold anything. */
+function wordOf(failure: SlackFailure): string {
+  return failure.kind === "refused" ? `Slack refuses the app token (${failure.error})` : failure.kind;
 }
 
 /** Ends a connection whose other side may be silent: the first call asks for an end, the second does not wait for the answer. */

@@ -16,6 +16,8 @@ export type Socket = {
   /** Connects, and connects again whenever the connection ends, until `stop`. Returns at once. */
   readonly start: () => void;
   readonly state: () => TransportState;
+  /** Why the last attempt to connect failed; undefined before one did. */
+  readonly why: () => string | undefined;
   readonly stop: () => Promise<void>;
 };
 
@@ -82,6 +84,7 @@ export function createSocket(options: SocketOptions): Socket {
   return {
     receiver,
     state: () => held.state,
+    why: () => held.why,
     start: connect,
     stop: async () => {
       if (held.state === "connected") observer.connection("lost");

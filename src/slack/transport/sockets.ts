@@ -49,6 +49,7 @@ export function createSockets(options: SocketsOptions): Transport {
     start,
     stop,
     state: () => stateOf(sockets),
+    why: () => sockets.map((socket) => socket.why()).find((why) => why !== undefined),
     connections: open,
   };
 }

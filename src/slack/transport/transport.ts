@@ -11,6 +11,8 @@ export type Transport = {
   /** Begins to take what comes, until `stop`. Returns at once. */
   readonly start: () => void;
   readonly state: () => TransportState;
+  /** Why the last attempt to connect failed; only Socket Mode connects. */
+  readonly why?: () => string | undefined;
   /** How many connections are open now; undefined over HTTP, which has none that stay. */
   readonly connections: () => number | undefined;
   readonly stop: () => Promise<void>;

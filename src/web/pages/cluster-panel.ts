@@ -1,41 +1,31 @@
+import type { ToldCluster, ToldNode, ToldProblem } from "../../diagnosis/told-cluster.ts";
 import { html, type Html } from "../../lib/html.ts";
-import type { ClusterState, NodeState, NodeStatus } from "../cluster-state.ts";
 import { inline } from "../prose.ts";
 import { clockTag } from "../time-tag.ts";
 
-const WORDS: Readonly<Record<NodeStatus, { readonly word: string; readonly tone: string }>> = {
-  active: { word: "active", tone: "ok" },
-  standby: { word: "standby", tone: "ok" },
-  sealed: { word: "sealed", tone: "bad" },
-  uninitialized: { word: "not initialised", tone: "bad" },
-  removed: { word: "removed", tone: "bad" },
-  unreachable: { word: "unreachable", tone: "bad" },
-  unknown: { word: "unknown", tone: "warn" },
-};
-
-/** Shows the nodes of a cluster as they are now; `marked` is the node that the page is about. */
-export function clusterPanel(state: ClusterState, marked?: string): Html {
-  return html`<p>${summary(state.nodes)}</p>
-    <ul class="rows">${state.nodes.map((node) => nodeRow(node, node.name === marked))}</ul>
-    <p class="soft">Read from the nodes themselves, without a token, at ${clockTag(state.readAt, state.readAt)}.</p>`;
+/** Shows what is wrong with a cluster, what helps, and its nodes; `marked` is the node that the page is about. */
+export function clusterPanel(told: ToldCluster, marked?: string): Html {
+  const { cluster, state, serves, problems, notNow, unknown, nodes, at } = told;
+  const tone = !serves ? "bad" : problems.length > 0 ? "warn" : "ok";
+  return html`<p><span class="chip ${tone}">${state}</span></p>
+    ${problems.map((problem) => problemText(problem, cluster))}
+    ${notNow !== "" && html`<p><b>Not now:</b> ${inline(notNow)}</p>`}
+    ${unknown.map((line) => html`<p class="soft">${inline(line)}</p>`)}
+    <ul class="rows">${nodes.map((node) => nodeRow(node, node.name === marked))}</ul>
+    <p class="soft">As of ${clockTag(at, at)}.</p>`;
 }
 
-/** Says how a cluster is in one sentence. */
-function summary(nodes: readonly NodeState[]): Html {
-  const count = (...statuses: readonly NodeStatus[]) => nodes.filter(({ status }) => statuses.includes(status)).length;
-  const active = nodes.filter(({ status }) => status === "active").map(({ name }) => name);
-  const serving = html`${count("active", "standby")} of ${nodes.length} nodes are unsealed`;
-  if (active.length === 1) return html`${serving}; <b>${active[0]}</b> is active.`;
-  if (active.length > 1)
-    return html`${serving}; <b>${active.join(" and ")}</b> both call themselves active: an election, or a split.`;
-  return html`<b>No node is active.</b> ${serving}, ${count("sealed")} sealed, ${count("unreachable")} unreachable.`;
+function problemText({ node, says, detail, age, helps, runbook }: ToldProblem, cluster: string): Html {
+  const query = new URLSearchParams({ cluster, ...(node === undefined ? {} : { node }) }).toString();
+  const link = runbook !== undefined && html` <a href="/runbooks/${encodeURIComponent(runbook)}?${query}">Runbook</a>`;
+  return html`<p><b>${inline(says)}</b> <span class="soft">${detail !== undefined && html`${inline(detail)}, `}${age}</span><br />${inline(helps)}${link}</p>`;
 }
 
-function nodeRow({ name, address, status, detail, version }: NodeState, marked: boolean): Html {
-  const { word, tone } = WORDS[status];
+function nodeRow({ name, address, state, word, detail, version }: ToldNode, marked: boolean): Html {
+  const tone = state === "active" || state === "standby" ? "ok" : "bad";
   return html`<li ${marked && html`class="now"`}>
     <div class="row"><b>${name}</b><span class="chip ${tone}">${word}</span>
-      <span class="grow soft">${detail !== undefined && inline(detail)}</span>
+      <span class="grow soft">${inline(detail)}</span>
       <span class="soft">${address}${version !== "" && ` · ${version}`}</span></div>
   </li>`;
 }

@@ -1,8 +1,10 @@
+import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
 import { html, type Html } from "../../lib/html.ts";
+import type { LeftOut } from "../../lib/left-out.ts";
 import type { Timestamp } from "../../lib/clock.ts";
+import { whyBroken, type BrokenRunbook, type RunbookFiles } from "../../runbook/broken-runbook.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { LoadedRun } from "../../runner/ports.ts";
-import type { ClusterState } from "../cluster-state.ts";
 import type { Page } from "../page.ts";
 import { clusterPanel } from "./cluster-panel.ts";
 import { runList } from "./run-list.ts";
@@ -13,22 +15,34 @@ export type ReadRuns =
 
 /** What the overview shows. */
 export type IndexContent = {
-  readonly clusters: readonly ClusterState[];
+  readonly clusters: readonly ToldCluster[];
   readonly open: ReadRuns;
   readonly finished: ReadRuns;
   readonly runbooks: readonly Runbook[];
+  readonly files?: RunbookFiles | undefined;
+  readonly leftOut: readonly LeftOut[];
+  /** What of the program does not work, a sentence each. */
+  readonly troubles: readonly string[];
   readonly now: Timestamp;
 };
 
 /** Shows every cluster now, the open runs, and the runbooks. */
-export function indexPage({ clusters, open, finished, runbooks, now }: IndexContent): Page {
+export function indexPage(content: IndexContent): Page {
+  const { clusters, open, finished, runbooks, files, leftOut, troubles, now } = content;
   const body = html`<h1>Overview</h1>
+    ${troubles.length > 0 && troubleSection(troubles)}
     ${runSection("Open runs", open, now)}
-    ${clusters.map((state) => html`<section><h2>Cluster ${state.name}</h2>${clusterPanel(state)}</section>`)}
-    <section><h2>Runbooks</h2><ul class="rows">${runbooks.map(runbookRow)}</ul></section>
+    ${clusters.map((told) => html`<section><h2>Cluster ${told.cluster}</h2>${clusterPanel(told)}</section>`)}
+    ${leftOut.map(leftOutSection)}
+    <section><h2>Runbooks</h2>${files?.isLoaded() === false && html`<p class="soft">They are not read yet.</p>`}
+      <ul class="rows">${(files?.broken() ?? []).map(brokenRow)}${runbooks.map(runbookRow)}</ul></section>
     ${runSection("Finished runs", finished, now)}
     <p class="soft">This page loads itself again every 30 s. <a href="/metrics">Metrics</a> for Prometheus.</p>`;
   return { title: "Overview", body, refreshSeconds: 30 };
+}
+
+function troubleSection(troubles: readonly string[]): Html {
+  return html`<section class="alarm"><h2>sealwatch itself</h2><ul>${troubles.map((trouble) => html`<li>${trouble}</li>`)}</ul></section>`;
 }
 
 function runSection(title: string, read: ReadRuns, now: Timestamp): Html {
@@ -38,6 +52,17 @@ function runSection(title: string, read: ReadRuns, now: Timestamp): Html {
 function runsOrWhy(read: ReadRuns, now: Timestamp): Html {
   if (!read.ok) return html`<p><b>The runs cannot be read:</b> ${read.why}</p>`;
   return read.runs.length === 0 ? html`<p class="soft">None.</p>` : runList(read.runs, now);
+}
+
+function leftOutSection({ part, cluster, findings }: LeftOut): Html {
+  const title = part.replace(/^./u, (letter) => letter.toUpperCase());
+  return html`<section class="alarm"><h2>${title}</h2>
+    ${findings.map(({ line, message }) => html`<p><b>${cluster === undefined ? "Left out" : "Not watched"}:</b> line ${line}: ${message}</p>`)}</section>`;
+}
+
+function brokenRow(broken: BrokenRunbook): Html {
+  return html`<li><div class="row"><b>${broken.id ?? "All runbooks"}</b><span class="chip bad">broken</span>
+    <span class="grow soft">${whyBroken(broken)}</span></div></li>`;
 }
 
 function runbookRow({ id, title, alerts }: Runbook): Html {

@@ -1,8 +1,8 @@
+import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
 import { html, type Html } from "../../lib/html.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { LoadedRun } from "../../runner/ports.ts";
-import type { ClusterState } from "../cluster-state.ts";
 import type { Page } from "../page.ts";
 import type { PreparedStart } from "../prepared-start.ts";
 import { prose } from "../prose.ts";
@@ -15,7 +15,7 @@ import { stepWords } from "./step-words.ts";
 export type RunbookContent = {
   readonly runbook: Runbook;
   readonly prepared: PreparedStart;
-  readonly clusters: readonly ClusterState[];
+  readonly clusters: readonly ToldCluster[];
   /** The open runs of this runbook. */
   readonly open: readonly LoadedRun[];
   readonly now: Timestamp;
@@ -29,7 +29,7 @@ export function runbookPage({ runbook, prepared, clusters, open, now }: RunbookC
     <p class="soft"><code>${runbook.id}</code>${runbook.alerts.length > 0 && html` for ${runbook.alerts.join(", ")}`}</p>
     ${open.length > 0 && html`<section class="call"><h2>Already open</h2>${runList(open, now)}</section>`}
     <section><h2>What it means</h2>${prose(runbook.meaning)}<h3>Impact</h3>${prose(runbook.impact)}</section>
-    ${clusters.map((state) => html`<section><h2>Cluster ${state.name} now</h2>${clusterPanel(state, marked)}</section>`)}
+    ${clusters.map((told) => html`<section><h2>Cluster ${told.cluster} now</h2>${clusterPanel(told, marked)}</section>`)}
     ${startSection(runbook, prepared)}
     <section><h2>Done when</h2>${prose(runbook.verify)}<h3>Escalate</h3>${prose(runbook.escalate)}</section>
     <section><h2>Steps</h2><ol>${runbook.steps.map((step) => stepWords(step, prepared.inputs))}</ol></section>

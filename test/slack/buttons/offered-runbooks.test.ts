@@ -19,6 +19,24 @@ describe("the runbooks that an alert's card offers", () => {
     });
   });
 
+  it.each([
+    { name: "the alert names it", broken: { id: "sealed-node", alerts: [] }, labels: { runbook: "sealed-node" } },
+    { name: "it lists the alert", broken: { id: "own", alerts: ["VaultNodeSealed"] }, labels: {} },
+    { name: "the whole folder cannot be read", broken: { id: undefined, alerts: [] }, labels: {} },
+  ])("are none, with the reason, when the one that should answer is broken: $name", ({ broken, labels }) => {
+    const file = "own.yaml";
+    const findings = [{ file, line: 7, column: 1, rule: "yaml-syntax", message: "it ends in the middle" }];
+    const files = { isLoaded: () => true, broken: () => [{ ...broken, file, findings }] };
+    const group = alertGroup();
+    const [alert] = group.alerts;
+    if (alert === undefined) throw new Error("the group has no alert");
+    const named = { ...group, alerts: [{ ...alert, labels: { ...alert.labels, ...labels } }] };
+    const { bot } = fakeBot({ match: () => undefined, catalog: catalogOf() });
+    const offered = offeredRunbooks({ ...bot, files }, named);
+    expect(offered).toMatchObject({ runbook: undefined, others: [] });
+    expect(offered.broken).toContain("own.yaml:7:1: it ends in the middle");
+  });
+
   it("ask for what no label gives", () => {
     const match = () => ({ runbook: runbook.id, inputs: { cluster: "prod" } });
     expect(offeredRunbooks(fakeBot({ match }).bot, alertGroup()).runbook).toMatchObject({ asks: true });

@@ -1,12 +1,14 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Role } from "../../../src/access/person.ts";
+import type { ToldCluster } from "../../../src/diagnosis/told-cluster.ts";
 import type { Runbook } from "../../../src/runbook/schema.ts";
 import { keepHome } from "../../../src/slack/home/keep-home.ts";
 import { ACTIONS, KEYS } from "../../../src/slack/ids.ts";
 import type { Block } from "../../../src/slack/render/content.ts";
 import { fitView } from "../../../src/slack/render/limits.ts";
 import { gate, gateOpened, manualBegun, runbook, started, stuck, T0, TYPED } from "../timeline.ts";
-import { actorOf, homeWorld, pageOf, WELL } from "./home-world.ts";
+import { IS_SEALED, SEALED, toldNode, toldProblem, WELL } from "../told.ts";
+import { actorOf, homeWorld, pageOf } from "./home-world.ts";
 
 const DAY = 86_400_000;
 
@@ -141,35 +143,19 @@ describe("what else waits", () => {
 
 describe("what there is to know", () => {
   it("says which clusters are well, and what is wrong with the others", async () => {
-    const page = pageOf(await shown(() => {}));
-    expect(page).toContain(":white_check_mark: *prod* 3 of 3 serve · `vault-0` leads · awskms · 1 more may be lost");
-    const broken = await shown(({ world }) => {
-      world.facts = {
-        ...WELL,
-        margin: 0,
-        nodes: WELL.nodes.map((node, at) => (at === 2 ? { ...node, state: "sealed" } : node)),
-      };
-    });
-    expect(pageOf(broken)).toContain(
-      ":warning: *prod* 2 of 3 serve · `vault-0` leads · `vault-2` sealed · awskms · *1 more loss stops it*",
-    );
-    const unknown = await shown(({ world }) => {
-      world.facts = undefined;
-    });
-    expect(pageOf(unknown)).toContain(":grey_question: *prod* nothing is known");
-  });
-
-  it("says that nobody leads, that two do, and that quorum is lost", async () => {
-    const states = async (...given: readonly ("active" | "standby" | "unreachable")[]) =>
+    const page = async (told: ToldCluster | undefined) =>
       pageOf(
         await shown(({ world }) => {
-          const nodes = given.map((state, at) => ({ name: `vault-${at}`, state, version: undefined }));
-          world.facts = { ...WELL, margin: -1, nodes };
+          world.facts = told;
         }),
       );
-    expect(await states("standby", "unreachable")).toContain("*no leader* · `vault-1` unreachable");
-    expect(await states("active", "active")).toContain("*two nodes call themselves leader*");
-    expect(await states("standby", "unreachable")).toContain("*quorum is lost*");
+    expect(await page(WELL)).toContain("*prod* :white_check_mark: well · `vault-0` leads");
+    expect(await page(SEALED)).toContain(
+      `*prod* :rotating_light: *NOT well* · \`vault-0\` leads\\n:rotating_light: ${IS_SEALED}`,
+    );
+    const problems = [...SEALED.problems, toldProblem("It rains."), toldProblem("It snows.")];
+    expect(await page({ ...SEALED, problems })).toContain(`${IS_SEALED} · and 2 more`);
+    expect(await page(undefined)).toContain(":grey_question: *prod* nothing is known");
   });
 
   it("shows stale backups before fresh ones, and says why one cannot be read", async () => {
@@ -260,12 +246,9 @@ describe("a night with everything at once", () => {
     const { world, keeper, item, published, happen } = given;
     fill(world.catalog, 200);
     world.facts = {
-      ...WELL,
-      nodes: Array.from({ length: 7 }, (_, at) => ({
-        name: `${"node".repeat(15)}${at}`,
-        state: "sealed",
-        version: "1",
-      })),
+      ...SEALED,
+      problems: Array.from({ length: 20 }, () => toldProblem("long ".repeat(100))),
+      nodes: Array.from({ length: 7 }, (_, at) => toldNode(`${"node".repeat(15)}${at}`, "sealed")),
     };
     world.backups = Array.from({ length: 40 }, (_, at) => ({
       cluster: "prod",

@@ -1,28 +1,18 @@
 import type { Actor, Role } from "../../../src/access/person.ts";
 import type { RunEvent } from "../../../src/engine/events.ts";
+import type { ToldCluster } from "../../../src/diagnosis/told-cluster.ts";
 import type { OutboxItem } from "../../../src/runner/ports.ts";
 import { summarize } from "../../../src/runner/summarize.ts";
 import { checkView } from "../../../src/sandbox/slack/check-payload.ts";
 import { createHomeKeeper, type HomeParts } from "../../../src/slack/home/home-keeper.ts";
-import type { BackupFacts, ClusterFacts, DrillFacts } from "../../../src/slack/insight.ts";
+import type { BackupFacts, DrillFacts } from "../../../src/slack/insight.ts";
 import type { Block } from "../../../src/slack/render/content.ts";
 import { memoryMessages, memoryRuns } from "../memory.ts";
 import { runbook, T0 } from "../timeline.ts";
+import { WELL } from "../told.ts";
 
 const unasked = (): never => {
   throw new Error("the keeper asked something that this test does not know");
-};
-
-export const WELL: ClusterFacts = {
-  cluster: "prod",
-  at: T0,
-  sealType: "awskms",
-  margin: 1,
-  nodes: [
-    { name: "vault-0", state: "active", version: "1.20.0" },
-    { name: "vault-1", state: "standby", version: "1.20.0" },
-    { name: "vault-2", state: "standby", version: "1.20.0" },
-  ],
 };
 
 /** Says who a person is; unless told otherwise they only have a role. */
@@ -40,7 +30,7 @@ export function homeWorld(change: Partial<HomeParts> = {}) {
   const world = {
     now: T0 + 60_000,
     actor: actorOf("bob", "approver"),
-    facts: WELL as ClusterFacts | undefined,
+    facts: WELL as ToldCluster | undefined,
     backups: [] as readonly BackupFacts[],
     drills: [] as readonly DrillFacts[],
     reads: 0,

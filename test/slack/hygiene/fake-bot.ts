@@ -69,7 +69,7 @@ export function fakeBot(change: Partial<Pick<Outgoing, "whisper" | "direct" | "d
     messages,
     outgoing,
     observer: { ...deafObserver, refused: (reason) => void refused.push(reason) },
-    alerts: { put: unasked, get: unasked, list: unasked },
+    alerts: { put: unasked, get: unasked, find: unasked, list: unasked, firing: unasked },
     outbox: { note: unasked, due: unasked, nextDueAt: unasked, settle: unasked, backlog: unasked, watch: unasked },
     inbox: { first: unasked },
     insight: { cluster: unasked, backups: unasked, leases: unasked, drills: unasked },

@@ -3,6 +3,7 @@ import { BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import type { Insight } from "../../../src/slack/insight.ts";
 import { factsOf } from "../slash/fake-bot.ts";
 import { checked, finished, gateOpened, started } from "../timeline.ts";
+import { IS_SEALED } from "../told.ts";
 import { clusterOf, littleInsight, openWorld, textOf, type World } from "../world.ts";
 
 /** Types a command as alice and gives what she alone is shown. */
@@ -72,10 +73,10 @@ describe("/vault status", () => {
     const text = await typed(world, "status");
     for (const part of [
       "*prod*",
-      "*staging*: :grey_question:",
-      "`vault-0` (2.4.0)",
-      "leader `vault-0`",
-      "*sealed*  `vault-2` (1 of 3 key shares)",
+      "*staging* :grey_question:",
+      "`vault-0` (1.20.0, seal awskms)",
+      IS_SEALED,
+      "*sealed*  `vault-2` (1.20.0, seal shamir: 1 of 3 key shares entered)",
       "standby  `vault-1`",
     ])
       expect(text).toContain(part);

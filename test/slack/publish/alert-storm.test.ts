@@ -36,7 +36,9 @@ describe("five hundred alerts at once", () => {
     expect(ranks.slice(10)).toEqual(ranks.slice(10).toSorted((left, right) => left - right));
     expect(ranks.slice(0, 10).filter((rank) => rank > 0).length).toBeLessThanOrEqual(5);
     const critical = numbers.slice(10).filter((number) => number % 4 === 2);
-    expect(critical).toEqual(critical.toSorted((left, right) => left - right));
+    // Some are on their way at a time, and may overtake each other.
+    const inOrder = critical.toSorted((left, right) => left - right);
+    expect(critical.filter((number, index) => Math.abs(inOrder.indexOf(number) - index) > 2)).toEqual([]);
 
     expect(world.slack.calls().filter(({ error }) => error !== undefined)).toEqual([]);
     expect(mostWithin(world.calls, "post", 10_000)).toBeLessThanOrEqual(15);

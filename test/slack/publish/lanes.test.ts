@@ -73,9 +73,21 @@ describe("the lane of edits", () => {
     );
   });
 
-  it("keeps the last four of them for gates", () => {
+  it("lets gates have what a burst of cards has left, at once", () => {
     const lane = createLanes()(EDIT_LANE);
-    expect([drain(lane, 1, 0), drain(lane, 0, 0)]).toEqual([36, 4]);
+    expect([drain(lane, 1, 0), drain(lane, 0, 0)]).toEqual([24, 16]);
     expect(lane.freeAt(0, 1)).toBe(61_000);
+  });
+
+  it("lets no card wait longer than five seconds after a burst, and keeps the last four for gates", () => {
+    const lane = createLanes()(EDIT_LANE);
+    let now = 0;
+    for (let edit = 0; edit < 200; edit++) {
+      const next = lane.freeAt(1, now);
+      expect(next - now).toBeLessThan(5000);
+      now = next;
+      lane.take(now);
+    }
+    expect(drain(lane, 0, now)).toBeGreaterThanOrEqual(4);
   });
 });

@@ -1,30 +1,38 @@
 import { describe, expect, it } from "@jest/globals";
-import { createLedger, givenUp, isGivenUp } from "../../../src/slack/publish/ledger.ts";
+import { createLedger, isGivenUp, isInsteadOf, postedIn } from "../../../src/slack/publish/ledger.ts";
 import { createRecent } from "../../../src/slack/publish/recent.ts";
 import { memoryMessages } from "../memory.ts";
 import { T0 } from "../timeline.ts";
 
 const content = { text: "hello", blocks: [] };
+const place = { channel: "C1", threadTs: "1.0" };
 const message = (key: string) => ({ key, channel: "C1", ts: "1.1", digest: "d" });
 
 function openLedger() {
   const messages = memoryMessages();
   const time = { now: T0 };
-  const recent = createRecent({ now: () => time.now });
-  return { messages, time, recent, ledger: createLedger(messages, recent) };
+  const clock = { now: () => time.now };
+  const recent = createRecent(clock);
+  return { messages, time, recent, ledger: createLedger(messages, recent, clock) };
 }
 
 describe("the ledger", () => {
-  it("says in the store that a message may be in slack before it is posted", async () => {
-    const { ledger, messages } = openLedger();
-    await ledger.begin("run:R1/card", "C1", undefined);
-    expect(messages.all.get("run:R1/card")).toEqual({ key: "run:R1/card", channel: "C1", ts: undefined, digest: "" });
+  it("says in the store, before a message is posted, where it may be in slack and since when", async () => {
+    const { ledger } = openLedger();
+    await ledger.begin("run:R1/end", place, undefined);
+    await ledger.begin("run:R1/card", { channel: "C1", threadTs: undefined }, undefined);
+    const records = [...(await ledger.records("run:R1/")).values()];
+    expect(records.map(({ ts }) => ts)).toEqual([undefined, undefined]);
+    expect(records.map(postedIn)).toEqual([
+      { place, since: T0 },
+      { place: { channel: "C1", threadTs: undefined }, since: T0 },
+    ]);
   });
 
   it("lets nothing be posted that the store has not heard of", async () => {
     const { ledger, messages } = openLedger();
     messages.failPuts = 1;
-    await expect(ledger.begin("run:R1/card", "C1", undefined)).rejects.toThrow("the disk is full");
+    await expect(ledger.begin("run:R1/card", place, undefined)).rejects.toThrow("the disk is full");
   });
 
   it("stores what the store could not take before it reads again", async () => {
@@ -36,15 +44,34 @@ describe("the ledger", () => {
     expect(messages.all.has("run:R1/card")).toBe(true);
   });
 
-  it("tells a message that was given up, and older ones, from the one in its place", () => {
-    const record = givenUp({ ...message("run:R1/card"), ts: "1000.000005" });
-    expect(record.ts).toBeUndefined();
-    expect([
-      isGivenUp(record, "1000.000004"),
-      isGivenUp(record, "1000.000005"),
-      isGivenUp(record, "1000.000006"),
-    ]).toEqual([true, true, false]);
+  it("tells a message that was given up, and older ones, from the one in its place, also while that is posted", async () => {
+    const { ledger, messages } = openLedger();
+    const old = { ...message("run:R1/card"), ts: "1000.000005" };
+    await ledger.remember(old, content);
+    await ledger.giveUp(old);
+    for (const attempt of [1, 2, 3]) {
+      const record = messages.all.get(old.key) ?? old;
+      expect([attempt, record.ts, isInsteadOf(record)]).toEqual([attempt, undefined, true]);
+      const found = ["1000.000004", "1000.000005", "1000.000006"];
+      expect(found.map((ts) => isGivenUp(record, ts))).toEqual([true, true, false]);
+      await ledger.begin(old.key, place, record);
+    }
     expect(isGivenUp(message("run:R1/card"), "0.1")).toBe(false);
+  });
+
+  it("does not give up a message in whose place another stands", async () => {
+    const { ledger, messages } = openLedger();
+    const next = { ...message("run:R1/card"), ts: "2.2" };
+    await ledger.remember(next, content);
+    await ledger.giveUp(message("run:R1/card"));
+    expect(messages.all.get("run:R1/card")).toEqual(next);
+  });
+
+  it("reads what earlier versions stored of a message that may be in slack", () => {
+    const stored = { ...message("run:R1/card"), ts: undefined };
+    expect(postedIn({ ...stored, digest: "" })).toBeUndefined();
+    expect(postedIn({ ...stored, digest: "instead-of:1.1" })).toBeUndefined();
+    expect(isGivenUp({ ...stored, digest: "instead-of:1.1" }, "1.1")).toBe(true);
   });
 });
 

@@ -20,7 +20,7 @@ import {
   stuck,
   T0,
 } from "../timeline.ts";
-import { buttonsOf, byKey } from "../world.ts";
+import { buttonsOf, byKey, littleInsight } from "../world.ts";
 import { mortal, type Mortal } from "./mortal.ts";
 import { keysOf, openPress, type Press } from "./press.ts";
 
@@ -80,15 +80,22 @@ const move: fc.Arbitrary<Move> = fc.oneof(
 );
 const death = fc.record({ at: fc.integer({ min: 5, max: 150 }), after: fc.boolean() });
 
+/** While a cluster does not answer, each plan of a run takes half a second: others post meanwhile. */
+const SILENT = { cluster: async () => await new Promise<never>(() => {}) };
+
 type Replica = { readonly process: Mortal; readonly publisher: Publisher };
 
 /** Two replicas, each of which is followed by another when it is over. */
-function replicas(world: Press, deaths: readonly { readonly at: number; readonly after: boolean }[]) {
+function replicas(
+  world: Press,
+  deaths: readonly { readonly at: number; readonly after: boolean }[],
+  insight: typeof littleInsight | typeof SILENT,
+) {
   let born = 0;
   const birth = (): Replica => {
     const { at, after } = deaths[born++] ?? { at: Number.POSITIVE_INFINITY, after: false };
     const process = mortal(world, at, after);
-    const publisher = world.another({ ...process.reach, logger: silentLogger });
+    const publisher = world.another({ ...process.reach, insight, logger: silentLogger });
     publisher.start();
     return { process, publisher };
   };
@@ -178,9 +185,10 @@ describe("publishers that crash, lose their lock and meet every fault of slack",
       fc.asyncProperty(
         fc.array(move, { minLength: 20, maxLength: 60 }),
         fc.array(death, { maxLength: 6 }),
-        async (moves, deaths) => {
+        fc.constantFrom(littleInsight, SILENT),
+        async (moves, deaths, insight) => {
           await using world = await openPress({ still: true });
-          const both = replicas(world, deaths);
+          const both = replicas(world, deaths, insight);
           await live(world, moves, both);
           await end(world, both);
           const keys = keysOf(world.slack);
@@ -207,7 +215,8 @@ describe("publishers that crash, lose their lock and meet every fault of slack",
           expect(closed.flatMap(buttonsOf)).toEqual([]);
         },
       ),
-      { numRuns: Number(process.env["LIVES"] ?? 25) },
+      // What fails depends on the order in which answers come, too: a smaller life need not fail again.
+      { numRuns: Number(process.env["LIVES"] ?? 25), endOnFailure: true },
     );
   }, 240_000);
 });

@@ -90,6 +90,14 @@ describe("the card of an alert", () => {
     expect(actionsOf(alertCard({ ...CARD, runbook: undefined }))).toEqual([]);
   });
 
+  it("says why the runbook that should answer it cannot be started, and offers no button that would fail", () => {
+    const card = { ...CARD, runbook: undefined, broken: "`sealed-node` cannot be started: `x.yaml:1:1: …`" };
+    const text = JSON.stringify(alertCard(card));
+    expect(text).toContain(":warning: `sealed-node` cannot be started");
+    expect(text).not.toContain("no runbook answers this alert");
+    expect(actionsOf(alertCard(card))).toEqual([]);
+  });
+
   it("that is resolved says when and after how long, and opens nothing any more", () => {
     const card = { ...CARD, group: alertGroup("resolved") };
     expect(JSON.stringify(alertCard(card))).toContain(":white_check_mark: *Resolved* <!date^");

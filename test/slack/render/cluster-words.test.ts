@@ -1,33 +1,32 @@
 import { describe, expect, it } from "@jest/globals";
-import { clusterWords, marginWords } from "../../../src/slack/render/cluster-words.ts";
-import { FACTS } from "./draw.ts";
-
-describe("how many more nodes may be lost", () => {
-  it.each([
-    { margin: undefined, says: undefined },
-    { margin: -1, says: ":rotating_light: *quorum is lost*" },
-    { margin: 0, says: ":warning: *one more loss stops the cluster*" },
-    { margin: 1, says: "one node may still be lost" },
-    { margin: 2, says: "2 nodes may still be lost" },
-  ])("of margin $margin", ({ margin, says }) => {
-    expect(marginWords(margin)).toBe(says);
-  });
-});
+import { clusterState, clusterWords } from "../../../src/slack/render/cluster-words.ts";
+import { IS_SEALED, SEALED, toldNode, toldProblem, WELL } from "../told.ts";
 
 describe("how a cluster stands", () => {
-  it("leaves out what nobody could tell", () => {
-    expect(clusterWords({ ...FACTS, sealType: undefined, margin: undefined, nodes: [] })).toBe("");
-    expect(clusterWords({ ...FACTS, margin: undefined })).toMatch(/^seal `awskms`\n/u);
+  it("is shown at a glance, in the words of the terminal", () => {
+    const warned = { ...WELL, state: "serves, with 1 warning", problems: [toldProblem("x", { severity: "warning" })] };
+    expect([WELL, warned, SEALED].map(clusterState)).toEqual([
+      ":white_check_mark: well",
+      ":warning: serves, with 1 warning",
+      ":rotating_light: *NOT well*",
+    ]);
   });
 
-  it("of many nodes shows those that are not well", () => {
-    const nodes = Array.from({ length: 20 }, (_, index) => ({
-      name: `vault-${index}`,
-      state: index === 19 ? ("unreachable" as const) : ("standby" as const),
-      version: undefined,
-    }));
-    const words = clusterWords({ ...FACTS, nodes });
-    expect(words).toContain("\nvault-19 *unreachable*, vault-0 standby");
+  it("names what is wrong, and first the node that is not well", () => {
+    expect(clusterWords(SEALED).split("\n")).toEqual([
+      ":rotating_light: *NOT well*",
+      `:rotating_light: ${IS_SEALED}`,
+      "vault-2 *sealed* (seal shamir: 1 of 3 key shares entered), vault-0 active, vault-1 standby",
+    ]);
+  });
+
+  it("counts what is too much", () => {
+    const nodes = Array.from({ length: 20 }, (_, index) =>
+      toldNode(`vault-${index}`, index === 19 ? "silent" : "standby"),
+    );
+    const problems = Array.from({ length: 5 }, (_, index) => toldProblem(`Problem ${index}.`));
+    const words = clusterWords({ ...SEALED, nodes, problems });
+    expect(words).toContain("Problem 2.\nand 2 more\nvault-19 *silent*, vault-0 standby");
     expect(words).toContain("and 13 more");
   });
 });

@@ -1,7 +1,6 @@
 import type { RunEvent } from "../../../src/engine/events.ts";
 import { replay } from "../../../src/engine/evolve.ts";
 import type { LoadedRun } from "../../../src/runner/ports.ts";
-import type { ClusterFacts } from "../../../src/slack/insight.ts";
 import type { Drawn, Wanted } from "../../../src/slack/render/content.ts";
 import type { RunContext, WaitWords } from "../../../src/slack/render/run-context.ts";
 import { runMessages } from "../../../src/slack/render/run-messages.ts";
@@ -25,19 +24,6 @@ export const DRAW: RunContext = {
   facts: undefined,
   steps: "classic",
   waits: WAITS,
-};
-
-/** A cluster of which one node is sealed: one more loss stops it. */
-export const FACTS: ClusterFacts = {
-  cluster: "prod",
-  at: T0,
-  sealType: "awskms",
-  margin: 0,
-  nodes: [
-    { name: "vault-0", state: "active", version: "1.20.0" },
-    { name: "vault-1", state: "standby", version: "1.20.0" },
-    { name: "vault-2", state: "sealed", progress: { entered: 1, threshold: 3 }, version: "1.20.0" },
-  ],
 };
 
 export function loaded(events: readonly RunEvent[]): LoadedRun {

@@ -32,7 +32,8 @@ import {
   T0,
   unknown,
 } from "../timeline.ts";
-import { draw, FACTS, loaded, MINUTE } from "./draw.ts";
+import { SEALED, toldNode, toldProblem } from "../told.ts";
+import { draw, loaded, MINUTE } from "./draw.ts";
 import { expectHarmless, expectHarmlessView, hostile } from "./hostile.ts";
 
 const orX = (text: string): string => (text === "" ? "x" : text);
@@ -93,11 +94,16 @@ function timelines(foreign: string): readonly (readonly RunEvent[])[] {
 
 /** Late in a night, on a cluster of which everything is foreign. */
 function context(foreign: string, steps: RunContext["steps"]): Partial<RunContext> {
-  const node = { name: foreign, state: "sealed" as const, version: foreign };
+  const node = { ...toldNode(foreign, "sealed", foreign), version: foreign };
   return {
     steps,
     now: T0 + 28 * MINUTE,
-    facts: { ...FACTS, cluster: foreign, sealType: foreign, nodes: Array.from({ length: 30 }, () => node) },
+    facts: {
+      ...SEALED,
+      cluster: foreign,
+      problems: Array.from({ length: 30 }, () => toldProblem(foreign, { detail: foreign, helps: foreign })),
+      nodes: Array.from({ length: 30 }, () => node),
+    },
     // What cannot be called is left out.
     approversOf: () => [foreign],
     memberOf: () => foreign,

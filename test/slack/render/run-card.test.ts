@@ -20,7 +20,8 @@ import {
   T0,
   waiting,
 } from "../timeline.ts";
-import { actionsOf, draw, FACTS, messageOf, MINUTE, textOf } from "./draw.ts";
+import { IS_SEALED, SEALED } from "../told.ts";
+import { actionsOf, draw, messageOf, MINUTE, textOf } from "./draw.ts";
 
 const CARD = "run:R1/card";
 
@@ -93,19 +94,20 @@ describe("the card counts down an open gate, in few steps", () => {
 });
 
 describe("the card says how the cluster stands", () => {
-  it("seal, margin, and the node that is not well first, with its shares", () => {
-    const text = textOf(CARD, [started("R1"), ...gateOpened()], { facts: FACTS });
-    expect(text).toContain("*Cluster* `prod`: seal `awskms` · :warning: *one more loss stops the cluster*");
-    expect(text).toContain("vault-2 *sealed* (1 of 3 key shares entered), vault-0 active, vault-1 standby");
+  it("what is wrong with it, and the node that is not well first, with its shares", () => {
+    const text = textOf(CARD, [started("R1"), ...gateOpened()], { facts: SEALED });
+    expect(text).toContain(`*Cluster* \`prod\` :rotating_light: *NOT well*\\n:rotating_light: ${IS_SEALED}`);
+    expect(text).toContain("vault-2 *sealed* (seal shamir: 1 of 3 key shares entered), vault-0 active");
   });
 
   it("is the same message when the same was only read again", () => {
     const events = [started("R1"), ...gateOpened()];
-    expect(textOf(CARD, events, { facts: { ...FACTS, at: T0 + 99_000 } })).toBe(textOf(CARD, events, { facts: FACTS }));
+    const later = { ...SEALED, at: T0 + 99_000, problems: SEALED.problems.map((each) => ({ ...each, age: "for 7m" })) };
+    expect(textOf(CARD, events, { facts: later })).toBe(textOf(CARD, events, { facts: SEALED }));
   });
 
   it("no more once the run ended: it told of that moment", () => {
-    expect(textOf(CARD, [started("R1"), finished()], { facts: FACTS })).not.toContain("one more loss");
+    expect(textOf(CARD, [started("R1"), finished()], { facts: SEALED })).not.toContain(IS_SEALED);
   });
 });
 

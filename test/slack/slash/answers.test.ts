@@ -1,6 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
+import type { ToldCluster } from "../../../src/diagnosis/told-cluster.ts";
 import { checked, finished, gateOpened, manualBegun, started, T0 } from "../timeline.ts";
 import { alertGroup } from "../timeline.ts";
+import { IS_SEALED, toldNode } from "../told.ts";
 import { clusterOf } from "../world.ts";
 import { catalogOf, factsOf, fakeBot, runbookOf, type, type FakeBot } from "./fake-bot.ts";
 
@@ -32,6 +34,15 @@ function busyBot(): FakeBot {
   bot.runs.answerStart = () => ({ ok: true, runId: "R7" });
   return bot;
 }
+
+const BROKEN = {
+  id: "lost-peer",
+  file: "runbooks/lost-peer.yaml",
+  alerts: ["VaultQuorumAtRisk"],
+  findings: [
+    { file: "runbooks/lost-peer.yaml", line: 12, column: 3, rule: "unknown-key", message: "unknown key `stpes`" },
+  ],
+};
 
 const LONG = "x".repeat(2990);
 const TOKEN = `hvs.${"Canary0".repeat(5)}`;
@@ -67,8 +78,15 @@ const ROWS: readonly Row[] = [
   { text: "constructor", says: ["There is no `constructor`."] },
   { text: "__proto__", says: ["There is no `__proto__`."] },
   // status
-  { text: "status", says: ["*prod*", "*staging*", "leader `vault-0`", "*sealed*  `vault-2` (1 of 3 key shares)"] },
-  { text: "Status Prod", says: ["*prod*", "seal `shamir`", "*one more loss stops it*"], never: ["*staging*"] },
+  {
+    text: "status",
+    says: ["*prod*", "*staging*", IS_SEALED, "*sealed*  `vault-2` (1.20.0, seal shamir: 1 of 3 key shares entered)"],
+  },
+  {
+    text: "Status Prod",
+    says: ["*prod*", "*NOT well*", "→ Start the runbook.", "*not now:* restart"],
+    never: ["*staging*"],
+  },
   { text: "status <#C0PROD|prod>", says: ["*prod*"], never: ["*staging*"] },
   { text: "status pord", says: ["There is no cluster `pord`.", "Did you mean `prod`?"] },
   { text: "status elsewhere-far-away", says: ["Known: `prod`, `staging`."] },
@@ -197,6 +215,23 @@ describe("/vault", () => {
     expect(bot.runs.asked).toEqual([]);
   });
 
+  it("names a broken runbook with its place, and says why exactly that one cannot be started", async () => {
+    const files = { isLoaded: () => true, broken: () => [BROKEN] };
+    const bot = fakeBot({ catalog: catalogOf(runbookOf("sealed-node")), files });
+    const place = "`lost-peer` cannot be started: `runbooks/lost-peer.yaml:12:3: unknown key ʹstpesʹ (unknown-key)`";
+    expect(await type(bot, "runbook")).toContain(place);
+    expect(await type(bot, "runbook")).toContain("`sealed-node`");
+    expect(await type(bot, "runbook lost-peer prod vault-2")).toContain(place);
+    expect(await type(bot, "runbook lost-quorum")).toContain("There is no runbook");
+    expect(bot.runs.started).toEqual([]);
+  });
+
+  it("does not say that there are no runbooks before it read them", async () => {
+    const bot = fakeBot({ catalog: catalogOf(), files: { isLoaded: () => false, broken: () => [] } });
+    expect(await type(bot, "runbook")).toContain("not read yet");
+    expect(await type(bot, "runbook lost-peer")).toContain("not read yet");
+  });
+
   it("counts what it refuses for want of a role, and secrets", async () => {
     const bot = busyBot();
     await type(bot, "status", NOBODY);
@@ -206,7 +241,7 @@ describe("/vault", () => {
 });
 
 describe("/vault status", () => {
-  it("counts the healthy nodes and names the others, for twenty clusters of nine nodes", async () => {
+  it("names what is wrong and leaves out the healthy nodes, for twenty clusters of nine nodes", async () => {
     const clusters = Array.from({ length: 20 }, (_, index) =>
       clusterOf(
         `cluster-${index}-${"n".repeat(30)}`,
@@ -215,7 +250,7 @@ describe("/vault status", () => {
     );
     const answer = await type(fakeBot({ clusters }), "status");
     for (const { name, nodes } of clusters) {
-      expect(answer).toContain(`*${name}*: 1 active, 7 standby, 1 sealed`);
+      expect(answer).toContain(`*${name}* :rotating_light: *NOT well*`);
       expect(answer).toContain(`*sealed*  \`${nodes[8]?.name ?? ""}\``);
     }
   });
@@ -230,29 +265,22 @@ describe("/vault status", () => {
     const bot = fakeBot({ clusters });
     const down = clusters.map((cluster) =>
       factsOf(cluster, {
-        nodes: cluster.nodes.map(({ name }) => ({ name, state: "unreachable", version: undefined })),
+        nodes: cluster.nodes.map(({ name }) => toldNode(name, "silent")),
       }),
     );
     const insight = { ...bot.insight, cluster: async (name: string) => down.find(({ cluster }) => cluster === name) };
     expect(await type({ ...bot, insight }, "status")).toMatch(/_and \d+ more lines: name a cluster, or see <https/u);
   });
 
-  it("warns of lost quorum, of no leader, of two leaders, and of what could not be looked at", async () => {
+  it("says what cannot be said, and when a cluster could not be looked at", async () => {
     const bot = fakeBot();
     const [prod] = bot.clusters;
     if (prod === undefined) throw new Error("there is a cluster");
-    const facts = factsOf(prod, { margin: -1 });
-    const two = facts.nodes.map((node) => ({ ...node, state: "active" as const }));
-    const none = facts.nodes.map((node) => ({ ...node, state: "no-leader" as const }));
-    const say = async (found: typeof facts | undefined): Promise<string> =>
+    const say = async (found: ToldCluster | undefined): Promise<string> =>
       await type({ ...bot, insight: { ...bot.insight, cluster: async () => found } }, "status prod");
-    expect(await say(facts)).toContain("*quorum is lost*");
-    expect(await say({ ...facts, nodes: two })).toContain("two nodes call themselves leader");
-    expect(await say({ ...facts, nodes: none })).toContain("no leader");
+    const unknown = ["not known: leader-writes-nothing, because no token is configured"];
+    expect(await say(factsOf(prod, { unknown }))).toContain(`:grey_question: ${unknown[0]}`);
     expect(await say(undefined)).toContain("could not be looked at");
-    expect(
-      await say({ ...facts, sealType: "awskms", nodes: [{ name: "v", state: "sealed", version: "1" }] }),
-    ).toContain("(awskms unseals it)");
   });
 });
 

@@ -1,9 +1,10 @@
 import type { types } from "@slack/bolt";
+import type { ToldCluster } from "../../../src/diagnosis/told-cluster.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { Runbook } from "../../../src/runbook/schema.ts";
 import { checkMessage, checkView } from "../../../src/sandbox/slack/check-payload.ts";
 import type { Bot } from "../../../src/slack/bot.ts";
-import type { ClusterFacts, Insight } from "../../../src/slack/insight.ts";
+import type { Insight } from "../../../src/slack/insight.ts";
 import { deafObserver, type SlackRefusal } from "../../../src/slack/observer.ts";
 import type { OpenedView, Outgoing } from "../../../src/slack/outgoing.ts";
 import { fitted } from "../../../src/slack/outgoing/fitted.ts";
@@ -15,6 +16,7 @@ import { createMemoryStore } from "../../../src/store/memory.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { identify, memoryAlerts, memoryMessages, memoryRuns, type MemoryRuns } from "../memory.ts";
 import { runbook, T0 } from "../timeline.ts";
+import { SEALED, toldNode } from "../told.ts";
 import { clusterOf } from "../world.ts";
 
 /** A bot whose Slack only checks what it is sent, by the stand-in's limits, and remembers it. */
@@ -31,24 +33,14 @@ export type FakeBot = Bot & {
 
 export const CHANNEL = "C0INCIDENTS";
 
-/** Three nodes: the first leads, the last is sealed. */
-export function factsOf(
-  cluster: Pick<VaultCluster, "name" | "nodes">,
-  change: Partial<ClusterFacts> = {},
-): ClusterFacts {
+/** The first node leads, and the last is sealed. */
+export function factsOf(cluster: Pick<VaultCluster, "name" | "nodes">, change: Partial<ToldCluster> = {}): ToldCluster {
   const last = cluster.nodes.length - 1;
-  return {
-    cluster: cluster.name,
-    at: T0,
-    sealType: "shamir",
-    margin: 0,
-    nodes: cluster.nodes.map(({ name }, index) =>
-      index > 0 && index === last
-        ? { name, state: "sealed", version: "2.4.0", progress: { entered: 1, threshold: 3 } }
-        : { name, state: index === 0 ? "active" : "standby", version: "2.4.0" },
-    ),
-    ...change,
-  };
+  const nodes = cluster.nodes.map(({ name }, index) => {
+    if (index > 0 && index === last) return toldNode(name, "sealed", "seal shamir: 1 of 3 key shares entered");
+    return toldNode(name, index === 0 ? "active" : "standby");
+  });
+  return { ...SEALED, cluster: cluster.name, nodes, ...change };
 }
 
 function insightOf(clusters: readonly VaultCluster[]): Insight {

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { readWords } from "../../../src/slack/slash/read-words.ts";
 import { checked, gateOpened, started, stuck, T0 } from "../timeline.ts";
 import { clusterOf } from "../world.ts";
+import { toldProblem } from "../told.ts";
 import { catalogOf, factsOf, fakeBot, runbookOf, type, type FakeBot } from "./fake-bot.ts";
 
 const SECRET = `hvs.${"Canary0".repeat(5)}`;
@@ -53,7 +54,11 @@ function botOf(text: string, count: number): FakeBot {
     insight: {
       cluster: async (wanted) => {
         const found = clusters.find((cluster) => cluster.name === wanted);
-        return await Promise.resolve(found === undefined ? undefined : factsOf(found, { sealType: name }));
+        return await Promise.resolve(
+          found === undefined
+            ? undefined
+            : factsOf(found, { notNow: name, unknown: [name], problems: [toldProblem(name, { advice: name })] }),
+        );
       },
       backups: async () =>
         await Promise.resolve(

@@ -1,6 +1,7 @@
+import type { ToldCluster } from "../../../diagnosis/told-cluster.ts";
 import type { Clock, Timestamp } from "../../../lib/clock.ts";
 import type { Delay } from "../../delay.ts";
-import type { ClusterFacts, Insight } from "../../insight.ts";
+import type { Insight } from "../../insight.ts";
 
 /** How long a drawing waits for fresh facts, in milliseconds: a gate must not wait for a cluster that does not answer. */
 const PATIENCE_MS = 500;
@@ -19,8 +20,8 @@ export function createFacts({
   insight,
   clock,
   delay,
-}: FactsOptions): (cluster: string) => Promise<ClusterFacts | undefined> {
-  const known = new Map<string, { readonly facts: ClusterFacts | undefined; readonly at: Timestamp }>();
+}: FactsOptions): (cluster: string) => Promise<ToldCluster | undefined> {
+  const known = new Map<string, { readonly facts: ToldCluster | undefined; readonly at: Timestamp }>();
   const read = async (cluster: string): Promise<void> => {
     const facts = await insight.cluster(cluster).catch(() => undefined);
     known.set(cluster, { facts: facts ?? known.get(cluster)?.facts, at: clock.now() });

@@ -22,7 +22,7 @@ export type AlertPlanner = {
   readonly groups: RunGroups;
   readonly match: MatchAlert;
   /** Gives the runbook that answers an alert group, and others that could. */
-  readonly offered: (group: AlertGroup) => Required<Pick<AlertCard, "runbook" | "others">>;
+  readonly offered: (group: AlertGroup) => Pick<AlertCard, "runbook" | "others" | "broken">;
   readonly channelOf: (cluster: string | undefined) => string;
   readonly externalUrl: string;
 };
@@ -60,7 +60,7 @@ export async function planAlert(planner: AlertPlanner, groupKey: string): Promis
 function threadOf({ channelOf, match }: AlertPlanner, group: AlertGroup, root: SentMessage | undefined): Thread {
   const cluster = group.alerts[0]?.labels["vault_cluster"] ?? match(group)?.inputs["cluster"];
   const channel = root?.channel ?? channelOf(cluster);
-  return { place: { channel, threadTs: root?.ts }, root, since: group.startsAt };
+  return { place: { channel, threadTs: root?.ts }, root };
 }
 
 /** An edit notifies nobody: when an alert fires again under its old card, that is said in the open. */

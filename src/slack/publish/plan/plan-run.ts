@@ -1,4 +1,3 @@
-import type { Timestamp } from "../../../lib/clock.ts";
 import type { LoadedRun, RunService, SentMessage } from "../../../runner/ports.ts";
 import { KEYS, parseOpenKey } from "../../ids.ts";
 import { closedMessage } from "../../render/closed.ts";
@@ -67,11 +66,10 @@ type Placed = {
 function placing({ channelOf }: RunPlanner, { run, records, root }: Placed): (message: { key: string }) => Thread {
   const cardKey = KEYS.runCard(run.id);
   const card = records.get(cardKey);
-  const since: Timestamp = run.startedAt;
   return ({ key }) => {
     const hangsOn = root ?? (key === cardKey ? undefined : card);
     const channel = hangsOn?.channel ?? card?.channel ?? channelOf(run.cluster);
-    return { place: { channel, threadTs: hangsOn?.ts }, root: hangsOn, since };
+    return { place: { channel, threadTs: hangsOn?.ts }, root: hangsOn };
   };
 }
 

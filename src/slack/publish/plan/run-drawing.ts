@@ -1,9 +1,9 @@
+import type { ToldCluster } from "../../../diagnosis/told-cluster.ts";
 import type { Gate, OpenRun } from "../../../engine/run.ts";
 import type { Clock } from "../../../lib/clock.ts";
 import type { Logger } from "../../../lib/logger.ts";
 import type { LoadedRun } from "../../../runner/ports.ts";
 import { KEYS } from "../../ids.ts";
-import type { ClusterFacts } from "../../insight.ts";
 import type { Drawn } from "../../render/content.ts";
 import { runMessages, type RunContext, type WaitWords } from "../../render/run-messages.ts";
 import { sortSlackError } from "../../slack-error.ts";
@@ -15,7 +15,7 @@ export type RunDrawing = Pick<RunContext, "externalUrl" | "steps" | "memberOf"> 
   readonly approversOf: (run: OpenRun, gate: Gate) => Promise<readonly string[]>;
   /** Whether one person may go past a gate alone at this moment; default: nobody may. */
   readonly breakGlass?: () => boolean;
-  readonly facts: (cluster: string) => Promise<ClusterFacts | undefined>;
+  readonly facts: (cluster: string) => Promise<ToldCluster | undefined>;
   readonly waits: Omit<WaitWords, "postedAt" | "linkOf">;
   /** Gives the address of a message. */
   readonly permalink: (channel: string, ts: string) => Promise<string>;

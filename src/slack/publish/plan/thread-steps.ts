@@ -51,7 +51,7 @@ export async function threadSteps(sender: Sender, wish: Wish): Promise<readonly 
 /** Messages that are posted one after another, and where. */
 type Queue = { readonly id: string; readonly missing: readonly Wanted[]; readonly thread: Thread };
 
-function postStep(sender: Sender, { records, rankOf, order }: Wish, { id, missing, thread }: Queue): Step {
+function postStep(sender: Sender, { rankOf, order }: Wish, { id, missing, thread }: Queue): Step {
   const batch = batchOf(missing);
   return {
     id: `post:${id}`,
@@ -59,7 +59,7 @@ function postStep(sender: Sender, { records, rankOf, order }: Wish, { id, missin
     rank: Math.min(...missing.map(rankOf)) as Rank,
     order,
     notBefore: 0,
-    carryOut: async () => await post(sender, { batch, thread, records }),
+    carryOut: async () => await post(sender, { batch, thread }),
   };
 }
 

@@ -1,0 +1,32 @@
+import { findBroken, whyBroken, type BrokenRunbook, type RunbookFiles } from "../../runbook/broken-runbook.ts";
+import type { Catalog } from "../bot.ts";
+import { section, type Block } from "./content.ts";
+import { code } from "./mrkdwn.ts";
+
+const SHOWN = 5;
+
+/** Draws which runbooks are broken, where, and whether their last good version can still be started. */
+export function brokenRunbooks(files: RunbookFiles | undefined, catalog: Catalog): readonly Block[] {
+  const broken = files?.broken() ?? [];
+  if (broken.length === 0) return [];
+  const lines = broken.slice(0, SHOWN).map((each) => `• ${brokenWords(each, catalog)}`);
+  const more = broken.length > SHOWN ? [`_and ${broken.length - SHOWN} more: \`sealwatch doctor\` names all_`] : [];
+  return [section([":warning: *Broken*", ...lines, ...more].join("\n"))];
+}
+
+/** Says (mrkdwn) why a runbook is not in the catalog although there may be a file; undefined when the folder was read and has none. */
+export function missingWords(id: string, files: RunbookFiles | undefined): string | undefined {
+  if (files === undefined) return undefined;
+  if (!files.isLoaded()) return "The runbooks are not read yet; try again in a moment.";
+  const broken = findBroken(id, files);
+  return broken === undefined ? undefined : brokenWords(broken, () => new Map());
+}
+
+/** Says (mrkdwn) of one broken runbook what can be done with it and what is wrong. */
+export function brokenWords(broken: BrokenRunbook, catalog: Catalog): string {
+  const { id, file } = broken;
+  const why = code(whyBroken(broken), 400);
+  if (id === undefined) return `The runbooks cannot be read: ${why}`;
+  const isKept = catalog().get(id)?.file === file;
+  return `${code(id, 80)} ${isKept ? "starts as it last was good" : "cannot be started"}: ${why}`;
+}

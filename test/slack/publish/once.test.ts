@@ -1,0 +1,107 @@
+import { describe, expect, it } from "@jest/globals";
+import { KEYS } from "../../../src/slack/ids.ts";
+import { alertId } from "../../../src/slack/sha256.ts";
+import { alertGroup, checked, GROUP_KEY, started, T0 } from "../timeline.ts";
+import { byKey, until } from "../world.ts";
+import { mortal } from "./mortal.ts";
+import { keysOf, openPress, untilSender } from "./press.ts";
+
+const ANSWERS = { surface: "slack", alertGroup: GROUP_KEY } as const;
+
+describe("a message is posted once", () => {
+  it("when the plan of a run, which includes its alert's messages, takes longer than posting them", async () => {
+    // A run's plan waits half a second for facts that do not come.
+    const insight = { cluster: async () => await new Promise<never>(() => {}) };
+    await using world = await openPress({ publisher: { insight } });
+    await world.alert(alertGroup());
+    world.runs.append("R1", started("R1", ANSWERS));
+    await world.idle();
+    await world.alert(alertGroup("resolved"));
+    world.runs.append("R1", ...checked());
+    await world.idle();
+    const resolved = KEYS.alertResolved(await alertId(GROUP_KEY), alertGroup().startsAt);
+    expect(world.slack.messages().filter(byKey(resolved))).toHaveLength(1);
+  });
+
+  it("when its answer was lost, and the alert began anew before anybody could look for it", async () => {
+    await using world = await openPress({ still: true });
+    const first = mortal(world, Number.POSITIVE_INFINITY, false);
+    const dying = world.another(first.reach);
+    dying.start();
+    await untilSender(dying);
+    world.slack.failNext("chat.postMessage", "drop-after-effect");
+    await world.alert(alertGroup());
+    await until(() => world.slack.messages().length === 1);
+    first.kill();
+    await world.time.pass(10 * 60_000);
+    await world.alert(alertGroup("firing", { startsAt: T0 + 9 * 60_000 }));
+    world.publisher.start();
+    await untilSender(world.publisher);
+    await world.idle();
+    expect(keysOf(world.slack)).toEqual([KEYS.alertCard(await alertId(GROUP_KEY))]);
+  });
+
+  it("when its answer was lost, and its cluster got another channel before anybody could look for it", async () => {
+    await using world = await openPress({ still: true, slack: { channels: [{ id: "C0PROD", name: "vault-prod" }] } });
+    const first = mortal(world, Number.POSITIVE_INFINITY, false);
+    const dying = world.another(first.reach);
+    dying.start();
+    await untilSender(dying);
+    world.slack.failNext("chat.postMessage", "drop-after-effect");
+    await world.alert(alertGroup());
+    await until(() => world.slack.messages().length === 1);
+    first.kill();
+    await world.time.pass(10_000);
+    const moved = world.another({ channelOf: () => "C0PROD" });
+    moved.start();
+    await untilSender(moved);
+    await world.alert(alertGroup("resolved"));
+    await moved.idle();
+    const [card, resolved, ...others] = world.slack.messages();
+    expect(others).toEqual([]);
+    expect(resolved?.threadTs).toBe(card?.ts);
+    await moved.stop();
+  });
+
+  it("when its answer was lost, and its thread's card was replaced before anybody could look for it", async () => {
+    await using world = await openPress();
+    world.runs.append("R1", started("R1"));
+    await world.idle();
+    world.slack.failNext("chat.postMessage", "drop-after-effect");
+    world.slack.failNext("conversations.replies", { status: 429, retryAfter: 5 });
+    world.slack.failNext("chat.update", { error: "edit_window_closed" });
+    world.runs.append("R1", ...checked());
+    await world.idle();
+    expect(world.slack.messages().filter(byKey("run:R1/card"))).toHaveLength(2);
+    expect(world.slack.messages().filter(byKey("run:R1/step:seal:1"))).toHaveLength(1);
+  });
+
+  it("when a card was deleted, and Slack says so of one of its threads after another card is there", async () => {
+    await using world = await openPress({ still: true });
+    const late = Promise.withResolvers<void>();
+    const post: typeof world.outgoing.post = async (place, keys, ...rest) => {
+      try {
+        return await world.outgoing.post(place, keys, ...rest);
+      } catch (error) {
+        if (keys.includes("run:R2/step:seal:1")) await late.promise;
+        throw error;
+      }
+    };
+    const publisher = world.another({ outgoing: { ...world.outgoing, post } });
+    publisher.start();
+    await world.alert(alertGroup());
+    for (const id of ["R1", "R2"]) world.runs.append(id, started(id, ANSWERS));
+    await publisher.idle();
+    // Slack takes both of the next replies at once.
+    await world.time.pass(10_000);
+    const card = byKey(KEYS.alertCard(await alertId(GROUP_KEY)));
+    world.slack.deleteMessage(world.slack.messages().find(card)?.ts ?? "");
+    for (const id of ["R1", "R2"]) world.runs.append(id, ...checked());
+    await until(() => world.slack.messages().some(byKey("run:R1/step:seal:1")));
+    late.resolve();
+    await publisher.idle();
+    expect(world.slack.messages().filter(card)).toHaveLength(1);
+    expect(world.slack.messages().filter(byKey("run:R2/step:seal:1"))).toHaveLength(1);
+    await publisher.stop();
+  });
+});
