@@ -20,7 +20,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: "nfs a" }
             exp_annotations:
-              summary: "prod has no recent backup at nfs a"
+              summary: "prod has no recent backup (nfs a)"
               description: >-
                 Whatever was written since the last backup is lost if prod loses its storage.
                 Newest object at nfs a: 2h 20m 0s old. Expected: one every 1h 0m 0s.
@@ -41,7 +41,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: nfs }
             exp_annotations:
-              summary: "prod has no recent backup at nfs"
+              summary: "prod has no recent backup (nfs)"
               description: >-
                 Whatever was written since the last backup is lost if prod loses its storage.
                 Newest object at nfs: none, or the destination cannot be listed. Expected: one every 1h 0m 0s.
@@ -93,7 +93,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: nfs }
             exp_annotations:
-              summary: "prod has no recent backup at nfs"
+              summary: "prod has no recent backup (nfs)"
               description: >-
                 Whatever was written since the last backup is lost if prod loses its storage.
                 Newest object at nfs: -364d 22h 0m 0s old (it is from the future: a clock is wrong). Expected: one every 1h 0m 0s.

@@ -19,10 +19,10 @@ tests:
             exp_annotations:
               summary: "prod has no active node"
               description: >-
-                Nobody can read or write a secret in prod: none of its 3 nodes says that it is active.
+                None of the 3 nodes of prod tells sealwatch that it is active.
                 Answering: 3.
                 Unsealed: 0.
-                Next: if nodes answer but are sealed, unseal them; if they are unsealed, they do not find a quorum, so look at the nodes that do not answer and at the cluster port between all of them. The runbook tells these apart. Restart nothing that is unsealed.
+                Next: open the runbook, which finds the cause. Restart nothing that is unsealed.
               runbook_url: "https://sealwatch.example.org/runbooks/no-leader?cluster=prod"
 
   - name: "fires: no node answers any more"
@@ -117,3 +117,37 @@ tests:
       - expr: count(ALERTS{alertname="VaultNoActiveNode",alertstate="firing"})
         eval_time: 15m
         exp_samples: [{ labels: "{}", value: 1 }]
+
+  - name: "does not fire: standbys follow a leader whose certificate has ended"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_cluster_expected_nodes{vault_cluster="prod"}', values: "3x20" }
+      - { series: 'sealwatch_cluster_active_nodes{vault_cluster="prod"}', values: "0x20" }
+      - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="no-leader"}', values: "1x20" }
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-2",problem="certificate-ended"}',
+          values: "1x20",
+        }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: VaultNoActiveNode }
+
+  - name: "fires: in the words of the problem that the diagnosis found"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_cluster_expected_nodes{vault_cluster="prod"}', values: "3x20" }
+      - { series: 'sealwatch_cluster_active_nodes{vault_cluster="prod"}', values: "0x20" }
+      - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="no-leader"}', values: "1x20" }
+      - { series: 'sealwatch_problem{vault_cluster="prod",problem="voteless-nodes"}', values: "1x20" }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: VaultNoActiveNode
+        exp_alerts:
+          - exp_labels: { severity: critical, runbook: no-leader, vault_cluster: prod }
+            exp_annotations:
+              summary: "The unsealed nodes of prod have no vote yet and cannot elect a leader: no request is answered."
+              description: >-
+                None of the 3 nodes of prod tells sealwatch that it is active.
+                Answering: unknown.
+                Unsealed: unknown.
+                Next: Start and unseal the nodes that had a vote, with the data that they have. Nothing else helps.
+              runbook_url: "/runbooks/no-leader?cluster=prod"

@@ -85,14 +85,14 @@ tests:
       - eval_time: 10m
         alertname: VaultQuorumAtRisk
         exp_alerts:
-          - exp_labels: { severity: critical, runbook: lost-peer, vault_cluster: prod, raft_node_id: n9 }
+          - exp_labels: { severity: critical, runbook: diagnose, vault_cluster: prod, raft_node_id: n9 }
             exp_annotations:
               summary: "prod stops if it loses one more voter"
               description: >-
                 Voter n9 is lost or unhealthy.
                 Healthy voters: unknown of unknown; quorum: unknown.
                 prod still serves, but no voter may be lost any more. Next: stop every planned restart and upgrade of it, then bring the same node back with its data; remove it from raft only when its machine is gone for good.
-              runbook_url: "https://sealwatch.example.org/runbooks/lost-peer?cluster=prod"
+              runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod"
 
   - name: "does not fire: healthy clusters of three and of four"
     interval: 30s
@@ -169,7 +169,7 @@ tests:
       - expr: ALERTS{alertname="VaultQuorumAtRisk",alertstate="firing"}
         eval_time: 10m
         exp_samples:
-          - labels: 'ALERTS{alertname="VaultQuorumAtRisk",alertstate="firing",severity="critical",runbook="lost-peer",vault_cluster="prod"}'
+          - labels: 'ALERTS{alertname="VaultQuorumAtRisk",alertstate="firing",severity="critical",runbook="diagnose",vault_cluster="prod"}'
             value: 1
 
   - name: "absent series: without an active node nothing is known of raft; that is VaultNoActiveNode"
@@ -261,3 +261,20 @@ tests:
         }
     promql_expr_test:
       - { expr: 'count_over_time(ALERTS{alertname="VaultQuorumAtRisk"}[10m])', eval_time: 10m }
+
+  - name: "fires: a voter gets no data, and autopilot calls it healthy"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_raft_autopilot_healthy{vault_cluster="prod"}', values: "1x20" }
+      - {
+          series: 'sealwatch_raft_peer_voter{vault_cluster="prod",vault_node="vault-2",raft_node_id="c"}',
+          values: "1x20",
+        }
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-2",problem="quorum-at-risk"}',
+          values: "1x20",
+        }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VaultQuorumAtRisk",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{ labels: "{}", value: 1 }]

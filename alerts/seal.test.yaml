@@ -88,6 +88,19 @@ tests:
         exp_samples: [{ labels: "{}", value: 1 }]
       - { expr: 'count(ALERTS{alertname="VaultNodeSealed"})', eval_time: 25m }
 
+  - name: "does not fire: any more, when the node is unsealed as one of another cluster, which counts as no answer"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_node_up{vault_cluster="prod",vault_node="vault-2"}', values: "1x5 0x40" }
+      - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-2"}', values: "1x5 stale" }
+      - series: 'sealwatch_node_failure_info{vault_cluster="prod",vault_node="vault-2",reason="wrong-cluster"}'
+        values: "_x5 1x40"
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VaultNodeSealed",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{ labels: "{}", value: 1 }]
+      - { expr: 'count(ALERTS{alertname="VaultNodeSealed"})', eval_time: 10m }
+
   - name: "absent series: without sealwatch nothing is said here, that is the alert of the job"
     interval: 30s
     input_series:
@@ -139,3 +152,14 @@ tests:
       - expr: count(ALERTS{alertname="VaultNodeSealed",alertstate="firing"})
         eval_time: 5m
         exp_samples: [{ labels: "{}", value: 1 }]
+
+  - name: "does not fire: a node that was removed, which no key share opens"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-2"}', values: "1x20" }
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-2",problem="removed-node"}',
+          values: "1x20",
+        }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: VaultNodeSealed }

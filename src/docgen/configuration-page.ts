@@ -19,8 +19,22 @@ export function configurationPage(schema: Readonly<Record<string, unknown>>): st
 
 # Configuration
 
-One YAML file. Unknown keys are refused with file, line, column and the nearest known key; \`sealwatch config check FILE\` judges it with the code that
-the server runs. Secrets are never in it: a secret is \`{ file: … }\` (read again when it changes) or \`{ env: … }\`.
+One YAML file. What is wrong is named with file, line, column and the nearest known key. \`sealwatch config check FILE\` judges the file and the runbooks
+that it names with the code that the server runs, and refuses all mistakes. Secrets are never in it: a secret is \`{ file: … }\` (read again when it changes)
+or \`{ env: … }\`.
+
+\`sealwatch serve --config FILE\` reads it, else \`SEALWATCH_CONFIG\`, else \`sealwatch.yaml\`. An editor completes its keys when it is told of
+[config.schema.json](config.schema.json); in a project that has sealwatch installed that is \`sealwatch/config.schema.json\`.
+
+The server starts with what is good. A cluster, a backup, a probe, a program or an optional section that is wrong is left out. The log, \`sealwatch doctor\`,
+the web page and \`sealwatch_misconfigured\` name it.
+
+- A wrong \`access\` is left out as a whole: nobody has a role by it.
+- With a wrong \`alertmanager\` the webhook answers 503, so that Alertmanager keeps the alerts and tries again.
+- A certificate or token file that is not there yet leaves nothing out. It is looked for at each call.
+- Nothing starts while \`listen\`, \`store\` or \`exporter.webConfigFile\` is wrong, while no cluster is good, or with a key at the top or in \`exporter\` that
+  resembles no known one: it may have been meant to protect.
+- A reload takes the configuration as a whole or not at all.
 
 ${markdownTable(["key", "type", "default", "what it is"], rowsOf(schema, ""))}
 `;

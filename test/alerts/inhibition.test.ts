@@ -42,6 +42,12 @@ const CASES: readonly { name: string; source: Labels; target: Labels; silenced: 
     silenced: false,
   },
   {
+    name: "a leader that writes nothing hides no lost standby: ending it would then stop the cluster",
+    source: { alertname: "VaultLeaderWritesNothing", vault_node: "vault-0" },
+    target: { alertname: "VaultQuorumAtRisk", vault_node: "vault-1" },
+    silenced: false,
+  },
+  {
     name: "a key service that is away hides no sealed node",
     source: { alertname: "VaultKmsUnavailable" },
     target: { alertname: "VaultNodeSealed", vault_node: "vault-2" },

@@ -39,6 +39,14 @@ const MISTAKES = [
     from: "min by (vault_cluster) (sealwatch_audit_suspected) == 1",
     to: 'label_replace(sum(vault_audit_log_request_failure) > 0, "vault_cluster", "prod", "", "")',
   },
+  { name: "what waits taken for the cause", subject: "part", from: "starting|failed", to: "starting|waiting|failed" },
+  {
+    name: "one alert a replica",
+    subject: "part",
+    from: "max by (part) (sealwatch_part_state",
+    to: "(sealwatch_part_state",
+  },
+  { name: "a fail-over as an incident", subject: "part", from: "for: 5m", to: "for: 1m" },
   { name: "no waiting", subject: "seal", from: "for: 1m", to: "for: 0m" },
   { name: "waiting too long", subject: "seal", from: "for: 1m", to: "for: 30m" },
   {
@@ -57,6 +65,12 @@ const MISTAKES = [
     name: "down taken for sealed",
     subject: "seal",
     from: '\n            and on (vault_cluster, vault_node) ALERTS{alertname="VaultNodeSealed", alertstate="firing"}',
+    to: "",
+  },
+  {
+    name: "another cluster's node taken for a silent one",
+    subject: "seal",
+    from: '\n            unless on (vault_cluster, vault_node) sealwatch_node_failure_info{reason="wrong-cluster"}',
     to: "",
   },
   {
@@ -241,13 +255,22 @@ const MISTAKES = [
     from: "(sealwatch_collector_success) == 0",
     to: "(sealwatch_collector_success) == 0 or sealwatch_node_up == 0",
   },
+  { name: "a half-written file as an incident", subject: "misconfigured", from: "for: 5m", to: "for: 1m" },
+  { name: "waiting too long", subject: "misconfigured", from: "for: 5m", to: "for: 30m" },
+  {
+    name: "one alert a replica",
+    subject: "misconfigured",
+    from: "max by (part) (sealwatch_misconfigured)",
+    to: "sealwatch_misconfigured",
+  },
+  { name: "parts that hide each other", subject: "misconfigured", from: "max by (part)", to: "max" },
 ];
 
 describeWith(["promtool"], "the alert rules", () => {
   it.each(SUBJECTS)("of %s are read by Prometheus", async (subject) => {
     const { code, said } = await run("promtool", "check", "rules", `${ALERTS}${subject}.rules.yaml`);
 
-    expect([code, said]).toEqual([0, expect.stringContaining("SUCCESS: 1 rules found")]);
+    expect([code, said]).toEqual([0, expect.stringMatching(/SUCCESS: \d+ rules found/u)]);
   });
 
   it.each(SUBJECTS)("of %s do what their cases say", async (subject) => {
@@ -277,7 +300,7 @@ describeWith(["amtool"], "alertmanager.example.yaml", () => {
   it("is a configuration that Alertmanager reads", async () => {
     const { code, said } = await run("amtool", "check-config", file);
 
-    expect([code, said]).toEqual([0, expect.stringContaining("7 inhibit rules")]);
+    expect([code, said]).toEqual([0, expect.stringMatching(/\d+ inhibit rules/u)]);
   });
 
   it.each([

@@ -40,7 +40,7 @@ describeWith(["openbao", "openssl", "prometheus"], "the alerts on a real cluster
     bao = resources.use(await openBaoForTest({ nodes: 3 }));
     const disk = { name: "disk", directory: backups, suffix: ".snap", interval: 3_600_000, refresh: 200 };
     const collectors = createCollectors({
-      backups: createBackupWatches([{ name: "prod", backups: [disk] }], { env: {} }),
+      backups: createBackupWatches([{ name: "prod", backups: [disk] }], { env: {} }).all,
     });
     for (const { background } of collectors) {
       background?.start();

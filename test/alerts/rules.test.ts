@@ -3,6 +3,9 @@ import { readdir, readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "@jest/globals";
 import { parse } from "yaml";
+import { PART_FAMILY } from "../../src/app/parts-told.ts";
+import { MISCONFIGURED } from "../../src/app/self-gauges.ts";
+import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
 import { SCRAPE_FAMILIES } from "../../src/exporter/scrape-families.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
@@ -18,15 +21,26 @@ async function readRunbook(id: string): Promise<Runbook> {
   return Runbook.parse(parse(await readFile(`${RUNBOOKS}${id}.yaml`, "utf8")));
 }
 
+/** Where the label depends on whether the alert names a node: the runbook for a node. */
+function runbookOf({ runbook = "" }: Readonly<Record<string, string>>): string {
+  return runbook.replace(/^\{\{ if \$labels.vault_node \}\}([a-z-]+).*/u, "$1");
+}
+
 /** The alerts that no runbook answers: they are about sealwatch itself, whose configuration or token a runbook cannot repair. */
-const WITHOUT_RUNBOOK = ["SealwatchCollectorFailing"];
+const WITHOUT_RUNBOOK = ["SealwatchCollectorFailing", "SealwatchMisconfigured", "SealwatchPartDown"];
 const answered = rules.filter(({ alert }) => !WITHOUT_RUNBOOK.includes(alert));
+/** Written from the problems, whose runbooks are found by the label alone. */
+const written = new Set((await readRules("problems")).map(({ alert }) => alert));
 const unanswered = rules.filter(({ alert }) => WITHOUT_RUNBOOK.includes(alert));
 
 describe("the alerts", () => {
-  it("are these seven", () => {
-    expect(rules.map(({ alert }) => alert).toSorted()).toEqual([
+  it("are these", () => {
+    const byHand = rules.filter(({ alert }) => !written.has(alert));
+
+    expect(byHand.map(({ alert }) => alert).toSorted()).toEqual([
       "SealwatchCollectorFailing",
+      "SealwatchMisconfigured",
+      "SealwatchPartDown",
       "VaultAuditBlocked",
       "VaultBackupStale",
       "VaultKmsUnavailable",
@@ -35,6 +49,42 @@ describe("the alerts", () => {
       "VaultNodeUnreachable",
       "VaultQuorumAtRisk",
     ]);
+  });
+
+  it("tell every problem that sealwatch finds", () => {
+    const alerts = rules.map(({ alert }) => alert);
+
+    expect(alerts).toEqual(expect.arrayContaining(PROBLEMS.flatMap(({ alert }) => alert ?? [])));
+  });
+
+  it("say each problem in its own words", () => {
+    const unsaid = PROBLEMS.filter(({ alert, says, helps }) => {
+      const text = Object.values(rules.find((rule) => rule.alert === alert)?.annotations ?? {}).join(" ");
+      const plain = text.replaceAll(/\{\{ \S+vault_(cluster|node) \}\}/gu, "{$1}");
+      return alert !== undefined && !(plain.includes(says) && plain.includes(helps));
+    });
+
+    expect(unsaid.map(({ name }) => name)).toEqual([]);
+  });
+
+  it("miss a leader with every problem that may stand in place of no-leader", () => {
+    const leaderless = PROBLEMS.filter(
+      ({ alert, explains = [] }) =>
+        alert === "VaultNoActiveNode" || explains.some((name) => name === "no-leader" || name === "unseen-leader"),
+    );
+
+    expect(rules.find(({ alert }) => alert === "VaultNoActiveNode")?.expr).toContain(
+      `"${leaderless.map(({ name }) => name).join("|")}"`,
+    );
+  });
+
+  it("have every label from which their runbook takes an input", async () => {
+    for (const { name, says, runbook = "diagnose" } of PROBLEMS.filter(({ alert = "" }) => written.has(alert))) {
+      const labels = [undefined, "vault_cluster", ...(says.includes("{node}") ? ["vault_node"] : [])];
+      const missing = Object.values((await readRunbook(runbook)).inputs).filter(({ label }) => !labels.includes(label));
+
+      expect({ name, missing }).toEqual({ name, missing: [] });
+    }
   });
 
   it("have no rules without tests beside them, nor tests without rules", async () => {
@@ -66,15 +116,16 @@ describe.each(answered)("$alert, which a runbook answers,", ({ alert, labels, an
     );
   });
 
-  it("names a runbook that exists and that names the alert", async () => {
-    const id = labels["runbook"] ?? "";
+  it("names a runbook that exists and that names the alert, unless it is written from a problem", async () => {
+    const id = runbookOf(labels);
 
     expect(existsSync(`${RUNBOOKS}${id}.yaml`)).toBe(true);
-    expect((await readRunbook(id)).alerts).toContain(alert);
+    const { alerts } = await readRunbook(id);
+    expect(written.has(alert) || alerts.includes(alert)).toBe(true);
   });
 
   it("links to the runbook with names of its inputs only", async () => {
-    const { inputs } = await readRunbook(labels["runbook"] ?? "");
+    const { inputs } = await readRunbook(runbookOf(labels));
 
     const linked = [...(annotations["runbook_url"] ?? "").matchAll(/[?&](?<input>[a-z_]+)=/gu)];
 
@@ -105,7 +156,8 @@ describe.each(rules)("$alert", ({ expr, labels, annotations }) => {
   });
 
   it("uses only series that the exporter writes, in its expression and in its text", () => {
-    const written = [...createCollectors({ backups: [] }).flatMap(({ families }) => families), ...SCRAPE_FAMILIES];
+    const ofCollectors = createCollectors({ backups: [] }).flatMap(({ families }) => families);
+    const written = [...ofCollectors, ...SCRAPE_FAMILIES, MISCONFIGURED, PART_FAMILY];
 
     const used = [...`${expr} ${Object.values(annotations).join(" ")}`.matchAll(/sealwatch_[a-z_]+/gu)]
       .map(([name]) => name)

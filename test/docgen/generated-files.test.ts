@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
-import { packageRoot } from "../../src/app/package-files.ts";
+import { packageRoot } from "../../src/package/files.ts";
 import { generatedFiles } from "../../src/cli/subcommands/docs.ts";
 
 describe("the generated files", () => {

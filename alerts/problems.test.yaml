@@ -1,0 +1,103 @@
+# All rules of problems.rules.yaml have one form, so two stand for all: one of a node, and what keeps a firing alert.
+rule_files: [problems.rules.yaml]
+evaluation_interval: 30s
+tests:
+  - name: "fires: a leader that hangs, with the words of the problem"
+    interval: 30s
+    input_series:
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader",severity="critical"}',
+          values: "1x20",
+        }
+      - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="hanging-leader"}', values: "1x20" }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: VaultLeaderHangs
+        exp_alerts:
+          - exp_labels: { vault_cluster: prod, vault_node: vault-0, severity: critical, runbook: no-leader }
+            exp_annotations:
+              summary: "vault-0 leads prod by its heartbeats and answers no request. No other node takes over by itself."
+              description: "Next: Are two other nodes unsealed? Then end the process of vault-0 with SIGKILL: another node leads within seconds. No step-down now: vault-0 would never answer it. No removal from raft now: vault-0 is silent, not lost. No `peers.json` now: vault-0 hangs, and the majority is there."
+              runbook_url: "/runbooks/no-leader?cluster=prod"
+
+  - name: "does not fire: for one look during an election"
+    interval: 30s
+    input_series:
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader"}',
+          values: "_ _ 1 stale",
+        }
+      - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="hanging-leader"}', values: "1x20" }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: VaultLeaderHangs }
+
+  - name: "does not fire: when a problem that never was there cannot be judged"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="leader-writes-nothing"}', values: "1x4 0x20" }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: VaultLeaderWritesNothing }
+
+  - name: "absent series: a firing alert stays while the problem cannot be judged, and ends when it is judged well"
+    interval: 30s
+    input_series:
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="leader-writes-nothing"}',
+          values: "1x6 stale",
+        }
+      - {
+          series: 'sealwatch_problem_judged{vault_cluster="prod",problem="leader-writes-nothing"}',
+          values: "1x6 0x10 1x20",
+        }
+    promql_expr_test:
+      - expr: ALERTS{alertname="VaultLeaderWritesNothing",alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - {
+              labels: 'ALERTS{alertname="VaultLeaderWritesNothing",alertstate="firing",vault_cluster="prod",vault_node="vault-0",severity="critical",runbook="no-leader"}',
+              value: 1,
+            }
+      - { expr: 'ALERTS{alertname="VaultLeaderWritesNothing"}', eval_time: 12m }
+
+  - name: "stale ex-leader: the problem went with the leader, and the alert with it"
+    interval: 30s
+    input_series:
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="leader-writes-nothing"}',
+          values: "1x6 stale",
+        }
+      - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="leader-writes-nothing"}', values: "1x20" }
+    alert_rule_test:
+      - { eval_time: 6m, alertname: VaultLeaderWritesNothing }
+
+  - name: "two clusters: each has its own alert, and two replicas of sealwatch make one"
+    interval: 30s
+    input_series:
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader",instance="a"}',
+          values: "1x20",
+        }
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader",instance="b"}',
+          values: "1x20",
+        }
+      - {
+          series: 'sealwatch_problem{vault_cluster="test",vault_node="vault-0",problem="hanging-leader",instance="a"}',
+          values: "1x20",
+        }
+    promql_expr_test:
+      - expr: count by (vault_cluster) (ALERTS{alertname="VaultLeaderHangs",alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{vault_cluster="prod"}', value: 1 }
+          - { labels: '{vault_cluster="test"}', value: 1 }
+
+  - name: "one node: a problem of the whole cluster has an empty node, which is no label"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_problem{vault_cluster="prod",vault_node="",problem="hanging-leader"}', values: "1x20" }
+    promql_expr_test:
+      - expr: count by (vault_cluster, vault_node) (ALERTS{alertname="VaultLeaderHangs",alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{vault_cluster="prod"}', value: 1 }
