@@ -11,6 +11,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answer,
           devices,
@@ -33,7 +34,7 @@ tests:
         - Still answered by vault-1, vault-2.
         - The list of devices is audited as well, and could not be read
         - "(stanzas `audit`)"
-        - The cluster can lose 1 more nodes; that is no reason to restart one.
+        - The cluster can lose 1 more nodes; that alone is no reason to restart one.
         - On each of vault-0
         - "2 audit devices: file."
         - "`vault-0` answers audited reads"
@@ -51,6 +52,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answer,
           devices,
@@ -82,6 +84,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answer,
           devices,
@@ -105,18 +108,18 @@ tests:
   - name: everything is well, and nothing is asked
     cluster: { faults: [] }
     expect:
-      path: [situation, leader, answer]
+      path: [situation, problems, leader, answer]
       outcome: resolved
       says: ["`vault-0` answered every read, the slowest in 0 ms, and no other node hangs or fails."]
 
   - name: nobody leads, which is another trouble
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
     expect:
-      path: [situation, leader]
+      path: [situation, problems, leader]
       outcome: stopped
       says:
         - "No node calls itself active: 1 of 3 nodes are unsealed."
-        - start the runbook sealed-node for vault-1, vault-2.
+        - Start the runbook sealed-node for vault-1, vault-2.
 
   - name: on HashiCorp's server the bad device is taken away, by two people and by its exact name
     cluster: { product: vault }
@@ -130,6 +133,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answer,
           devices,
@@ -162,6 +166,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answer,
           devices,
@@ -191,6 +196,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answer,
           devices,
@@ -226,6 +232,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answer,
           devices,
@@ -259,7 +266,22 @@ tests:
       - { at: disable, abort: tomorrow }
     expect:
       path:
-        [situation, leader, answer, devices, before, finding, failing, steady, listed, failures, grows, which, disable]
+        [
+          situation,
+          problems,
+          leader,
+          answer,
+          devices,
+          before,
+          finding,
+          failing,
+          steady,
+          listed,
+          failures,
+          grows,
+          which,
+          disable,
+        ]
       failures:
         - { step: devices, reason: server-error }
         - { step: before, reason: server-error }
@@ -279,7 +301,22 @@ tests:
       - { at: disable, abort: it is back }
     expect:
       path:
-        [situation, leader, answer, devices, before, finding, failing, steady, listed, failures, grows, which, disable]
+        [
+          situation,
+          problems,
+          leader,
+          answer,
+          devices,
+          before,
+          finding,
+          failing,
+          steady,
+          listed,
+          failures,
+          grows,
+          which,
+          disable,
+        ]
       failures:
         - { step: devices, reason: server-error }
         - { step: before, reason: server-error }
@@ -294,7 +331,23 @@ tests:
       - { at: grows, confirm: true }
     expect:
       path:
-        [situation, leader, answer, devices, before, finding, slow, steady, listed, failures, grows, flat, again, done]
+        [
+          situation,
+          problems,
+          leader,
+          answer,
+          devices,
+          before,
+          finding,
+          slow,
+          steady,
+          listed,
+          failures,
+          grows,
+          flat,
+          again,
+          done,
+        ]
       outcome: resolved
       says:
         - "`vault-0` took 1500 ms for an audited read, and 0 ms for its health: a device is SLOW."
@@ -306,7 +359,7 @@ tests:
       - { at: failing, skip: we made room }
       - { at: steady, after: 3m, abort: we did not }
     expect:
-      path: [situation, leader, answer, devices, before, finding, failing, steady]
+      path: [situation, problems, leader, answer, devices, before, finding, failing, steady]
       failures:
         - { step: devices, reason: server-error }
         - { step: before, reason: server-error }
@@ -323,6 +376,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answer,
           devices,
@@ -351,6 +405,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answer,
           devices,
@@ -375,7 +430,23 @@ tests:
     people:
       - { at: grows, confirm: true }
     expect:
-      path: [situation, leader, answer, devices, before, finding, failing, steady, listed, failures, grows, again, done]
+      path:
+        [
+          situation,
+          problems,
+          leader,
+          answer,
+          devices,
+          before,
+          finding,
+          failing,
+          steady,
+          listed,
+          failures,
+          grows,
+          again,
+          done,
+        ]
       failures:
         - { step: devices, reason: server-error }
         - { step: before, reason: server-error }
@@ -394,6 +465,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answer,
           devices,
@@ -422,7 +494,51 @@ tests:
     people:
       - { at: grows, confirm: true }
     expect:
-      path: [situation, leader, answer, devices, before, finding, failing, steady, listed, failures, grows, flat, again]
+      path:
+        [
+          situation,
+          problems,
+          leader,
+          answer,
+          devices,
+          before,
+          finding,
+          failing,
+          steady,
+          listed,
+          failures,
+          grows,
+          flat,
+          again,
+        ]
       failures: [{ step: devices, reason: server-error }, { step: before, reason: server-error }]
       outcome: stopped
       says: ["It is back: `vault-0` failed after 0 ms."]
+
+  - name: a single server without raft
+    cluster: { storage: file, faults: [{ audit: fails }] }
+    changes: [{ when: failing, after: 2m, do: [{ audit: works }] }]
+    people:
+      - { at: grows, confirm: true }
+    expect:
+      path:
+        [
+          situation,
+          problems,
+          leader,
+          answer,
+          devices,
+          before,
+          finding,
+          failing,
+          steady,
+          listed,
+          failures,
+          grows,
+          flat,
+          again,
+          done,
+        ]
+      failures: [{ step: devices, reason: server-error }, { step: before, reason: server-error }]
+      outcome: resolved
+      says: ["`vault-0` leads.", "The cluster can lose no node: restart nothing."]

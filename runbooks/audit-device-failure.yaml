@@ -33,6 +33,10 @@ steps:
     title: Look at all nodes
     check: vault.cluster-nodes
     shows: "${result.unsealed} of ${result.expected} nodes unsealed, ${result.sealed} sealed, ${result.unreachable} unreachable."
+  - id: problems
+    title: What is wrong?
+    check: cluster.problems
+    shows: '${result.count == 0 ? "No problem is known." : result.says}'
   - id: leader
     title: Is there a leader?
     check: vault.leader
@@ -42,7 +46,7 @@ steps:
       finish: stopped
       say: >-
         No node calls itself active: ${steps.situation.unsealed} of ${steps.situation.expected} nodes are unsealed. That is
-        another trouble, and comes first${steps.situation.sealed > 0 ? ": start the runbook sealed-node for " + steps.situation.sealed_nodes.join(", ") : ""}.
+        another trouble, and comes first. ${steps.problems.says} ${steps.problems.helps}${steps.situation.sealed > 0 ? " Start the runbook sealed-node for " + steps.situation.sealed_nodes.join(", ") : ""}.
   - id: answer
     title: Does health answer, and an audited read not?
     check: vault.answer-time
@@ -52,11 +56,12 @@ steps:
     otherwise:
       finish: resolved
       say: >-
-        Auditing works: ${result.outcome == "refused" ? "`" + result.node + "` refused sealwatch's token for reading, and it
+        ${steps.problems.is.audit_device_fails == "there" || steps.problems.is.audit_device_left_out == "there" ?
+        "Requests are answered, but not every device writes. " + steps.problems.says + " " + steps.problems.helps + " " : ""}Auditing works: ${result.outcome == "refused" ? "`" + result.node + "` refused sealwatch's token for reading, and it
         writes a refusal down too. Give sealwatch a valid token with the policy that `sealwatch policy all` prints."
         : result.node == "" ? "no node calls itself active at this moment. Start again when one does."
         : "`" + result.node + "` answered every read, the slowest in " + string(result.answer_ms) + " ms, and no other node
-        hangs or fails."} One device of several that fails without blocking does not show here: the server's log names
+        hangs or fails."} On OpenBao one device of several that fails without blocking does not show here: the server's log names
         it (`backend failed to log request`).
   - id: devices
     title: Which audit devices are there?
@@ -72,7 +77,8 @@ steps:
   - id: finding
     title: What this means
     say: >-
-      ${steps.answer.hung.size() > 0 ? "On " + steps.answer.hung.join(", ") + " health answers and an audited read hangs: ONE device
+      ${steps.situation.product == "vault" && steps.problems.count > 0 ? steps.problems.says + " A standby passes requests on to the leader, so only the leader's devices count."
+      : steps.answer.hung.size() > 0 ? "On " + steps.answer.hung.join(", ") + " health answers and an audited read hangs: ONE device
       BLOCKS. Vault waits for it, whatever the other devices do."
       : steps.answer.failed.size() > 0 ? "On " + steps.answer.failed.join(", ") + " an audited read is answered with an error: NO device
       can write. Usually the disk of all of them is full."
@@ -82,16 +88,18 @@ steps:
       ${has(steps.devices) ? "Devices: " + string(steps.devices.count) + " (" + steps.devices.types.join(", ") + ")."
       : "The list of devices is audited as well, and could not be read: look into the server's configuration" +
       (steps.situation.product == "openbao" ? " (stanzas `audit`)." : " management, or its log after the last start.")}
-      ${steps.situation.margin > 0 ? "The cluster can lose " + string(steps.situation.margin) + " more nodes; that is no reason to restart one."
+      ${steps.situation.margin > 0 ? "The cluster can lose " + string(steps.situation.margin) + " more nodes; that alone is no reason to restart one."
       : "The cluster can lose no node: restart nothing."}
+      ${steps.problems.critical > 0 ? steps.problems.helps : ""}
   - id: blocked
     title: Make the blocked device take data again
     when: steps.answer.hung.size() > 0
     manual: |-
-      On each of ${steps.answer.hung.join(", ")}: a device is a named pipe or a socket whose reader stands still, or a file on a network disk that hangs.
+      On ${steps.situation.product == "vault" && steps.leader.node != "" ? "`" + steps.leader.node + "`" : "each of " + steps.answer.hung.join(", ")}: a device is a named pipe or a socket whose reader stands still, or a file on a network disk that hangs.
       1. Find it: in the server's log and configuration, then with the commands below.
       2. Make its *reader* go on: continue or restart the log shipper or the receiver, mount the disk again. Requests that wait are then answered by themselves. For a named pipe any new reader will do.
-      This helps nothing while it blocks: SIGHUP, taking the device away (by the API or in the configuration), ending the reader of a named pipe.
+      ${steps.situation.product == "vault" ? "Or take the device away, with `vault audit disable -address=" + steps.leader.address + " DEVICE`: while another device writes, that works within a minute. *Send no SIGHUP*, not even to rotate the log: after it the device cannot be taken away any more, and only SIGKILL ends the server."
+      : "This helps nothing while it blocks: SIGHUP, taking the device away (by the API or in the configuration), ending the reader of a named pipe."}
       Only if the reader cannot be brought back: give the device another target in the configuration, and restart *one* node. ${steps.situation.margin > 0 ? "The cluster can lose " + string(steps.situation.margin) + " now." : "The cluster can lose none now: wait until it can."} With a Shamir seal the node comes back sealed and needs its key shares; with auto-unseal see first that the key service works.
     commands:
       - ls -l AUDIT_TARGET
@@ -107,7 +115,7 @@ steps:
     when: steps.answer.hung.size() == 0 && steps.answer.failed.size() > 0
     manual: |-
       On each of ${steps.answer.failed.join(", ")}: no device can write. One that can is enough for Vault to answer.
-      1. Read why in the server's log: `backend failed to log request` names the device and the error.
+      1. Read why in the server's log: ${steps.situation.product == "vault" ? "behind `failed to audit request` the next lines name the device and the error" : "`backend failed to log request` names the device and the error"}.
       2. Disk full: move old audit logs elsewhere (they are evidence: do not delete what was not shipped), or make the disk larger. A file that the server holds open gives no room back before step 3.
       3. File moved, rotated or with other permissions: send SIGHUP to the server, which opens its files anew. A socket: start its receiver.
       Restart nothing for this: SIGHUP does what a restart would, without the seal.

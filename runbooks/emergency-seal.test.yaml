@@ -757,3 +757,36 @@ tests:
         - { step: "rounds[2].election", reason: timeout }
       outcome: resolved
       says: [this run watches no longer]
+
+  - name: a single server without raft
+    cluster: { storage: inmem }
+    people:
+      - { at: measure, answer: seal everything }
+      - { at: holders, confirm: true }
+      - { at: evidence, confirm: true }
+      - { at: healing, confirm: true }
+      - { at: seal_all, by: [approver, second], approve: prod }
+      - { at: "rounds[0].guard", skip: the incident is over }
+    expect:
+      path:
+        - situation
+        - leader
+        - cost
+        - measure
+        - seal
+        - holders
+        - evidence
+        - healing
+        - leader_now
+        - seal_all
+        - after
+        - closed
+        - sealed
+        - rounds
+        - "rounds[0].guard"
+        - "rounds[0].taken_over"
+      calls: [vault.seal-cluster on vault-0]
+      gates: [{ step: seal_all, danger: destructive, approvals: 2, outcome: agreed }]
+      says: [1 of 1 nodes of `prod` say themselves that they are sealed.]
+      outcome: resolved
+      cluster: { leader: none, sealed: [vault-0] }

@@ -4,7 +4,7 @@ inputs: { cluster: prod }
 tests:
   - name: nothing is slow, and it says so
     expect:
-      path: [situation, leader, measure]
+      path: [situation, problems, leader, measure]
       outcome: resolved
       says:
         - "`prod` is healthy: nobody asked anything within 4.5 s"
@@ -13,14 +13,14 @@ tests:
   - name: nobody leads, so nothing is slow
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
     expect:
-      path: [situation, leader]
+      path: [situation, problems, leader]
       outcome: stopped
       says: [requests are not slow but fail, Start the runbook sealed-node.]
 
   - name: nobody leads because nodes are gone
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     expect:
-      path: [situation, leader]
+      path: [situation, problems, leader]
       outcome: stopped
       says: [Start the runbook no-leader.]
 
@@ -28,7 +28,7 @@ tests:
     cluster: { faults: [{ deny: reading }] }
     people: [{ at: measure, abort: the token is wrong }]
     expect:
-      path: [situation, leader, measure, $cancel.left_quota]
+      path: [situation, problems, leader, measure, $cancel.left_quota]
       failures: [{ step: measure, reason: denied }, { step: $cancel.left_quota, reason: denied }]
       outcome: aborted
 
@@ -36,14 +36,14 @@ tests:
     changes: [{ when: measure, do: [{ seal: [vault-0, vault-1] }] }]
     people: [{ at: measure, abort: nobody leads }]
     expect:
-      path: [situation, leader, measure, $cancel.left_quota]
+      path: [situation, problems, leader, measure, $cancel.left_quota]
       failures: [{ step: measure, reason: no-leader }, { step: $cancel.left_quota, reason: no-leader }]
       outcome: aborted
 
   - name: the audit is slow
     cluster: { faults: [{ slow: audit }] }
     expect:
-      path: [situation, leader, measure, requests_before, verdict, audit]
+      path: [situation, problems, leader, measure, requests_before, verdict, audit]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
       says:
@@ -53,7 +53,7 @@ tests:
   - name: the audit hangs, the server's metrics with it
     cluster: { faults: [{ audit: blocks }] }
     expect:
-      path: [situation, leader, measure, requests_before, verdict, audit]
+      path: [situation, problems, leader, measure, requests_before, verdict, audit]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
       says:
@@ -64,7 +64,7 @@ tests:
   - name: the leases are a storm
     cluster: { faults: [{ slow: leases }] }
     expect:
-      path: [situation, leader, measure, requests_before, verdict, audit, leases]
+      path: [situation, problems, leader, measure, requests_before, verdict, audit, leases]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
       says:
@@ -82,6 +82,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -104,7 +105,7 @@ tests:
   - name: Prometheus does not know the cluster
     cluster: { faults: [{ slow: audit }], prometheus: [{ query: something_else, values: [1] }] }
     expect:
-      path: [situation, leader, measure, requests_before, verdict, audit]
+      path: [situation, problems, leader, measure, requests_before, verdict, audit]
       outcome: stopped
       says: [Prometheus has no such series.]
 
@@ -119,6 +120,7 @@ tests:
     expect: &limited
       path:
         - situation
+        - problems
         - leader
         - measure
         - requests_before
@@ -160,6 +162,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - leader
         - measure
         - requests_before
@@ -189,7 +192,7 @@ tests:
         - { query: vault_core_handle_request, values: [4, 495] }
         - { query: vault_, values: fails }
     expect:
-      path: [situation, leader, measure, requests_before, commits_before, leases_before, verdict, audit]
+      path: [situation, problems, leader, measure, requests_before, commits_before, leases_before, verdict, audit]
       failures: [{ step: commits_before, reason: unreachable }, { step: leases_before, reason: unreachable }]
       outcome: stopped
 
@@ -203,6 +206,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -240,6 +244,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -279,6 +284,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -309,6 +315,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -335,6 +342,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -368,6 +376,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -401,6 +410,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -430,6 +440,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -456,6 +467,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -484,6 +496,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -509,6 +522,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -532,6 +546,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -559,6 +574,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -589,6 +605,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -622,6 +639,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           measure,
           requests_before,
@@ -650,3 +668,27 @@ tests:
         - { step: step_down, outcome: voided }
       outcome: resolved
       saysNot: [stepped down and is not repaired]
+
+  - name: a single server without raft
+    cluster: { storage: inmem, faults: [{ slow: memory }] }
+    changes: [{ when: repair, after: 1m, do: [{ slow: none }] }]
+    expect:
+      path:
+        - situation
+        - problems
+        - leader
+        - measure
+        - requests_before
+        - verdict
+        - audit
+        - leases
+        - key_service
+        - repair
+        - again
+        - well
+        - stays_well
+        - still_well
+        - done
+      failures: [{ step: requests_before, reason: refused }]
+      outcome: resolved
+      says: ["`vault-0` leads.", "`vault-0` lacks memory"]

@@ -13,6 +13,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           seal,
           metric,
@@ -58,6 +59,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           seal,
           metric,
@@ -93,6 +95,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           seal,
           metric,
@@ -135,6 +138,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           seal,
           warning,
@@ -165,7 +169,7 @@ tests:
     people:
       - { at: state, abort: it is a power cut }
     expect:
-      path: [situation, leader, warning, how, state]
+      path: [situation, problems, leader, warning, how, state]
       outcome: aborted
       says:
         - "No node answers: the seal stanza of the server's configuration names the service and the key."
@@ -179,7 +183,7 @@ tests:
       - { at: freeze, skip: there is no automation here }
       - { at: returns, abort: the owner of the key takes over }
     expect:
-      path: [situation, leader, seal, warning, how, state, freeze, returns]
+      path: [situation, problems, leader, seal, warning, how, state, freeze, returns]
       failures: [{ step: seal, reason: unreachable }]
       outcome: aborted
 
@@ -192,6 +196,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           seal,
           metric,
@@ -217,7 +222,7 @@ tests:
   - name: "the seal is Shamir, so there is no key service"
     cluster: { seal: shamir, faults: [] }
     expect:
-      path: [situation, leader, seal]
+      path: [situation, problems, leader, seal]
       outcome: stopped
       says:
         - "This cluster has a Shamir seal"
@@ -231,7 +236,24 @@ tests:
       - { at: freeze, confirm: true }
     expect:
       path:
-        [situation, leader, seal, metric, warning, how, state, freeze, reach, heals, still, end, leads, verify, done]
+        [
+          situation,
+          problems,
+          leader,
+          seal,
+          metric,
+          warning,
+          how,
+          state,
+          freeze,
+          reach,
+          heals,
+          still,
+          end,
+          leads,
+          verify,
+          done,
+        ]
       outcome: resolved
       says:
         - "It could not use it for 1 min."
@@ -248,7 +270,7 @@ tests:
       - { at: heals, after: 10m, skip: the provider says it will take hours }
       - { at: works, answer: false }
     expect:
-      path: [situation, leader, seal, metric, warning, how, state, freeze, reach, heals, still, works, end]
+      path: [situation, problems, leader, seal, metric, warning, how, state, freeze, reach, heals, still, works, end]
       outcome: stopped
       says:
         - "Not unsealed: vault-2. 2 of 3 are, 2 are needed. The key service does not work, so no restart was offered. Keep the freeze, restart no node that is unsealed"
@@ -264,7 +286,24 @@ tests:
       - { at: told, confirm: true }
     expect:
       path:
-        [situation, leader, seal, metric, warning, how, state, freeze, permit, told, still, end, leads, verify, done]
+        [
+          situation,
+          problems,
+          leader,
+          seal,
+          metric,
+          warning,
+          how,
+          state,
+          freeze,
+          permit,
+          told,
+          still,
+          end,
+          leads,
+          verify,
+          done,
+        ]
       failures: [{ step: metric, reason: denied }]
       outcome: resolved
       says:
@@ -277,7 +316,8 @@ tests:
       - { at: freeze, confirm: true }
       - { at: told, skip: it was the network of one host }
     expect:
-      path: [situation, leader, seal, metric, warning, how, state, freeze, told, still, end, leads, verify, done]
+      path:
+        [situation, problems, leader, seal, metric, warning, how, state, freeze, told, still, end, leads, verify, done]
       outcome: resolved
       says:
         - "When it looked last, within the last 10 minutes, it could use it."
@@ -297,6 +337,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           seal,
           metric,
@@ -339,6 +380,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           seal,
           metric,
@@ -371,7 +413,24 @@ tests:
       - { at: returns, skip: somebody enabled it }
       - { at: works, skip: the owner does not answer }
     expect:
-      path: [situation, leader, seal, metric, warning, how, state, freeze, enable, returns, back, still, works, end]
+      path:
+        [
+          situation,
+          problems,
+          leader,
+          seal,
+          metric,
+          warning,
+          how,
+          state,
+          freeze,
+          enable,
+          returns,
+          back,
+          still,
+          works,
+          end,
+        ]
       failures: [{ step: back, reason: timeout }]
       outcome: stopped
       says:
@@ -385,7 +444,7 @@ tests:
       - { at: state, answer: works }
       - { at: agrees, after: 3m, abort: it does not work for the nodes }
     expect:
-      path: [situation, leader, seal, metric, warning, how, state, agrees]
+      path: [situation, problems, leader, seal, metric, warning, how, state, agrees]
       failures: [{ step: agrees, reason: timeout }]
       outcome: aborted
       says:
@@ -403,6 +462,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           seal,
           metric,
@@ -430,6 +490,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           seal,
           metric,
@@ -460,6 +521,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           seal,
           metric,
@@ -486,7 +548,7 @@ tests:
       - { at: freeze, confirm: true }
       - { at: rescue, confirm: true }
     expect:
-      path: [situation, leader, seal, metric, warning, how, state, freeze, rescue, still, end]
+      path: [situation, problems, leader, seal, metric, warning, how, state, freeze, rescue, still, end]
       outcome: stopped
       says:
         - "2 nodes are unsealed (vault-0, vault-1). They hold the only readable copy"
@@ -503,7 +565,7 @@ tests:
       - { at: freeze, confirm: true }
       - { at: rescue, skip: the machines are being brought back }
     expect:
-      path: [situation, leader, seal, warning, how, state, freeze, rescue, still, end]
+      path: [situation, problems, leader, seal, warning, how, state, freeze, rescue, still, end]
       outcome: stopped
       says:
         - "No node leads, so nothing can be read."
@@ -516,7 +578,7 @@ tests:
       - { at: state, answer: works }
       - { at: leads, after: 2m, abort: the cluster port is closed }
     expect:
-      path: [situation, leader, seal, warning, how, state, back, still, restart, end, leads]
+      path: [situation, problems, leader, seal, warning, how, state, back, still, restart, end, leads]
       failures: [{ step: leads, reason: timeout }]
       outcome: aborted
 
@@ -530,6 +592,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           seal,
           metric,
@@ -558,7 +621,37 @@ tests:
     people:
       - { at: state, abort: the HSM is being looked at }
     expect:
-      path: [situation, leader, seal, metric, warning, how, state]
+      path: [situation, problems, leader, seal, metric, warning, how, state]
       outcome: aborted
       says:
         - "Seal `pkcs11`: the seal stanza of the configuration names the key"
+
+  - name: a single server without raft
+    cluster: { storage: file, faults: [{ kms: down }, { stop: vault-0 }, { start: vault-0 }] }
+    changes:
+      - { when: returns, after: 5m, do: [{ kms: up }] }
+    people:
+      - { at: state, answer: disabled }
+      - { at: freeze, confirm: true }
+    expect:
+      path:
+        - situation
+        - problems
+        - leader
+        - seal
+        - warning
+        - how
+        - state
+        - freeze
+        - enable
+        - returns
+        - back
+        - still
+        - restart
+        - end
+        - leads
+        - verify
+        - "verify[0].caught_up"
+        - done
+      outcome: resolved
+      says: ["All 1 nodes are unsealed, and `vault-0` leads."]

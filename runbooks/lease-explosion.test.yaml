@@ -730,3 +730,12 @@ tests:
       gates: [{ step: quota, outcome: agreed }, { step: clear, outcome: voided }]
       failures: [{ step: clear, reason: refused }]
       outcome: resolved
+
+  - name: a single server without raft
+    cluster: { storage: inmem }
+    people:
+      - { at: which, answer: this one }
+      - { at: source, confirm: true }
+      - { at: limit, answer: it is stopped }
+      - { at: next, answer: wait }
+    expect: *waited

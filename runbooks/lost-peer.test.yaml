@@ -12,8 +12,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -38,13 +40,15 @@ tests:
         - "`vault-2` is removed. 2 of 2 voters are healthy, 2 are needed, so the cluster can lose 0. *The next loss stops it.*"
       cluster: { leader: vault-0, members: [vault-0, vault-1] }
 
-  - name: a frozen machine is as lost as one that is gone
+  - name: a node that hangs is not lost, and nothing offers to remove it
     cluster: { faults: [{ freeze: vault-2 }] }
-    people:
-      - { at: gone, confirm: true }
-      - { at: remove, by: [approver, second], approve: prod }
-      - { at: replace, answer: finish }
-    expect: *removed
+    expect:
+      path: [situation, problems, leader, silent, spared]
+      outcome: stopped
+      says:
+        - "Do not remove `vault-2`. vault-2 of prod takes connections and does not answer"
+        - Is its machine broken? Then switch it off
+      cluster: { members: [vault-0, vault-1, vault-2] }
 
   - name: HashiCorp's server is asked the same way
     cluster: { product: vault }
@@ -88,8 +92,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -112,7 +118,7 @@ tests:
   - name: nobody leads, so nothing is removed and no survivor is wiped
     cluster: { faults: [{ stop: vault-2 }, { seal: vault-1 }] }
     expect:
-      path: [situation, leader]
+      path: [situation, problems, leader]
       outcome: stopped
       says:
         - No node calls itself active
@@ -123,7 +129,7 @@ tests:
   - name: a leader that only others name is not there for us
     cluster: { faults: [{ stop: [vault-2, vault-0] }] }
     expect:
-      path: [situation, leader]
+      path: [situation, problems, leader]
       outcome: stopped
       says: ["Other nodes name a leader at https://vault-0.prod.example:8200"]
       saysNot: [Unseal the sealed nodes]
@@ -131,7 +137,7 @@ tests:
   - name: the node serves, so it is not removed
     cluster: { faults: [] }
     expect:
-      path: [situation, leader, silent]
+      path: [situation, problems, leader, silent]
       outcome: stopped
       says: ["`vault-2` answers. Do not remove it. If raft calls it unhealthy"]
       cluster: { members: [vault-0, vault-1, vault-2] }
@@ -139,7 +145,7 @@ tests:
   - name: the node is sealed, so it is unsealed and not removed
     cluster: { faults: [{ seal: vault-2 }] }
     expect:
-      path: [situation, leader, silent]
+      path: [situation, problems, leader, silent]
       outcome: stopped
       says: ["It is sealed: start the runbook sealed-node."]
 
@@ -154,7 +160,7 @@ tests:
   - name: somebody else removed it, so there is nothing to do
     cluster: { faults: [{ expel: vault-2 }, { stop: vault-2 }] }
     expect:
-      path: [situation, leader, silent, member]
+      path: [situation, problems, leader, silent, spared, member]
       outcome: resolved
       says: ["`vault-2` is no member of raft", "The voters are vault-0, vault-1."]
 
@@ -162,7 +168,7 @@ tests:
     cluster: { unmatched: [vault-2] }
     people: [{ at: member, by: starter, abort: raft has made up the ids }]
     expect:
-      path: [situation, leader, silent, member]
+      path: [situation, problems, leader, silent, spared, member]
       failures: [{ step: member, reason: refused }]
       outcome: aborted
       cluster: { members: [vault-0, vault-1, vault-2] }
@@ -182,7 +188,7 @@ tests:
       - { at: quiet, after: 3m, retry: true }
       - { at: quiet, skip: the network between us and it is broken }
     expect:
-      path: [situation, leader, silent, member, quiet, safe]
+      path: [situation, problems, leader, silent, spared, member, quiet, safe]
       failures: [{ step: quiet, reason: timeout }]
       outcome: stopped
       says: ["`vault-2` must not be removed. The leader heard of it in the last seconds"]
@@ -191,7 +197,7 @@ tests:
   - name: too few voters that we see healthy would remain
     cluster: { nodes: 5, faults: [{ stop: vault-2 }, { isolate: [vault-3, vault-4] }] }
     expect:
-      path: [situation, leader, silent, member, quiet, safe]
+      path: [situation, problems, leader, silent, spared, member, quiet, safe]
       outcome: stopped
       says:
         - Of the 4 voters that remain 2 are healthy, and 3 are needed.
@@ -201,7 +207,7 @@ tests:
   - name: the machine can come back, so the run is aborted before anybody is asked to approve
     people: [{ at: gone, abort: the volume is whole }]
     expect:
-      path: [situation, leader, silent, member, quiet, safe, arithmetic, gone]
+      path: [situation, problems, leader, silent, spared, member, quiet, safe, arithmetic, gone]
       outcome: aborted
       says: [the volume is whole]
       cluster: { members: [vault-0, vault-1, vault-2] }
@@ -215,8 +221,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -242,7 +250,7 @@ tests:
       - { at: gone, confirm: true }
       - { at: remove, abort: it is back }
     expect:
-      path: [situation, leader, silent, member, quiet, safe, arithmetic, gone, remove]
+      path: [situation, problems, leader, silent, spared, member, quiet, safe, arithmetic, gone, remove]
       failures: [{ step: remove, reason: refused }]
       outcome: aborted
       says: [vault-2 answers and is unsealed]
@@ -254,7 +262,7 @@ tests:
       - { at: gone, confirm: true }
       - { at: remove, abort: the policy is wrong }
     expect:
-      path: [situation, leader, silent, member, quiet, safe, arithmetic, gone, remove]
+      path: [situation, problems, leader, silent, spared, member, quiet, safe, arithmetic, gone, remove]
       failures: [{ step: remove, reason: refused }]
       outcome: aborted
       says: [the token for actions may not do it]
@@ -266,7 +274,7 @@ tests:
       - { at: remove, by: second, reject: the new node is not ready }
       - { at: remove, abort: not tonight }
     expect:
-      path: [situation, leader, silent, member, quiet, safe, arithmetic, gone, remove]
+      path: [situation, problems, leader, silent, spared, member, quiet, safe, arithmetic, gone, remove]
       gates: [{ step: remove, outcome: rejected }]
       failures: [{ step: remove, reason: refused }]
       outcome: aborted
@@ -284,8 +292,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -327,8 +337,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -355,7 +367,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: remove, abort: it is back }
     expect:
-      path: [situation, leader, silent, member, quiet, safe, arithmetic, gone, remove]
+      path: [situation, problems, leader, silent, spared, member, quiet, safe, arithmetic, gone, remove]
       gates: [{ step: remove, outcome: voided }]
       failures: [{ step: remove, reason: refused }]
       outcome: aborted
@@ -370,7 +382,7 @@ tests:
       - { at: remove, by: viewer, reopen: true, refused: role }
       - { at: remove, abort: the alert is over }
     expect:
-      path: [situation, leader, silent, member, quiet, safe, arithmetic, gone, remove]
+      path: [situation, problems, leader, silent, spared, member, quiet, safe, arithmetic, gone, remove]
       gates: [{ step: remove, outcome: voided }]
       outcome: aborted
       says: [the alert was resolved]
@@ -387,8 +399,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -418,8 +432,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -449,8 +465,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -480,8 +498,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -512,8 +532,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -544,7 +566,7 @@ tests:
       - { at: remove, by: approver, markDone: vault-1's log shows the new configuration }
       - { at: removed, abort: unseal vault-1 first }
     expect:
-      path: [situation, leader, silent, member, quiet, safe, arithmetic, gone, remove, removed]
+      path: [situation, problems, leader, silent, spared, member, quiet, safe, arithmetic, gone, remove, removed]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: aborted
@@ -558,7 +580,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: removed, after: 2m, abort: the cluster needs its other node first }
     expect:
-      path: [situation, leader, silent, member, quiet, safe, arithmetic, gone, remove, removed]
+      path: [situation, problems, leader, silent, spared, member, quiet, safe, arithmetic, gone, remove, removed]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       failures: [{ step: removed, reason: timeout }]
@@ -576,8 +598,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -615,8 +639,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -649,8 +675,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -680,8 +708,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -715,8 +745,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -743,8 +775,10 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           silent,
+          spared,
           member,
           quiet,
           safe,
@@ -761,3 +795,11 @@ tests:
       outcome: planned
       says: ["Would call: POST sys/storage/raft/remove-peer", 2 people must approve. It could be done now.]
       cluster: { members: [vault-0, vault-1, vault-2] }
+
+  - name: a single server without raft
+    cluster: { storage: file, faults: [] }
+    inputs: { node: vault-0 }
+    expect:
+      path: [situation, problems, leader, silent]
+      outcome: stopped
+      says: ["`vault-0` answers. Do not remove it."]

@@ -4,7 +4,7 @@ inputs: { cluster: prod }
 tests:
   - name: a node leads again before anybody looks, and the numbers are good
     expect:
-      path: [situation, look, empty, sealed, lead, clocks, ports, host, numbers, now, fine]
+      path: [situation, look, problems, empty, sealed, lead, clocks, ports, host, numbers, now, fine]
       outcome: resolved
       says:
         - "`vault-0` leads since"
@@ -16,7 +16,7 @@ tests:
   - name: HashiCorp's standbys tell less of their machines
     cluster: { product: vault, faults: [{ stop: vault-2 }] }
     expect:
-      path: [situation, look, empty, sealed, lead, clocks, ports, host, numbers, now, fine]
+      path: [situation, look, problems, empty, sealed, lead, clocks, ports, host, numbers, now, fine]
       outcome: resolved
       says:
         - "does not tell: vault-1, vault-2."
@@ -25,7 +25,7 @@ tests:
   - name: every node is empty, so nothing is initialised and the way back is told
     cluster: { faults: [{ empty: [vault-0, vault-1, vault-2] }] }
     expect:
-      path: [situation, look, empty]
+      path: [situation, look, problems, empty]
       outcome: stopped
       says:
         - "Every node that answers is empty (vault-0, vault-1, vault-2)"
@@ -34,14 +34,14 @@ tests:
   - name: those that answer are empty, and the silent one may hold everything
     cluster: { faults: [{ empty: [vault-0, vault-1] }, { stop: vault-2 }] }
     expect:
-      path: [situation, look, empty]
+      path: [situation, look, problems, empty]
       outcome: stopped
       says: ["Do not answer, and may still hold it: vault-2. Save those first."]
 
   - name: all nodes are sealed, which another runbook answers
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
     expect:
-      path: [situation, look, empty, sealed]
+      path: [situation, look, problems, empty, sealed]
       outcome: stopped
       says:
         - "All nodes that answer are sealed. Nothing is lost: unseal 2 more, with the runbook sealed-node, for vault-0, vault-1, vault-2."
@@ -49,7 +49,7 @@ tests:
   - name: too few nodes are unsealed
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
     expect:
-      path: [situation, look, empty, sealed]
+      path: [situation, look, problems, empty, sealed]
       outcome: stopped
       says: ["Only 1 of 3 nodes are unsealed, and 2 are needed. Nothing is lost: unseal 1 more"]
 
@@ -58,7 +58,7 @@ tests:
     changes: [{ when: bring_back, after: 5m, do: [{ start: vault-1 }, { unseal: vault-1 }] }]
     people: [{ at: way, answer: "yes" }]
     expect: &back
-      path: [situation, look, empty, sealed, alive, lost, way, bring_back, final, members, after, done]
+      path: [situation, look, problems, empty, sealed, alive, lost, way, bring_back, final, members, after, done]
       failures: [{ step: members, reason: timeout }]
       outcome: resolved
       says:
@@ -70,11 +70,86 @@ tests:
       saysNot: [peers.json]
       cluster: { leader: vault-0, members: [vault-0, vault-1, vault-2] }
 
-  - name: frozen machines are as lost as those that are gone
+  - name: nodes that hang are not lost, and one that goes on is all that it takes
     cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
-    changes: [{ when: bring_back, after: 5m, do: [{ thaw: vault-1 }] }]
+    changes: [{ when: cause, after: 5m, do: [{ thaw: [vault-1, vault-2] }] }]
+    expect:
+      path: [situation, look, problems, empty, sealed, cause, mended, over]
+      outcome: resolved
+      says:
+        - "vault-1 of prod takes connections and does not answer"
+        - "*Not now:*"
+        - Write down what the cause was
+      saysNot: [The majority is lost, peers.json on every survivor]
+
+  - name: nothing is thrown away because people are impatient with nodes that hang
+    cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
+    people:
+      - { at: cause, skip: nobody knows why they hang }
+      - { at: alive, abort: we look at the machines first }
+    expect:
+      path: [situation, look, problems, empty, sealed, cause, alive]
+      outcome: aborted
+      failures: [{ step: alive, reason: refused }]
+      says: ["cannot call the majority of prod lost: vault-1 of prod takes connections and does not answer"]
+
+  - name: the lead is lost again while the run looks whether it is over
+    cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
+    changes:
+      - { when: cause, after: 5m, do: [{ thaw: [vault-1, vault-2] }] }
+      - { when: over, do: [{ stop: [vault-1, vault-2] }] }
+      - { when: bring_back, after: 5m, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }
     people: [{ at: way, answer: "yes" }]
-    expect: *back
+    expect:
+      path:
+        [
+          situation,
+          look,
+          problems,
+          empty,
+          sealed,
+          cause,
+          mended,
+          over,
+          alive,
+          lost,
+          way,
+          bring_back,
+          final,
+          members,
+          after,
+          done,
+        ]
+      outcome: resolved
+
+  - name: the processes of nodes that hang are ended, and then they may be lost
+    cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
+    changes:
+      - { when: cause, after: 5m, do: [{ stop: [vault-1, vault-2] }] }
+      - { when: bring_back, after: 5m, do: [{ start: vault-1 }, { unseal: vault-1 }] }
+    people: [{ at: way, answer: "yes" }]
+    expect:
+      path:
+        [
+          situation,
+          look,
+          problems,
+          empty,
+          sealed,
+          cause,
+          mended,
+          alive,
+          lost,
+          way,
+          bring_back,
+          final,
+          members,
+          after,
+          done,
+        ]
+      outcome: resolved
+      failures: [{ step: mended, reason: timeout }, { step: members, reason: timeout }]
+      says: ["The majority is lost: 1 of 3 nodes are left, 2 are needed."]
 
   - name: a survivor is sealed, and the lost come back sealed too
     cluster: { faults: [{ seal: vault-0 }, { stop: [vault-1, vault-2] }] }
@@ -82,7 +157,7 @@ tests:
       - { when: bring_back, after: 1m, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-0, vault-1, vault-2] }] }
     people: [{ at: way, answer: "yes" }]
     expect:
-      path: [situation, look, empty, sealed, alive, lost, way, bring_back, final, members, after, done]
+      path: [situation, look, problems, empty, sealed, alive, lost, way, bring_back, final, members, after, done]
       outcome: resolved
       says: [No survivor tells its index (sealed), "All 3 voters are healthy: the cluster can lose 1."]
 
@@ -95,7 +170,25 @@ tests:
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
     expect:
-      path: [situation, look, empty, sealed, alive, lost, way, still, copies, stop, peers, final, members, after, done]
+      path:
+        [
+          situation,
+          look,
+          problems,
+          empty,
+          sealed,
+          alive,
+          lost,
+          way,
+          still,
+          copies,
+          stop,
+          peers,
+          final,
+          members,
+          after,
+          done,
+        ]
       outcome: resolved
       says:
         - '{"id":"vault-0","address":"vault-0.prod.example:8201","non_voter":false}'
@@ -117,6 +210,7 @@ tests:
         [
           situation,
           look,
+          problems,
           empty,
           sealed,
           alive,
@@ -133,7 +227,8 @@ tests:
           done,
         ]
       outcome: resolved
-      says: ['{"id":"NODE_ID of vault-0","address":"CLUSTER_ADDR of vault-0","non_voter":false}', Fill in the blanks]
+      says:
+        ['{"id":<node_id of vault-0>,"address":<cluster_addr of vault-0>,"non_voter":false}', Fill in what stands in <>]
       cluster: { leader: vault-1, members: [vault-0, vault-1] }
 
   - name: the majority comes back by itself while people decide to go on without it
@@ -141,7 +236,7 @@ tests:
     changes: [{ when: way, do: [{ start: vault-1 }, { unseal: vault-1 }] }]
     people: [{ at: way, answer: "no" }]
     expect:
-      path: [situation, look, empty, sealed, alive, lost, way, still]
+      path: [situation, look, problems, empty, sealed, alive, lost, way, still]
       outcome: resolved
       says: ["`vault-0` leads again: a majority came back by itself."]
       saysNot: [peers.json]
@@ -154,7 +249,8 @@ tests:
       - { at: copies, skip: the storage makes copies by itself }
       - { at: stop, skip: we try something else }
     expect:
-      path: [situation, look, empty, sealed, alive, lost, way, still, copies, stop, final, members, after, done]
+      path:
+        [situation, look, problems, empty, sealed, alive, lost, way, still, copies, stop, final, members, after, done]
       failures: [{ step: members, reason: timeout }]
       outcome: resolved
 
@@ -168,7 +264,25 @@ tests:
       - { at: copies, confirm: true }
       - { at: peers, skip: vault-1 was found in another rack }
     expect:
-      path: [situation, look, empty, sealed, alive, lost, way, still, copies, stop, peers, final, members, after, done]
+      path:
+        [
+          situation,
+          look,
+          problems,
+          empty,
+          sealed,
+          alive,
+          lost,
+          way,
+          still,
+          copies,
+          stop,
+          peers,
+          final,
+          members,
+          after,
+          done,
+        ]
       failures: [{ step: members, reason: timeout }]
       outcome: resolved
       cluster: { members: [vault-0, vault-1, vault-2] }
@@ -177,7 +291,7 @@ tests:
     cluster: { nodes: 3, electionTakes: 10m, faults: [{ stop: vault-0 }] }
     changes: [{ when: election, after: 2s, do: [{ lead: vault-1 }] }]
     expect:
-      path: [situation, look, empty, sealed, election, lead, clocks, ports, host, numbers, now, fine]
+      path: [situation, look, problems, empty, sealed, election, lead, clocks, ports, host, numbers, now, fine]
       outcome: resolved
       says: ["No node leads; 0 changes and 3 looks without a leader in 3 looks.", "`vault-1` leads since"]
 
@@ -189,6 +303,7 @@ tests:
         [
           situation,
           look,
+          problems,
           empty,
           sealed,
           election,
@@ -219,6 +334,7 @@ tests:
         [
           situation,
           look,
+          problems,
           empty,
           sealed,
           election,
@@ -245,6 +361,7 @@ tests:
         [
           situation,
           look,
+          problems,
           empty,
           sealed,
           election,
@@ -272,6 +389,7 @@ tests:
         [
           situation,
           look,
+          problems,
           empty,
           sealed,
           election,
@@ -302,7 +420,7 @@ tests:
       - { at: repair, skip: the network people have it }
       - { at: final, after: 3m, abort: it goes on tomorrow }
     expect:
-      path: [situation, look, empty, sealed, election, clocks, ports, host, numbers, now, repair, final]
+      path: [situation, look, problems, empty, sealed, election, clocks, ports, host, numbers, now, repair, final]
       failures: [{ step: election, reason: timeout }, { step: final, reason: timeout }]
       outcome: aborted
 
@@ -322,6 +440,7 @@ tests:
         [
           situation,
           look,
+          problems,
           empty,
           sealed,
           lead,
@@ -351,6 +470,7 @@ tests:
         [
           situation,
           look,
+          problems,
           empty,
           sealed,
           lead,
@@ -380,6 +500,7 @@ tests:
         [
           situation,
           look,
+          problems,
           empty,
           sealed,
           lead,
@@ -417,6 +538,7 @@ tests:
         [
           situation,
           look,
+          problems,
           empty,
           sealed,
           lead,
@@ -452,6 +574,7 @@ tests:
         [
           situation,
           look,
+          problems,
           empty,
           sealed,
           lead,
@@ -488,6 +611,7 @@ tests:
         [
           situation,
           look,
+          problems,
           empty,
           sealed,
           lead,
@@ -517,7 +641,7 @@ tests:
       - { at: step_down, after: 40m, retry: true }
       - { at: step_down, abort: vault-2 first }
     expect:
-      path: [situation, look, empty, sealed, lead, clocks, ports, host, numbers, now, hand_over, step_down]
+      path: [situation, look, problems, empty, sealed, lead, clocks, ports, host, numbers, now, hand_over, step_down]
       gates: [{ step: step_down, outcome: expired }]
       failures: [{ step: step_down, reason: refused }, { step: step_down, reason: refused }]
       outcome: aborted
@@ -531,7 +655,7 @@ tests:
       - { at: step_down, by: approver, approve: true }
       - { at: step_down, abort: vault-2 first }
     expect:
-      path: [situation, look, empty, sealed, lead, clocks, ports, host, numbers, now, hand_over, step_down]
+      path: [situation, look, problems, empty, sealed, lead, clocks, ports, host, numbers, now, hand_over, step_down]
       gates: [{ step: step_down, outcome: voided }]
       failures: [{ step: step_down, reason: refused }]
       outcome: aborted
@@ -544,7 +668,23 @@ tests:
       - { at: step_down, by: approver, approve: true }
       - { at: settled, after: 3m, abort: the majority is lost }
     expect:
-      path: [situation, look, empty, sealed, lead, clocks, ports, host, numbers, now, hand_over, step_down, settled]
+      path:
+        [
+          situation,
+          look,
+          problems,
+          empty,
+          sealed,
+          lead,
+          clocks,
+          ports,
+          host,
+          numbers,
+          now,
+          hand_over,
+          step_down,
+          settled,
+        ]
       calls: [vault.step-down on vault-0]
       gates: [{ step: step_down, outcome: agreed }]
       failures: [{ step: settled, reason: timeout }]
@@ -566,6 +706,7 @@ tests:
         [
           situation,
           look,
+          problems,
           empty,
           sealed,
           lead,
@@ -591,6 +732,7 @@ tests:
         [
           situation,
           look,
+          problems,
           empty,
           sealed,
           lead,
@@ -606,3 +748,10 @@ tests:
           done,
         ]
       outcome: planned
+
+  - name: a single server without raft
+    cluster: { storage: file, faults: [{ seal: vault-0 }] }
+    expect:
+      path: [situation, look, problems, empty, sealed]
+      outcome: stopped
+      says: ["vault-0 does not say (sealed, or silent)", "unseal 1 more, with the runbook sealed-node, for vault-0"]

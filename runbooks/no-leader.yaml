@@ -44,6 +44,10 @@ steps:
       ${result.known ? "`" + result.leader + "` leads since " + string(result.leads_seconds) + " s" : "No node leads"};
       ${result.changes} changes and ${result.leaderless_looks} looks without a leader in ${result.looks} looks.
       ${result.words.join("; ")}.
+  - id: problems
+    title: What is wrong?
+    check: cluster.problems
+    shows: '${result.count == 0 ? "No problem is known." : result.says}'
   - id: empty
     title: Does any node hold data?
     check: vault.cluster-nodes
@@ -71,6 +75,37 @@ steps:
         are unsealed, and " + string(result.quorum) + " are needed"}. Nothing is lost: unseal ${result.quorum - result.unsealed} more, with the
         runbook sealed-node, for ${result.sealed_nodes.join(", ")}. It asks first whether they were sealed on purpose, and whether the
         key service works. A leader is elected seconds after the majority is unsealed.
+  - id: cause
+    title: Mend the cause
+    when: steps.problems.forbids.step_down != "" || !steps.look.known && steps.problems.forbids.peers_json != ""
+    manual: |-
+      ${steps.problems.says}
+
+      ${steps.problems.helps}
+
+      *Not now:* ${steps.problems.forbidden}.
+      This step ends by itself when the cause is gone.
+    watch:
+      check: cluster.problems
+      until: result.forbids.step_down == "" && result.forbids.peers_json == ""
+      progress: '${result.count == 0 ? "No problem is known any more" : result.says}'
+  - id: mended
+    title: Does a node lead now?
+    when: has(steps.cause)
+    wait: vault.stability
+    until: result.stable && result.leads_seconds >= 15
+    progress: '${result.known ? "`" + result.leader + "` leads since " + string(result.leads_seconds) + " s" : "No node leads yet"}.'
+    timeout: 1m
+    onFailure: continue
+  - id: over
+    title: Is it over?
+    when: has(steps.mended)
+    check: vault.leader
+    expect: "!result.known"
+    shows: '${result.known ? "`" + result.node + "` leads." : "No node leads."}'
+    otherwise:
+      finish: resolved
+      say: "`${result.node}` leads. Write down what the cause was, and see that it cannot come back: ${steps.problems.says}"
   - id: alive
     title: Who is left?
     when: "!steps.look.known && !steps.situation.majority"
@@ -151,9 +186,9 @@ steps:
       ```
       ${steps.alive.peers_json}
       ```
-      ${steps.alive.complete ? "Ids and addresses are as raft had them." : "Fill in the blanks from each node's own configuration: `node_id` in `storage \"raft\"`, and `cluster_addr` without https://."}
+      ${steps.alive.complete ? "Ids and addresses are as raft had them" + (steps.alive.members_minutes > 0 ? " " + string(steps.alive.members_minutes) + " min ago, when a node led." : ".") : "Fill in what stands in <>, in quotes, from each node's own configuration: `node_id` in `storage \"raft\"`, and `cluster_addr` without https://."}
       2. Start the survivors. The file is read once and disappears. Each comes back sealed unless a key service unseals it: its holders enter their key shares at the node, never here.
-      3. One of them leads when a majority of those in the file is unsealed. This step ends by itself then.
+      3. One of them leads when a majority of those in the file is unsealed. This step ends by itself then. Does the log say "not part of stable configuration"? Then an id or an address was wrong: write the file again and restart once more.
       What was committed last may be lost, and what was never confirmed may appear: tell the users of the cluster.
     commands:
       - 'systemctl start ${steps.situation.product == "vault" ? "vault" : "openbao"}'
@@ -212,12 +247,12 @@ steps:
       *Network*: ${steps.ports.closed_names.size() > 0 ? "the cluster port of " + steps.ports.closed_names.join(", ") + " takes no connection from here, though its API answers:
       a firewall, a wrong cluster_addr, or no route. Likely the cause." : steps.ports.ports.size() > 0 ? "open from here; from node to node it cannot be seen here."
       : "unknown, no node tells its cluster address."}${steps.look.disagreeing_names.size() > 0 ? " Name another leader, or none: " + steps.look.disagreeing_names.join(", ") + "." : ""}
-      *Disk*: ${!has(steps.host) ? "unknown." : steps.host.full_names.size() > 0 ? "full on " + steps.host.full_names.join(", ") + ": raft cannot write there. Likely the cause."
+      *Disk*: ${!has(steps.host) || steps.host.words.size() == 0 ? "unknown, no node tells of its machine: look with `df -h RAFT_PATH` on each." : steps.host.full_names.size() > 0 ? "full on " + steps.host.full_names.join(", ") + ": raft cannot write there. Likely the cause."
       : steps.host.waiting_names.size() > 0 ? "slow on " + steps.host.waiting_names.join(", ") + ": its processors wait for it." : "has room where it tells."}
-      *CPU and memory*: ${!has(steps.host) ? "unknown: the machines are read with a token, and that failed." : steps.host.busy_names.size() + steps.host.memory_names.size() > 0 ? "short on "
+      *CPU and memory*: ${!has(steps.host) ? "unknown: the machines are read with a token, and that failed." : steps.host.words.size() == 0 ? "unknown, no node tells of its machine." : steps.host.busy_names.size() + steps.host.memory_names.size() > 0 ? "short on "
       + (steps.host.busy_names + steps.host.memory_names).join(", ") + ": heartbeats come late. It may well be the cause." : "free where it tells."}
       ${!steps.clocks.refused && steps.ports.closed_names.size() == 0 && (!has(steps.host) || steps.host.odd_names.size() == 0) ?
-      "None of these explains a missing leader: look at the network between the nodes, and at the servers' logs (why does no candidate win?)." : ""}
+      "None of these explains a missing leader: look at the servers' logs (does no candidate win, or does the one that wins give up?), and at the network between the nodes." : ""}
   - id: now
     title: Who leads now?
     when: "!has(steps.alive)"
@@ -278,7 +313,7 @@ steps:
       2. Network: does every node reach every other on its cluster port? A firewall, a certificate, a changed address, packets lost?
       3. Disk: room and speed under the raft path of every node.
       4. CPU: a neighbour that takes it all, a virtual machine that is paused for backups or migration?
-      5. The servers' logs: "heartbeat timeout reached", "failed to make requestVote RPC", "failed to contact quorum" each name the peer.
+      5. The servers' logs: "heartbeat timeout reached", "failed to make requestVote RPC", "failed to contact quorum" each name the peer. "post-unseal setup failed" says that a node won and gave up, and the line before it says why.
       How often the lead changed lately, Prometheus knows: `increase(sealwatch_cluster_leader_changes_total{vault_cluster="${inputs.cluster}"}[1h])`.
       This step ends by itself when one node has led for half a minute.
     commands:

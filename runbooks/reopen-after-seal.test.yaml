@@ -434,3 +434,39 @@ tests:
       failures: [{ step: "rest[1].its_seal", reason: unreachable }, { step: "rest[1].caught_up", reason: timeout }]
       outcome: stopped
       says: ["Do not answer: vault-4."]
+
+  - name: a single server without raft
+    cluster: { storage: file, faults: [{ seal: vault-0 }] }
+    changes:
+      - { when: "first[0].shares", after: 1m, do: [{ unseal: vault-0 }] }
+    people:
+      - { at: findings, confirm: true }
+      - { at: storage, answer: "no" }
+      - { at: cut_off, confirm: true }
+      - { at: which_list, answer: none }
+      - { at: prefix, answer: none }
+      - { at: by_hand, confirm: true }
+      - { at: credentials, confirm: true }
+      - { at: let_in, confirm: true }
+    expect:
+      path:
+        - situation
+        - findings
+        - storage
+        - cut_off
+        - first
+        - "first[0].now"
+        - "first[0].seal"
+        - "first[0].shares"
+        - led
+        - which_list
+        - prefix
+        - by_hand
+        - still
+        - rest
+        - credentials
+        - let_in
+        - proof
+        - done
+      outcome: resolved
+      says: ["`vault-0` leads.", "`prod` is open: all 1 nodes are unsealed."]

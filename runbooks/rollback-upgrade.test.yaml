@@ -293,3 +293,10 @@ tests:
         [
           "`vault-0` leads with 2.6.2, so nothing need be restored. Not finished: it waits: vault-2 is unreachable. Start this again.",
         ]
+
+  - name: a single server without raft
+    cluster: { storage: file, snapshots: [] }
+    expect:
+      path: [situation, versions, order, restore_needed, known, held]
+      outcome: stopped
+      says: ["`vault-0` leads with 2.7.2", "There is no whole `before-2.7.2.snap`", Nothing was stopped.]

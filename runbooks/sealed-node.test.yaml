@@ -12,6 +12,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -56,6 +57,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -94,6 +96,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -125,7 +128,7 @@ tests:
   - name: the node does not answer, and people with key shares could not help
     cluster: { faults: [{ stop: vault-2 }] }
     expect:
-      path: [situation, leader, answers, neighbour, silent]
+      path: [situation, problems, leader, answers, neighbour, silent]
       outcome: stopped
       says:
         - "`vault-2` does not answer at all"
@@ -134,7 +137,7 @@ tests:
   - name: the node hangs, which is the same
     cluster: { faults: [{ freeze: vault-2 }] }
     expect:
-      path: [situation, leader, answers, neighbour, silent]
+      path: [situation, problems, leader, answers, neighbour, silent]
       outcome: stopped
       says:
         - "`vault-2` does not answer at all"
@@ -142,7 +145,7 @@ tests:
   - name: no node answers at all
     cluster: { faults: [{ stop: [vault-0, vault-1, vault-2] }] }
     expect:
-      path: [situation, leader, answers, silent]
+      path: [situation, problems, leader, answers, silent]
       outcome: stopped
       says:
         - "No other node tells its seal."
@@ -156,6 +159,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           neighbour,
@@ -189,7 +193,7 @@ tests:
     changes:
       - { when: neighbour, do: [{ stop: [vault-0, vault-1] }] }
     expect:
-      path: [situation, leader, answers, neighbour, silent]
+      path: [situation, problems, leader, answers, neighbour, silent]
       failures: [{ step: neighbour, reason: unreachable }]
       outcome: stopped
       says:
@@ -198,7 +202,7 @@ tests:
   - name: the node started without its data
     cluster: { faults: [{ empty: vault-2 }] }
     expect:
-      path: [situation, leader, answers, has_data]
+      path: [situation, problems, leader, answers, has_data]
       outcome: stopped
       says:
         - "`vault-2` is empty, not sealed"
@@ -207,7 +211,7 @@ tests:
   - name: a node that was removed says so and is not unsealed
     cluster: { product: vault, faults: [{ expel: vault-2 }] }
     expect:
-      path: [situation, leader, answers, has_data, member]
+      path: [situation, problems, leader, answers, has_data, member]
       outcome: stopped
       says:
         - "Do not unseal it."
@@ -218,6 +222,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -241,7 +246,7 @@ tests:
   - name: the node is not sealed any more
     cluster: { faults: [] }
     expect:
-      path: [situation, leader, answers, has_data, member, seal, already]
+      path: [situation, problems, leader, answers, has_data, member, seal, already]
       outcome: resolved
       says:
         - "`vault-2` is not sealed any more, and a node leads."
@@ -255,6 +260,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -285,7 +291,7 @@ tests:
   - name: it is not sealed, and yet nobody leads although enough are unsealed
     cluster: { electionTakes: 1h, faults: [{ stop: vault-0 }] }
     expect:
-      path: [situation, leader, answers, has_data, member, seal, leaderless]
+      path: [situation, problems, leader, answers, has_data, member, seal, leaderless]
       outcome: stopped
       says:
         - "2 of 3 nodes are unsealed, which is enough for an election"
@@ -297,7 +303,7 @@ tests:
   - name: it is not sealed, and too few others are unsealed
     cluster: { faults: [{ seal: vault-1 }, { stop: vault-0 }] }
     expect:
-      path: [situation, leader, answers, has_data, member, seal, leaderless]
+      path: [situation, problems, leader, answers, has_data, member, seal, leaderless]
       outcome: stopped
       says:
         - "Only 1 of 3 nodes are unsealed, and 2 are needed. Sealed: vault-1; start this runbook for one of them."
@@ -310,7 +316,7 @@ tests:
     changes:
       - { when: leaderless, do: [{ reconnect: vault-0 }] }
     expect:
-      path: [situation, leader, answers, has_data, member, seal, leaderless, already]
+      path: [situation, problems, leader, answers, has_data, member, seal, leaderless, already]
       outcome: resolved
 
   - name: an emergency seal is in force, so nothing is unsealed
@@ -320,7 +326,7 @@ tests:
         faults: [{ seal: [vault-0, vault-1, vault-2] }],
       }
     expect:
-      path: [situation, leader, answers, has_data, member, seal, reopened, reopening, emergency]
+      path: [situation, problems, leader, answers, has_data, member, seal, reopened, reopening, emergency]
       outcome: stopped
       says:
         - "STOP. An emergency seal is under way or in force: bob started it 40m ago (run earlier-0), and it is open."
@@ -340,7 +346,7 @@ tests:
         faults: [{ seal: [vault-0, vault-1, vault-2] }],
       }
     expect:
-      path: [situation, leader, answers, has_data, member, seal, reopened, reopening, emergency, deliberate]
+      path: [situation, problems, leader, answers, has_data, member, seal, reopened, reopening, emergency, deliberate]
       outcome: stopped
       says:
         - "which sealed it 2h ago and ended resolved."
@@ -362,6 +368,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -407,6 +414,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -438,6 +446,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -451,6 +460,7 @@ tests:
           membership,
           kms,
           kms.situation,
+          kms.problems,
           kms.leader,
           kms.seal,
           kms.metric,
@@ -497,6 +507,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           neighbour,
@@ -507,6 +518,7 @@ tests:
           summary,
           kms,
           kms.situation,
+          kms.problems,
           kms.leader,
           kms.seal,
           kms.metric,
@@ -547,6 +559,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -560,6 +573,7 @@ tests:
           membership,
           kms,
           kms.situation,
+          kms.problems,
           kms.leader,
           kms.seal,
           kms.metric,
@@ -581,6 +595,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -594,6 +609,7 @@ tests:
           membership,
           kms,
           kms.situation,
+          kms.problems,
           kms.leader,
           kms.seal,
           kms.metric,
@@ -634,6 +650,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -667,6 +684,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -701,6 +719,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -735,6 +754,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -769,6 +789,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -799,6 +820,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -833,6 +855,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -869,6 +892,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -894,6 +918,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -929,6 +954,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -979,6 +1005,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -1022,6 +1049,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -1067,6 +1095,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -1104,6 +1133,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -1137,6 +1167,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -1174,6 +1205,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -1210,6 +1242,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -1244,6 +1277,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -1281,6 +1315,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -1317,6 +1352,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -1355,6 +1391,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -1387,6 +1424,7 @@ tests:
       path:
         [
           situation,
+          problems,
           leader,
           answers,
           has_data,
@@ -1411,3 +1449,42 @@ tests:
       says:
         - "Enough nodes are unsealed for an election"
         - "the network on the cluster port (8201), the clock, and the disk"
+
+  - name: a single server without raft
+    cluster: { storage: file, faults: [{ seal: vault-0 }] }
+    inputs: { node: vault-0 }
+    changes:
+      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-0 }] }
+    expect:
+      path:
+        - situation
+        - problems
+        - leader
+        - answers
+        - has_data
+        - member
+        - seal
+        - reopened
+        - reopening
+        - emergency
+        - deliberate
+        - summary
+        - queue
+        - each
+        - "each[0].now"
+        - "each[0].key_shares"
+        - unsealed
+        - after
+        - election
+        - led
+        - listed
+        - caught_up
+        - others
+        - done
+      outcome: resolved
+      says:
+        [
+          "No node leads, so the cluster serves nothing.",
+          "`no raft here`",
+          "`vault-0` is unsealed and has caught up. `vault-0` leads.",
+        ]

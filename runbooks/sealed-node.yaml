@@ -35,6 +35,11 @@ steps:
     title: Look at all nodes
     check: vault.cluster-nodes
     shows: "${result.unsealed} of ${result.expected} nodes unsealed, ${result.sealed} sealed, ${result.unreachable} unreachable."
+  - id: problems
+    title: What is wrong?
+    check: cluster.problems
+    with: { node: "${inputs.node}" }
+    shows: '${result.count == 0 ? "No problem is known." : result.says}'
   - id: leader
     title: Does a node lead?
     check: vault.leader
@@ -71,7 +76,7 @@ steps:
     check: vault.health
     with: { node: "${inputs.node}" }
     expect: "!result.reachable || result.initialized"
-    shows: '${result.reachable ? "It is initialised, version " + result.version : "It does not answer now"}.'
+    shows: '${!result.reachable ? "It does not answer now" : result.initialized ? "It is initialised, version " + result.version : "It is empty"}.'
     otherwise:
       finish: stopped
       say: >-
@@ -84,7 +89,7 @@ steps:
     check: vault.health
     with: { node: "${inputs.node}" }
     expect: "!result.removed"
-    shows: "It does not say that it was removed."
+    shows: 'It ${result.removed ? "says" : "does not say"} that it was removed.'
     otherwise:
       finish: stopped
       say: >-
@@ -233,6 +238,7 @@ steps:
           ${steps.now.threshold} of the ${steps.now.shares} holders of key shares each run the command below, against this node's own address.
           It asks for the share. Type it into the prompt only: never into Slack, never on the command line. Sealwatch knows neither the shares nor who holds them; the owner of the cluster does.
           The count below has the sign of its attempt. When the sign changes or the count falls back, someone started over or the node restarted: everybody enters their share again.
+          If it falls back right after the *last* share, the shares do not fit, and entering them again changes nothing. Was a snapshot restored? Then restart `${node}`, which is sealed anyway, and use the key shares of the cluster that the snapshot is from.
           ${steps.leader.known ? "The cluster serves meanwhile." : "Nobody serves until " + string(steps.situation.quorum) + " nodes are unsealed; the holders stay until the last node is open."}
         commands:
           - '${steps.situation.product == "openbao" ? "bao" : "vault"} operator unseal -address=${steps.now.address}'

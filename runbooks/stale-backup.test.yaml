@@ -7,7 +7,7 @@ tests:
       - { at: look, confirm: true }
       - { at: again, confirm: true }
     expect: &made
-      path: [situation, leader, peers, urgency, look, again, done]
+      path: [situation, problems, leader, peers, urgency, look, again, done]
       outcome: resolved
       says:
         - "`vault-0` leads, 3 of 3 nodes are unsealed. The cluster can lose 1 more, so there is time to do this calmly."
@@ -26,7 +26,7 @@ tests:
       - { at: look, confirm: true }
       - { at: again, confirm: true }
     expect:
-      path: [situation, leader, peers, urgency, look, again, done]
+      path: [situation, problems, leader, peers, urgency, look, again, done]
       outcome: resolved
       commands:
         - journalctl -u BACKUP_JOB --since -2d
@@ -40,7 +40,7 @@ tests:
       - { at: look, confirm: true }
       - { at: again, confirm: true }
     expect:
-      path: [situation, leader, peers, urgency, look, again, done]
+      path: [situation, problems, leader, peers, urgency, look, again, done]
       outcome: resolved
       says: ["`vault-0` leads, 2 of 3 nodes are unsealed. The cluster has no margin left: a backup is urgent."]
 
@@ -50,7 +50,7 @@ tests:
       - { at: look, confirm: true }
       - { at: again, confirm: true }
     expect:
-      path: [situation, leader, peers, urgency, look, again, done]
+      path: [situation, problems, leader, peers, urgency, look, again, done]
       failures: [{ step: peers, reason: denied }]
       outcome: resolved
       says: [The voters could not be read.]
@@ -58,7 +58,7 @@ tests:
   - name: nobody leads, so no backup can be made
     cluster: { faults: [{ stop: vault-2 }, { seal: vault-1 }] }
     expect:
-      path: [situation, leader]
+      path: [situation, problems, leader]
       outcome: stopped
       says: [1 of 3 nodes are sealed, Touch no backup that exists]
 
@@ -67,13 +67,26 @@ tests:
       - { at: look, skip: the disk was full }
       - { at: again, skip: the job ran an hour ago }
     expect:
-      path: [situation, leader, peers, urgency, look, again, done]
+      path: [situation, problems, leader, peers, urgency, look, again, done]
       outcome: resolved
       says: ["skipped by the starter: the disk was full", "skipped by the starter: the job ran an hour ago"]
 
   - name: the alert is a mistake, so the run is aborted
     people: [{ at: look, abort: the destination was renamed }]
     expect:
-      path: [situation, leader, peers, urgency, look]
+      path: [situation, problems, leader, peers, urgency, look]
       outcome: aborted
       says: [the destination was renamed]
+
+  - name: a single server without raft
+    cluster: { storage: inmem }
+    people:
+      - { at: look, confirm: true }
+      - { at: again, confirm: true }
+    expect:
+      path: [situation, problems, leader, peers, urgency, look, again, done]
+      outcome: resolved
+      says:
+        - "No raft here: `vault-0` keeps its data in another storage."
+        - "`vault-0` leads, 1 of 1 nodes are unsealed. The cluster has no margin left: a backup is urgent."
+        - "This server has no raft, so it has no snapshot to save, and the first command fails: copy its storage while the server is stopped"

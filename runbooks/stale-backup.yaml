@@ -29,6 +29,10 @@ steps:
     title: Look at all nodes
     check: vault.cluster-nodes
     shows: "${result.unsealed} of ${result.expected} nodes unsealed, ${result.sealed} sealed, ${result.unreachable} unreachable."
+  - id: problems
+    title: What is wrong?
+    check: cluster.problems
+    shows: '${result.count == 0 ? "No problem is known." : result.says}'
   - id: leader
     title: Is there a leader?
     check: vault.leader
@@ -44,7 +48,9 @@ steps:
     title: How far is the cluster from danger?
     check: vault.raft-peers
     onFailure: continue
-    shows: "${result.healthy_voters} of ${result.voters} voters healthy, ${result.quorum} needed."
+    shows: >-
+      ${result.raft ? string(result.healthy_voters) + " of " + string(result.voters) + " voters healthy, " + string(result.quorum) + " needed"
+      : "No raft here: `" + result.leader + "` keeps its data in another storage"}.
   - id: urgency
     title: How urgent it is
     say: >-
@@ -70,7 +76,7 @@ steps:
     manual: |-
       Repair the cause, then start the job once by hand, as the user and with the token that it always uses, and confirm when a new file is there.
       A backup made by hand with another token hides the fault instead of ending it.
-      If the job cannot be repaired tonight, make one backup by hand and store it where the others are. It is a copy of the encrypted data: treat it as such.
+      If the job cannot be repaired tonight, make one backup by hand and store it where the others are. It is a copy of the encrypted data: treat it as such.${has(steps.peers) && !steps.peers.raft ? "\nThis server has no raft, so it has no snapshot to save, and the first command fails: copy its storage while the server is stopped, or as that storage's own manual says." : ""}
     commands:
       - '${steps.situation.product == "openbao" ? "bao" : "vault"} operator raft snapshot save -address=${steps.leader.address} FILE.snap'
       - tar -tzf FILE.snap

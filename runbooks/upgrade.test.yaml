@@ -21,6 +21,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - versions
         - needed
         - unfinished
@@ -85,53 +86,61 @@ tests:
     cluster: { faults: [{ stop: vault-2 }] }
     expect: { path: [situation], outcome: stopped, says: ["Do not answer: vault-2."] }
 
+  - name: no audit device can write, and every node that restarts would have to
+    cluster: { faults: [{ audit: fails }] }
+    expect:
+      path: [situation, problems]
+      outcome: stopped
+      says: ["Not now: an upgrade restarts every node and changes the leader."]
+
   - name: the target is older than what runs, which is no upgrade
     inputs: { version: 2.6.1 }
     expect:
-      path: [situation, versions]
+      path: [situation, problems, versions]
       outcome: stopped
       says: ["2.6.1 must not be installed. A node runs 2.6.2, which is newer"]
 
   - name: an Enterprise build is not put on other nodes
     inputs: { version: 2.7.2+ent }
-    expect: { path: [situation, versions], outcome: stopped, says: [Some of them are Vault Enterprise] }
+    expect: { path: [situation, problems, versions], outcome: stopped, says: [Some of them are Vault Enterprise] }
 
   - name: a version that nobody tells cannot be compared
     cluster: { version: hidden }
     expect:
-      path: [situation, versions]
+      path: [situation, problems, versions]
       outcome: stopped
       says: ["These nodes do not tell their version: vault-0, vault-1, vault-2."]
 
   - name: all are upgraded already
     inputs: { version: 2.6.2 }
-    expect: { path: [situation, versions, needed], outcome: resolved, says: [All 3 nodes are at 2.6.2 already.] }
+    expect:
+      { path: [situation, problems, versions, needed], outcome: resolved, says: [All 3 nodes are at 2.6.2 already.] }
 
   - name: a cluster of one is upgraded in an announced outage, not here
     cluster: { nodes: 1 }
     expect:
-      path: [situation, versions, needed, ready]
+      path: [situation, problems, versions, needed, ready]
       outcome: stopped
       says: ["of 1 voters 1 are healthy and 1 are needed, so the loss of one stops the cluster"]
 
   - name: an earlier upgrade to another version was never finished
     cluster: { seal: awskms, faults: [{ upgrade: { vault-1: 2.7.0 } }] }
     expect:
-      path: [situation, versions, needed, ready]
+      path: [situation, problems, versions, needed, ready]
       outcome: stopped
       says: ["the nodes that are left have different versions (2.6.2, 2.7.0)"]
 
   - name: a node is behind, so none is taken away
     cluster: { faults: [{ lag: vault-2 }] }
     expect:
-      path: [situation, versions, needed, ready]
+      path: [situation, problems, versions, needed, ready]
       outcome: stopped
       says: ["No node may be taken away now: vault-2 is 1000 entries behind the leader"]
 
   - name: key holders are making a root token, which a restart would end half done
     cluster: { faults: [{ ceremony: root token }] }
     expect:
-      path: [situation, versions, needed, ready, ceremonies]
+      path: [situation, problems, versions, needed, ready, ceremonies]
       outcome: stopped
       says: ["Not now: key holders are making a root token now"]
 
@@ -147,6 +156,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - versions
         - needed
         - unfinished
@@ -198,6 +208,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - versions
         - needed
         - unfinished
@@ -246,6 +257,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - versions
         - needed
         - ready
@@ -280,6 +292,7 @@ tests:
     expect:
       path: &upToSnapshot
         - situation
+        - problems
         - versions
         - needed
         - ready
@@ -320,6 +333,7 @@ tests:
     expect:
       path: &lostWhileAway
         - situation
+        - problems
         - versions
         - needed
         - ready
@@ -371,6 +385,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - versions
         - needed
         - ready
@@ -412,6 +427,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - versions
         - needed
         - ready
@@ -451,6 +467,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - versions
         - needed
         - ready
@@ -497,6 +514,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - versions
         - needed
         - unfinished
@@ -539,6 +557,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - versions
         - needed
         - unfinished
@@ -577,6 +596,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - versions
         - needed
         - unfinished
@@ -616,6 +636,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - versions
         - needed
         - ready
@@ -647,6 +668,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - versions
         - needed
         - ready
@@ -687,6 +709,7 @@ tests:
     expect:
       path:
         - situation
+        - problems
         - versions
         - needed
         - ready
@@ -712,3 +735,10 @@ tests:
       failures: [{ step: "rolling[0].back", reason: timeout }]
       outcome: aborted
       says: ["At 2.7.2: no node.", Nothing is mixed.]
+
+  - name: a single server without raft
+    cluster: { storage: file }
+    expect:
+      path: [situation, problems, versions, needed, ready]
+      outcome: stopped
+      says: ["No node may be taken away now: no raft here: vault-0 serves alone, so its restart is an outage"]

@@ -3,7 +3,7 @@ import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { main } from "../../src/cli/main.ts";
-import { packageRoot } from "../../src/app/package-files.ts";
+import { packageRoot } from "../../src/package/files.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import type { SimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/start-simulated-cluster.ts";
@@ -47,6 +47,8 @@ describe("bad input", () => {
     file: () => string;
     change: (text: string) => string;
     command: (file: string) => string[];
+    /** A server starts with the good runbooks: only a configuration without any good cluster ends it. */
+    alsoRefusedBy: readonly string[];
     says: RegExp;
   }[] = [
     {
@@ -54,6 +56,7 @@ describe("bad input", () => {
       file: () => config,
       change: (text) => text.replace("nodes:", "nods:"),
       command: (file) => ["config", "check", file],
+      alsoRefusedBy: ["serve", "--config"],
       says: /sealwatch\.yaml:\d+:\d+: unknown key "nods"; did you mean "nodes"\?/u,
     },
     {
@@ -61,6 +64,7 @@ describe("bad input", () => {
       file: () => runbook,
       change: (text) => text.replace("check: vault.seal-status", "check: vault.seal-statsu"),
       command: (file) => ["runbook", "lint", file],
+      alsoRefusedBy: ["config", "check"],
       says: /sealed-node\.yaml:\d+:\d+: .*vault\.seal-statsu.*did you mean "?vault\.seal-status"?/u,
     },
     {
@@ -68,24 +72,28 @@ describe("bad input", () => {
       file: () => runbook,
       change: (text) => text.replace("steps:", "steps: ["),
       command: (file) => ["runbook", "lint", file],
+      alsoRefusedBy: ["config", "check"],
       says: /sealed-node\.yaml:\d+:\d+: .*\(yaml-syntax\)/u,
     },
   ];
 
-  it.each(mistakes)("$name is refused with its place and exit code 2", async ({ file, change, command, says }) => {
-    const good = await readFile(file(), "utf8");
-    await writeFile(file(), change(good));
-    try {
-      const told = await call(...command(file()));
-      expect(told.code).toBe(2);
-      expect(told.err).toMatch(says);
-      const served = await call("serve", "--config", config);
-      expect(served.code).toBe(2);
-      expect(served.err).toMatch(says);
-    } finally {
-      await writeFile(file(), good);
-    }
-  });
+  it.each(mistakes)(
+    "$name is refused with its place and exit code 2",
+    async ({ file, change, command, alsoRefusedBy, says }) => {
+      const good = await readFile(file(), "utf8");
+      await writeFile(file(), change(good));
+      try {
+        const told = await call(...command(file()));
+        expect(told.code).toBe(2);
+        expect(told.err).toMatch(says);
+        const refused = await call(...alsoRefusedBy, config);
+        expect(refused.code).toBe(2);
+        expect(refused.err).toMatch(says);
+      } finally {
+        await writeFile(file(), good);
+      }
+    },
+  );
 
   it("does not disturb a running instance: it keeps the last good set, says what is wrong, and takes the next good one", async () => {
     await using running = await serveProcess(config, {});
@@ -96,7 +104,7 @@ describe("bad input", () => {
       await writeFile(runbook, good.replace("check: vault.health", "check: vault.helth"));
       running.hangUp();
       await waitFor("the complaint", async () =>
-        /not reloaded, the last good set stays/u.test(running.output()) ? true : undefined,
+        /a runbook is broken; its last good version stays in use/u.test(running.output()) ? true : undefined,
       );
       expect(running.output()).toMatch(/sealed-node\.yaml:\d+:\d+/u);
       expect(await page()).toContain("A node is sealed");

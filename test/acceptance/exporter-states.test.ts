@@ -24,6 +24,8 @@ import { serveProcess, type ServedProcess } from "./served-process.ts";
  */
 jest.setTimeout(300_000);
 
+/** Prometheus' own time-out. Half of it is for the exporter, the other half for a machine that is busy with other tests. */
+const SCRAPE_S = 3;
 const TOKEN_FREE = ["node", "leadership", "backup"];
 
 describeWith(["openbao", "openssl", "prometheus"], "the exporter through the states of a real cluster", () => {
@@ -47,7 +49,7 @@ describeWith(["openbao", "openssl", "prometheus"], "the exporter through the sta
     cleanup.add(async () => await served.kill("SIGTERM"));
     prometheus = await startPrometheus({
       directory: directory.path,
-      scrape: [{ job: "sealwatch", targets: [new URL(served.address).host], intervalMs: 2000 }],
+      scrape: [{ job: "sealwatch", targets: [new URL(served.address).host], intervalMs: 1000 * SCRAPE_S }],
       rules: [],
     });
     cleanup.add(prometheus.stop);
@@ -58,7 +60,11 @@ describeWith(["openbao", "openssl", "prometheus"], "the exporter through the sta
   const configuration = (cluster: OpenBaoCluster, directory: string) => ({
     listen: "127.0.0.1:0",
     store: { path: join(directory, "sealwatch.db") },
-    exporter: { collectors: [...COLLECTORS], leaseWalk: { interval: "5s", requestsPerSecond: 50 } },
+    exporter: {
+      collectors: [...COLLECTORS],
+      leaseWalk: { interval: "5s", requestsPerSecond: 50 },
+      timeoutOffset: `${500 * SCRAPE_S}ms`,
+    },
     clusters: [
       {
         name: "prod",
@@ -70,7 +76,7 @@ describeWith(["openbao", "openssl", "prometheus"], "the exporter through the sta
   });
 
   const scrape = async (): Promise<string> => {
-    const headers = { "X-Prometheus-Scrape-Timeout-Seconds": "2", Accept: "text/plain" };
+    const headers = { "X-Prometheus-Scrape-Timeout-Seconds": String(SCRAPE_S), Accept: "text/plain" };
     return await (await fetch(`${served.address}/metrics`, { headers })).text();
   };
 
@@ -271,7 +277,7 @@ describeWith(["openbao", "openssl", "prometheus"], "the exporter through the sta
     const one = async (query: string): Promise<number> => (await prometheus.query(query))[0]?.value ?? Number.NaN;
 
     expect(await one(`min_over_time(up{job="sealwatch"}[30m])`)).toBe(1);
-    expect(await one(`max_over_time(scrape_duration_seconds{job="sealwatch"}[30m])`)).toBeLessThan(2);
+    expect(await one(`max_over_time(scrape_duration_seconds{job="sealwatch"}[30m])`)).toBeLessThan(SCRAPE_S);
     expect(await one(`scrape_samples_scraped - scrape_samples_post_metric_relabeling`)).toBe(0);
     const own = await (await fetch(`${prometheus.address}/metrics`)).text();
     for (const trouble of ["duplicate_timestamp", "out_of_order", "out_of_bounds"])

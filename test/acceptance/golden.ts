@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
-import { packageRoot } from "../../src/app/package-files.ts";
+import { packageRoot } from "../../src/package/files.ts";
 
 const FOLDER = join(packageRoot, "test", "fixtures", "exposition");
 
@@ -12,13 +12,16 @@ const MOVING =
 /** Series that come by Vault's ten-minute gauges or by the clock of a walk, and not by the state of the cluster. */
 const BY_THE_CLOCK = /^sealwatch_(?:build_info|tokens|leases_expiring|lease_walk_)|lease-walk/u;
 
-/** Series of runbooks and their runs, which grow with every runbook and have a test of their own (test/exporter/runs). */
-const OF_RUNS = /^sealwatch_(?:runs|run|runbook)_/u;
+/**
+ * Series of runbooks and their runs, which grow with every runbook, of parts, and of problems, which are judged over several looks: they have tests
+ * of their own (test/exporter/runs, test/app/parts.test.ts, test/diagnosis).
+ */
+const ELSEWHERE = /^sealwatch_(?:runs|run|runbook|part|problem)(?:_|\{)/u;
 
 /** What a page says of a cluster in one state, comparable: names of nodes by their part, values that move and series that match left out. */
 export function comparable(page: string, parts: Readonly<Record<string, string>>, except?: RegExp): string {
   const lines = page.split("\n").filter((line) => line.startsWith("sealwatch_"));
-  const kept = lines.filter((line) => !BY_THE_CLOCK.test(line) && !OF_RUNS.test(line) && except?.test(line) !== true);
+  const kept = lines.filter((line) => !BY_THE_CLOCK.test(line) && !ELSEWHERE.test(line) && except?.test(line) !== true);
   return `${kept
     .map((line) => withParts(withoutMovingValue(line), parts))
     .toSorted()

@@ -5,8 +5,8 @@ import { policyText } from "../../src/cli/subcommands/policy.ts";
 import { createLogger } from "../../src/app/logger.ts";
 import { createCleanup } from "../../src/app/cleanup.ts";
 import { loadSettings, type Settings } from "../../src/app/load-settings.ts";
-import { packageRoot } from "../../src/app/package-files.ts";
-import { startApp, type App } from "../../src/app/app.ts";
+import { packageRoot } from "../../src/package/files.ts";
+import { startWholeApp, type WholeApp } from "../../src/app/app.ts";
 import { systemClock } from "../../src/app/system.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
 import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
@@ -37,7 +37,7 @@ export type Surroundings = AsyncDisposable & {
 
 /** A night: sealwatch in this process, with real Prometheus, Alertmanager and OpenBao around it. */
 export type NightWorld = AsyncDisposable & {
-  readonly app: App;
+  readonly app: WholeApp;
   readonly cluster: OpenBaoCluster;
   readonly slack: SlackStandIn;
   readonly prometheus: RunningPrometheus;
@@ -89,7 +89,7 @@ export async function startNight(options: TestClusterOptions): Promise<NightWorl
     const lines: string[] = [];
     const logger = createLogger("debug", { write: (line: string) => void lines.push(line) });
     const settings = await settingsOf(await around.configure(), around.env);
-    const app = await startApp({ settings, env: around.env, logger });
+    const app = await startWholeApp({ settings, env: around.env, logger });
     cleanup.add(app.stop);
     const alertmanagerHome = join(around.directory, "alertmanager");
     const prometheusHome = join(around.directory, "prometheus");
@@ -128,7 +128,7 @@ export async function startNight(options: TestClusterOptions): Promise<NightWorl
 
 /** Waits until a run is as wanted. */
 export async function seeRun(
-  app: App,
+  app: WholeApp,
   runId: string,
   what: string,
   fits: (loaded: LoadedRun) => boolean,
@@ -158,7 +158,7 @@ export async function settingsOf(file: string, env: Readonly<Record<string, stri
 }
 
 /** The inhibitions that we ship: a sealed node is not a lost peer too. */
-async function shippedInhibitions(): Promise<readonly unknown[]> {
+export async function shippedInhibitions(): Promise<readonly unknown[]> {
   const example = parse(await readFile(join(packageRoot, "alerts", "alertmanager.example.yaml"), "utf8")) as {
     inhibit_rules: readonly unknown[];
   };
@@ -166,7 +166,7 @@ async function shippedInhibitions(): Promise<readonly unknown[]> {
 }
 
 /** Our own rules with one second instead of minutes: what they wait for is the same. */
-async function impatientRules(directory: string): Promise<readonly string[]> {
+export async function impatientRules(directory: string): Promise<readonly string[]> {
   const names = (await readdir(join(packageRoot, "alerts"))).filter((name) => name.endsWith(".rules.yaml"));
   return await Promise.all(
     names.map(async (name) => {

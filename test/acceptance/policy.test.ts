@@ -4,7 +4,9 @@ import { policyText } from "../../src/cli/subcommands/policy.ts";
 import type { ActionServices } from "../../src/actions/services.ts";
 import { checks, actions } from "../../src/actions/registry.ts";
 import { openCore } from "../../src/app/core.ts";
+import { createLookAtCluster } from "../../src/app/look-at-cluster.ts";
 import { systemClock } from "../../src/app/system.ts";
+import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
 import { collect } from "../../src/exporter/collect.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
 import type { Action, Check, Values } from "../../src/actions/action.ts";
@@ -33,6 +35,8 @@ const SUSPECT = { id: 1, accessor: "nobody-has-it", displayName: "token-ci", req
 /** Lines for what this server is not (Vault, Enterprise, unsealed by a KMS) and has not (leases to revoke, audit devices to disable): test/actions has them. */
 const ELSEWHERE = [
   "sys/config/state/sanitized",
+  // The diagnosis alone asks for it, and does without.
+  "sys/ha-status",
   "sys/leases",
   "sys/leases/lookup",
   "sys/leases/revoke-prefix/*",
@@ -202,6 +206,7 @@ const INPUTS: readonly Values[] = [
 
 /** What runbooks in use look at besides the cluster. */
 const SERVICES: ActionServices = {
+  diagnose: createLookAtCluster(createDiagnosis(), systemClock),
   connectPort: async () => await Promise.resolve({ reached: true, milliseconds: 1, failure: "" }),
   investigations: {
     find: async (cluster) =>

@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
-import { packageRoot } from "../../src/app/package-files.ts";
+import { packageRoot } from "../../src/package/files.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 
 /** ServedProcess is `sealwatch serve` as a process of its own. */
@@ -16,7 +16,11 @@ export type ServedProcess = AsyncDisposable & {
 };
 
 /** Starts `sealwatch serve`; ready when it answers. Nothing of the test's own environment but PATH is passed on. */
-export async function serveProcess(configFile: string, env: Readonly<Record<string, string>>): Promise<ServedProcess> {
+export async function serveProcess(
+  configFile: string,
+  env: Readonly<Record<string, string>>,
+  { whole = true }: { readonly whole?: boolean } = {},
+): Promise<ServedProcess> {
   const child = spawn(process.execPath, [join(packageRoot, "src", "main.ts"), "serve", "--config", configFile], {
     cwd: packageRoot,
     env: { PATH: process.env["PATH"], ...env },
@@ -32,6 +36,7 @@ export async function serveProcess(configFile: string, env: Readonly<Record<stri
       if (child.exitCode !== null) throw new Error(`it ended with ${child.exitCode}: ${output()}`);
       return /sealwatch listens on (?<address>\S+)/u.exec(output())?.groups?.["address"];
     });
+    if (whole) await waitFor("every part of it", async () => await isWhole(address));
     return {
       address,
       output,
@@ -43,6 +48,12 @@ export async function serveProcess(configFile: string, env: Readonly<Record<stri
     await kill("SIGKILL");
     throw error;
   }
+}
+
+/** Only the page of metrics is there from the beginning. */
+async function isWhole(address: string): Promise<true | undefined> {
+  const parts = await (await fetch(`${address}/-/ready`)).text();
+  return /: (?:starting|waiting|failed) since/u.test(parts) ? undefined : true;
 }
 
 async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {

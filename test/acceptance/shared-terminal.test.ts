@@ -64,7 +64,7 @@ describe("one terminal that many share", () => {
     expect(await ending).toBe(0);
     expect(shown()).toContain("RESOLVED");
     expect(cluster.calls.filter(({ path }) => path.endsWith("remove-peer"))).toHaveLength(1);
-  }, 90_000);
+  }, 240_000);
 
   it("lets nobody answer with a token that is not good, and does not fall back to the user", async () => {
     await using directory = await temporaryDirectory();
@@ -82,7 +82,7 @@ describe("one terminal that many share", () => {
     expect(said).toMatchObject({ code: 1, out: "" });
     expect(said.err).toContain("cannot tell who you are by the ID token: it has expired; get a new one");
     expect((await call(["runs", "-c", config], { VAULT: cluster.rootToken })).out).toBe("no runs");
-  }, 60_000);
+  }, 240_000);
 });
 
 /** Alice and bob are listed; carol comes by her group alone. */

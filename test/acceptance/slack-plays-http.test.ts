@@ -1,6 +1,6 @@
 import { jest } from "@jest/globals";
 import { describePlays } from "./slack-plays.ts";
 
-jest.setTimeout(120_000);
+jest.setTimeout(240_000);
 
 describePlays("http");

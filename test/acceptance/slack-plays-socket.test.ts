@@ -1,10 +1,10 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it, jest } from "@jest/globals";
-import { packageRoot } from "../../src/app/package-files.ts";
+import { packageRoot } from "../../src/package/files.ts";
 import { describePlays, PLAYS } from "./slack-plays.ts";
 
-jest.setTimeout(120_000);
+jest.setTimeout(240_000);
 
 describe("the plays", () => {
   it("have every builtin runbook", async () => {

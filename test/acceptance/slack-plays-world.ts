@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { startApp, type App } from "../../src/app/app.ts";
+import { startWholeApp, type WholeApp } from "../../src/app/app.ts";
 import { createCleanup } from "../../src/app/cleanup.ts";
 import { loadSettings } from "../../src/app/load-settings.ts";
 import { createLogger } from "../../src/app/logger.ts";
@@ -24,7 +24,7 @@ const WEBHOOK_TOKEN = "canary-webhook-token-0001";
 
 /** The whole program with a simulated cluster and the stand-in for Slack, over one of the two transports. */
 export type PlaysWorld = AsyncDisposable & {
-  readonly app: App;
+  readonly app: WholeApp;
   readonly cluster: SimulatedCluster;
   readonly slack: SlackStandIn;
   /** Every secret of this world: none may appear anywhere. */
@@ -76,7 +76,7 @@ export async function startPlays(
     const file = await writeConfig({ directory: directory.path, cluster, slack, mode });
     const settings = await loadSettings(file, env);
     if (!settings.ok) throw new Error(settings.findings.map(({ message }) => message).join("\n"));
-    const app = await startApp({ settings: settings.settings, env, logger });
+    const app = await startWholeApp({ settings: settings.settings, env, logger });
     cleanup.add(app.stop);
     if (mode === "http") slack.http(`${app.address}/slack/events`);
     else await waitFor("the connection to Slack", async () => (slack.connections() > 0 ? true : undefined));

@@ -43,6 +43,12 @@ export const PLAYS: readonly Play[] = [
     mend: { failing: () => {} },
   },
   {
+    runbook: "diagnose",
+    begin: { command: "runbook diagnose prod" },
+    breakIt: ({ cluster }) => cluster.seal("vault-1"),
+    mend: { mend: ({ cluster }) => cluster.unseal("vault-1") },
+  },
+  {
     runbook: "emergency-seal",
     begin: { command: "runbook emergency-seal prod" },
     answers: { measure: "one token", which_list: "none", enough: "it is over" },

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { chmod, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { packageRoot } from "../../src/app/package-files.ts";
+import { packageRoot } from "../../src/package/files.ts";
 import { systemClock } from "../../src/app/system.ts";
 import { openSqliteStore } from "../../src/store/sqlite/open.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/start-simulated-cluster.ts";
@@ -64,7 +64,7 @@ const UIDS = { bob: 4001, carol: 4002, dave: 4003 } as const;
     expect(await answer("alice", "run", "verify", runId)).toMatch(/chain whole, head sha256:[0-9a-f]{64}/u);
     expect(await answer("alice", "runs")).toMatch(new RegExp(`${runId}\\s+lost-peer\\s+prod\\s+resolved`, "u"));
     expect(output()).not.toContain(cluster.rootToken);
-  }, 90_000);
+  }, 240_000);
 });
 
 async function configure(

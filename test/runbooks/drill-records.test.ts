@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { declarations } from "../../src/app/core.ts";
-import { builtinRunbooks } from "../../src/app/package-files.ts";
+import { builtinRunbooks } from "../../src/package/files.ts";
 import { loadCatalog } from "../../src/catalog/load.ts";
 import { readDrillRecords } from "../../src/cli/subcommands/drill-records.ts";
 

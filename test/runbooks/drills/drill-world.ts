@@ -2,7 +2,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { policyText } from "../../../src/cli/subcommands/policy.ts";
-import { startApp, type App } from "../../../src/app/app.ts";
+import { startWholeApp, type WholeApp } from "../../../src/app/app.ts";
 import { createCleanup } from "../../../src/app/cleanup.ts";
 import { createLogger } from "../../../src/app/logger.ts";
 import { systemClock } from "../../../src/app/system.ts";
@@ -10,8 +10,9 @@ import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
 import { startSlackStandIn, type SlackStandIn } from "../../../src/sandbox/slack/stand-in.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { settingsOf } from "../../acceptance/night-world.ts";
+import { call } from "../../cli/captured-io.ts";
 import { ACCESS, USERS } from "../../support/slack-people.ts";
-import { tellAlert } from "../../support/tell-alert.ts";
+import { tellAlert, type Webhook } from "../../support/tell-alert.ts";
 import { openBaoForTest, type TestClusterOptions } from "../../support/openbao.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 
@@ -27,11 +28,15 @@ export type DrillOptions = {
 
 /** sealwatch in this process, a real cluster, and the stand-in for Slack. */
 export type DrillWorld = AsyncDisposable & {
-  readonly app: App;
+  readonly app: WholeApp;
   readonly cluster: OpenBaoCluster;
   readonly slack: SlackStandIn;
   readonly directory: string;
   readonly log: () => string;
+  /** Where Alertmanager tells its alerts. */
+  readonly webhook: Webhook;
+  /** Calls the program in a terminal of its own, with the same configuration; gives what it printed. */
+  readonly terminal: (...args: readonly string[]) => Promise<string>;
   /** Every secret of this world: none may appear anywhere. */
   readonly secrets: () => readonly string[];
   /** Says as Alertmanager that an alert with these labels fires or is resolved; cluster and severity are added. */
@@ -65,7 +70,7 @@ export async function startDrill(clusterOptions: TestClusterOptions, options: Dr
     env["VAULT"] = await cluster.createToken(policyText(await settingsOf(file, env), "all"));
     const lines: string[] = [];
     const logger = createLogger("debug", { write: (line: string) => void lines.push(line) });
-    const app = await startApp({ settings: await settingsOf(file, env), env, logger });
+    const app = await startWholeApp({ settings: await settingsOf(file, env), env, logger });
     cleanup.add(app.stop);
     const webhook = { address: app.address, token: ENV.WEBHOOK };
     // A command that is typed before Slack is connected reaches nobody.
@@ -76,6 +81,8 @@ export async function startDrill(clusterOptions: TestClusterOptions, options: Dr
       slack,
       directory,
       log: () => lines.join(""),
+      webhook,
+      terminal: async (...args) => (await call([...args, "--config", file], env)).out,
       secrets: () => [...Object.values(env), cluster.rootToken, ...cluster.unsealKeys],
       alert: async (status, labels) =>
         await tellAlert(webhook, status, { vault_cluster: "prod", severity: "critical", ...labels }),

@@ -18,7 +18,7 @@ const COMMAND = { command: "runbook high-latency prod" } as const;
 describeWith(["openbao"], "high-latency on a real cluster, stopped with the name of another runbook", () => {
   it("with an audit device that blocks: everything with a token hangs, health does not, and the audit is named", async () => {
     await using collector = await startAuditCollector();
-    await using world = await startDrill({ ...THREE, extraConfig: collector.stanza });
+    await using world = await startDrill({ ...THREE, audit: [collector.device] });
     const { cluster } = world;
     const active = await cluster.activeNode();
     const token = await cluster.createToken(`path "auth/token/lookup-self" { capabilities = ["read"] }`);
@@ -37,7 +37,7 @@ describeWith(["openbao"], "high-latency on a real cluster, stopped with the name
     const carried = await carryOut(world, COMMAND, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(stepsOf(carried.ended)).toEqual(["situation", "leader", "measure", "verdict", "audit"]);
+    expect(stepsOf(carried.ended)).toEqual(["situation", "problems", "leader", "measure", "verdict", "audit"]);
     const said = await saidBy(world, carried.ended);
     expect(said).toMatch(
       /`audit`: sys\/health answered in [\d.]+ ms, but \d of \d authenticated reads did not within 2 s/u,
@@ -80,7 +80,15 @@ describeWith(["openbao"], "high-latency on a real cluster, stopped with the name
     const carried = await carryOut(world, COMMAND, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(stepsOf(carried.ended)).toEqual(["situation", "leader", "measure", "verdict", "audit", "leases"]);
+    expect(stepsOf(carried.ended)).toEqual([
+      "situation",
+      "problems",
+      "leader",
+      "measure",
+      "verdict",
+      "audit",
+      "leases",
+    ]);
     const said = await saidBy(world, carried.ended);
     expect(said).toMatch(/`leases`: there are \d{4,} leases, \d+ more every second/u);
     expect(said).toContain("Start the runbook lease-explosion");

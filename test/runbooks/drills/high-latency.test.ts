@@ -23,8 +23,11 @@ describeWith(["openbao"], "high-latency on a real cluster", () => {
     const carried = await carryOut(world, { command: "runbook high-latency prod" }, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(await saidBy(world, carried.ended)).toContain("`prod` is healthy: a request took ");
-    expect(stepsOf(carried.ended)).toEqual(["situation", "leader", "measure"]);
+    // The drill has no backups, and that is told too.
+    expect(await saidBy(world, carried.ended)).toMatch(
+      /What is answered is quick, but something is wrong[.] prod has no recent backup.*a request took /su,
+    );
+    expect(stepsOf(carried.ended)).toEqual(["situation", "problems", "leader", "measure"]);
     await endDrill(world, carried, {
       name: "high-latency-healthy",
       fault: "none",

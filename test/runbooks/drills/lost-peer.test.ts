@@ -7,7 +7,19 @@ import { pathOf, textOf } from "./path-of.ts";
 import { othersThan, readPeers, waitForNoLeader } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
 
-const BEFORE_GATE = ["situation", "leader", "silent", "member", "quiet", "safe", "arithmetic", "gone", "remove"];
+const BEFORE_GATE = [
+  "situation",
+  "problems",
+  "leader",
+  "silent",
+  "spared",
+  "member",
+  "quiet",
+  "safe",
+  "arithmetic",
+  "gone",
+  "remove",
+];
 
 describeWith(["openbao", "openssl"], "lost-peer on a real cluster", () => {
   jest.setTimeout(300_000);

@@ -35,6 +35,7 @@ describeWith(["openbao", "openssl"], "no-leader on a real cluster whose majority
     expect(pathOf(carried.ended)).toEqual([
       "situation",
       "look",
+      "problems",
       "empty",
       "sealed",
       "alive",
@@ -87,6 +88,7 @@ describeWith(["openbao", "openssl"], "no-leader on a real cluster whose majority
     expect(pathOf(carried.ended)).toEqual([
       "situation",
       "look",
+      "problems",
       "empty",
       "sealed",
       "alive",

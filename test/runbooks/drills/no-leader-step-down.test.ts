@@ -9,7 +9,7 @@ import { readActiveTime } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
 
 const CAUSES = ["clocks", "ports", "host", "numbers", "now"];
-const BEFORE = ["situation", "look", "empty", "sealed", "lead", ...CAUSES];
+const BEFORE = ["situation", "look", "problems", "empty", "sealed", "lead", ...CAUSES];
 const AFTER = ["again", "final", "members", "after", "done"];
 
 describeWith(["openbao", "openssl"], "no-leader on a real cluster whose leader should not lead", () => {

@@ -18,7 +18,7 @@ describeWith(["openbao", "openssl"], "no-leader on a real cluster where it is no
 
     const first = sealed.ended.run;
     expect(first).toMatchObject({ status: "finished", result: "stopped" });
-    expect(pathOf(sealed.ended)).toEqual(["situation", "look", "empty", "sealed"]);
+    expect(pathOf(sealed.ended)).toEqual(["situation", "look", "problems", "empty", "sealed"]);
     expect(first.status === "finished" && first.text).toContain("unseal 2 more, with the runbook sealed-node");
     await endDrill(world, sealed, {
       name: "no-leader-all-sealed",
@@ -36,7 +36,7 @@ describeWith(["openbao", "openssl"], "no-leader on a real cluster where it is no
 
     const second = empty.ended.run;
     expect(second).toMatchObject({ status: "finished", result: "stopped" });
-    expect(pathOf(empty.ended)).toEqual(["situation", "look", "empty"]);
+    expect(pathOf(empty.ended)).toEqual(["situation", "look", "problems", "empty"]);
     expect(second.status === "finished" && second.text).toContain("Initialise nothing yet.");
     await waitFor("three empty nodes", async () => {
       const said = await Promise.all(cluster.nodes.map(async (node) => await cluster.call(node, "GET", "sys/init")));

@@ -23,7 +23,16 @@ describeWith(["openbao", "openssl"], "no-leader on a real cluster", () => {
 
     const { run } = carried.ended;
     expect(run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(pathOf(carried.ended)).toEqual(["situation", "look", "empty", "sealed", "lead", ...CAUSES, "fine"]);
+    expect(pathOf(carried.ended)).toEqual([
+      "situation",
+      "look",
+      "problems",
+      "empty",
+      "sealed",
+      "lead",
+      ...CAUSES,
+      "fine",
+    ]);
     const said = run.status === "finished" ? run.text : "";
     expect(said).toContain(`\`${next.name}\` leads since`);
     expect(said).toContain(`Does not answer: ${old.name}.`);

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "@jest/globals";
-import { packageRoot } from "../../../src/app/package-files.ts";
+import { packageRoot } from "../../../src/package/files.ts";
 import { readExport } from "../../../src/app/read-export.ts";
 import type { DrillRecord } from "../../../src/docgen/drill-record.ts";
 import type { ResolvedCall } from "../../../src/engine/run.ts";

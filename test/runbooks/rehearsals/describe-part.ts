@@ -2,6 +2,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "@jest/globals";
 import { loadTests } from "../../../src/cli/rehearsal/load-tests.ts";
 import { rehearse, type Flop } from "../../../src/cli/rehearsal/rehearse.ts";
+import { THOROUGH } from "../../support/suites.ts";
 
 /** The runbooks that are shipped, and those of the fixtures. */
 export const folders = ["../../../runbooks/", "../../fixtures/rehearsal/"].map((path) =>
@@ -19,6 +20,8 @@ const HALF = "emergency-seal";
 /** Has one test for all actions: what matters of it is that none is called twice, whenever the program dies. */
 const SAMPLER = "every-action";
 
+const TITLE = `comes out as its tests say${THOROUGH ? ", also when the program is killed at every boundary" : ""}`;
+
 /** Rehearses every `of`-th runbook from the `part`-th on: each part is a file, so that they run beside each other. */
 export function describePart(part: number, of: number): void {
   const mine = loaded.suites
@@ -26,12 +29,12 @@ export function describePart(part: number, of: number): void {
     .filter((_, index) => index % of === part);
   describe.each(mine)("the runbook $id", ({ id, suite }) => {
     it(
-      "comes out as its tests say, also when the program is killed at every boundary",
+      TITLE,
       async () => {
-        const { tests, coverage } = await rehearse(suite, { crashEverywhere: true, wanted: () => true });
+        const { tests, coverage } = await rehearse(suite, { crashEverywhere: THOROUGH, wanted: () => true });
 
         expect(tests.flatMap(({ name, flops }) => flops.map((flop) => `${name}: ${inWords(flop)}`))).toEqual([]);
-        expect(tests.filter(({ crashes }) => crashes === 0)).toEqual([]);
+        if (THOROUGH) expect(tests.filter(({ crashes }) => crashes === 0)).toEqual([]);
         if (id === SAMPLER) return;
         // Every other call has a probe that can tell, so nothing is left to people, and no branch is left to chance.
         if (id !== HALF) expect(tests.filter(({ leftToPeople }) => leftToPeople > 0)).toEqual([]);

@@ -17,9 +17,12 @@ groups:
           severity: warning
           runbook: stale-backup
         annotations:
-          summary: "{{ $labels.vault_cluster }} has no recent backup at {{ $labels.destination }}"
+          summary: >-
+            {{/* says */}}{{ with printf "sealwatch_problem{vault_cluster=%q,problem=~'stale-backup'}" $labels.vault_cluster | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "stale-backup" }}{{ $labels.vault_cluster }} has no recent backup: what was written since the last one is lost when its storage is.{{ end }}{{ else -}}
+            {{ $labels.vault_cluster }} has no recent backup{{ end }} ({{ $labels.destination }})
           description: >-
             Whatever was written since the last backup is lost if {{ $labels.vault_cluster }} loses its storage.
             Newest object at {{ $labels.destination }}: {{ with printf "max(time() - sealwatch_backup_last_object_timestamp_seconds{vault_cluster=%q,destination=%q} < time())" $labels.vault_cluster $labels.destination | query }}{{ . | first | value | humanizeDuration }} old{{ if lt (. | first | value) 0.0 }} (it is from the future: a clock is wrong){{ end }}{{ else }}none, or the destination cannot be listed{{ end }}. Expected: one every {{ $value | humanizeDuration }}.
-            Next: look at the job that makes the backups, then at whether sealwatch can list the destination (sealwatch_backup_listing_success).
+            Next: {{/* helps */}}{{ with printf "sealwatch_problem{vault_cluster=%q,problem=~'stale-backup'}" $labels.vault_cluster | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "stale-backup" }}Look at the job that makes the backups and at its last output, then at whether sealwatch can list the place where they land.{{ end }}{{ else -}}
+            look at the job that makes the backups, then at whether sealwatch can list the destination (sealwatch_backup_listing_success).{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/stale-backup?cluster={{ $labels.vault_cluster | urlquery }}&destination={{ $labels.destination | urlquery }}"

@@ -5,18 +5,26 @@ groups:
       - alert: VaultNoActiveNode
         # Not `active_nodes == 0`: the expected nodes come from sealwatch's configuration and are always there, so this also fires when
         # the count of active nodes is missing. Each cluster is compared with itself alone.
+        # The last part: the diagnosis has looked, and misses no leader. Then standbys follow one that only sealwatch cannot ask.
         expr: |
           max by (vault_cluster) (sealwatch_cluster_expected_nodes)
             unless on (vault_cluster) max by (vault_cluster) (sealwatch_cluster_active_nodes) >= 1
+            unless on (vault_cluster) (
+              sealwatch_problem_judged{problem="no-leader"} == 1
+                unless on (vault_cluster) sealwatch_problem{problem=~"empty-cluster|failing-takeovers|hanging-leader|hanging-takeover|majority-lost|majority-sealed|no-leader|several-clusters|unseen-leader|voteless-nodes"}
+            )
         for: 1m
         labels:
           severity: critical
           runbook: no-leader
         annotations:
-          summary: "{{ $labels.vault_cluster }} has no active node"
+          summary: >-
+            {{/* says */}}{{ with printf "sealwatch_problem{vault_cluster=%q,problem=~'empty-cluster|majority-lost|majority-sealed|no-leader|unseen-leader|voteless-nodes'}" $labels.vault_cluster | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "empty-cluster" }}No node of {{ $labels.vault_cluster }} has any data.{{ end }}{{ if eq $found.Labels.problem "majority-lost" }}Too few nodes of {{ $labels.vault_cluster }} run with their data: no node can lead, and no request is answered.{{ end }}{{ if eq $found.Labels.problem "majority-sealed" }}Too many nodes of {{ $labels.vault_cluster }} are sealed: no node can lead, and no request is answered.{{ end }}{{ if eq $found.Labels.problem "no-leader" }}No node leads {{ $labels.vault_cluster }}: it answers no request.{{ end }}{{ if eq $found.Labels.problem "unseen-leader" }}It is not known whether {{ $labels.vault_cluster }} has a leader: too few of its nodes answer sealwatch.{{ end }}{{ if eq $found.Labels.problem "voteless-nodes" }}The unsealed nodes of {{ $labels.vault_cluster }} have no vote yet and cannot elect a leader: no request is answered.{{ end }}{{ else -}}
+            {{ $labels.vault_cluster }} has no active node{{ end }}
           description: >-
-            Nobody can read or write a secret in {{ $labels.vault_cluster }}: none of its {{ $value }} nodes says that it is active.
+            None of the {{ $value }} nodes of {{ $labels.vault_cluster }} tells sealwatch that it is active.
             Answering: {{ with printf "sealwatch_cluster_reachable_nodes{vault_cluster=%q}" $labels.vault_cluster | query }}{{ . | first | value }}{{ else }}unknown{{ end }}.
             Unsealed: {{ with printf "sealwatch_cluster_unsealed_nodes{vault_cluster=%q}" $labels.vault_cluster | query }}{{ . | first | value }}{{ else }}unknown{{ end }}.
-            Next: if nodes answer but are sealed, unseal them; if they are unsealed, they do not find a quorum, so look at the nodes that do not answer and at the cluster port between all of them. The runbook tells these apart. Restart nothing that is unsealed.
+            Next: {{/* helps */}}{{ with printf "sealwatch_problem{vault_cluster=%q,problem=~'empty-cluster|majority-lost|majority-sealed|no-leader|unseen-leader|voteless-nodes'}" $labels.vault_cluster | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "empty-cluster" }}Is {{ $labels.vault_cluster }} new? Then initialise one node, and let the others join it. Was it in use? Then initialise nothing: the nodes started without their volumes, or a backup must be restored. No unsealing now: there is nothing to unseal. No `peers.json` now: there is no data to go on with.{{ end }}{{ if eq $found.Labels.problem "majority-lost" }}Start the processes that do not run, and unseal them: with the data that they have, all is well again. Restart no node that is unsealed. Only when their machines or disks are gone for good, start the runbook, which goes on with the nodes that are left.{{ end }}{{ if eq $found.Labels.problem "majority-sealed" }}Unseal them. With key shares, the holders enter them at each sealed node; with auto-unseal, look first whether the key service works. Restart no node that is unsealed. No removal from raft now: the sealed nodes have their data. No `peers.json` now: the sealed nodes have their data.{{ end }}{{ if eq $found.Labels.problem "no-leader" }}Start the runbook: it tells sealed nodes, a lost majority and a node that still takes over apart. Restart nothing that is unsealed.{{ end }}{{ if eq $found.Labels.problem "unseen-leader" }}Ask each node from another machine: `vault status -address=…`. If one says that it is active, mend the way from sealwatch to the nodes. If none answers there either, bring back the nodes with the data that they have.{{ end }}{{ if eq $found.Labels.problem "voteless-nodes" }}Start and unseal the nodes that had a vote, with the data that they have. Nothing else helps.{{ end }}{{ else -}}
+            open the runbook, which finds the cause. Restart nothing that is unsealed.{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"

@@ -9,6 +9,7 @@ groups:
         # - expected margin > 0: three voters or more. One or two never have a margin, and that is no incident.
         # - unless autopilot calls every server healthy: then it is sealwatch alone that cannot reach a node. Autopilot notices a
         #   really dead one well within the two minutes.
+        # The third part is a voter that gets no data while autopilot calls it healthy: only the diagnosis sees that.
         # sealwatch reads all this from the active node at every scrape, so an earlier leader's old numbers play no part.
         expr: |
           (
@@ -24,14 +25,24 @@ groups:
               and max by (vault_cluster) (sealwatch_raft_expected_margin) > 0
               unless max by (vault_cluster) (sealwatch_raft_autopilot_healthy) == 1
           )
+          or on (vault_cluster)
+          (
+            max by (vault_cluster, vault_node, raft_node_id) (sealwatch_raft_peer_voter)
+              and on (vault_cluster, vault_node) sealwatch_problem{problem="quorum-at-risk", vault_node!=""}
+          )
         for: 2m
         labels:
           severity: critical
-          runbook: lost-peer
+          # lost-peer takes configured nodes only.
+          runbook: "{{ if $labels.vault_node }}lost-peer{{ else }}diagnose{{ end }}"
         annotations:
-          summary: "{{ $labels.vault_cluster }} stops if it loses one more voter"
+          summary: >-
+            {{/* says */}}{{ with printf "sealwatch_problem{vault_cluster=%q,vault_node=%q,problem=~'quorum-at-risk'}" $labels.vault_cluster $labels.vault_node | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "quorum-at-risk" }}{{ $labels.vault_cluster }} still serves, and stops if it loses one more voter.{{ end }}{{ else -}}
+            {{ $labels.vault_cluster }} stops if it loses one more voter{{ end }}
           description: >-
             {{ if $labels.raft_node_id }}Voter {{ $labels.raft_node_id }}{{ if $labels.vault_node }} ({{ $labels.vault_node }}){{ end }} is lost or unhealthy.{{ else }}sealwatch cannot say which voter is lost.{{ end }}
             Healthy voters: {{ with printf "sealwatch_raft_healthy_voters{vault_cluster=%q}" $labels.vault_cluster | query }}{{ . | first | value }}{{ else }}unknown{{ end }} of {{ with printf "sealwatch_raft_voters{vault_cluster=%q}" $labels.vault_cluster | query }}{{ . | first | value }}{{ else }}unknown{{ end }}; quorum: {{ with printf "sealwatch_raft_quorum{vault_cluster=%q}" $labels.vault_cluster | query }}{{ . | first | value }}{{ else }}unknown{{ end }}.
-            {{ $labels.vault_cluster }} still serves, but no voter may be lost any more. Next: stop every planned restart and upgrade of it, then bring the same node back with its data; remove it from raft only when its machine is gone for good.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
+            {{ $labels.vault_cluster }} still serves, but no voter may be lost any more.
+            Next: {{/* helps */}}{{ with printf "sealwatch_problem{vault_cluster=%q,vault_node=%q,problem=~'quorum-at-risk'}" $labels.vault_cluster $labels.vault_node | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "quorum-at-risk" }}Stop every planned restart and upgrade of it. Bring back the node that is lost, with its data; remove it from raft only when its machine is gone for good. No restart now: {{ $labels.vault_cluster }} stops while one more node is away.{{ end }}{{ else -}}
+            stop every planned restart and upgrade of it, then bring the same node back with its data; remove it from raft only when its machine is gone for good.{{ end }}
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/{{ if $labels.vault_node }}lost-peer{{ else }}diagnose{{ end }}?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"

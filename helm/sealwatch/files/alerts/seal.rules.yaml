@@ -2,6 +2,8 @@
 #
 # In every file of this folder:
 # - `max by (vault_cluster, ...)` makes one series of several sealwatch replicas, and keeps an alert alive while their pods change.
+# - After `{{/* says */}}` and `{{/* helps */}}`, `npm run generate` writes the rest of the line: the words of the alert's problems
+#   (docs/problems.md). The line below it is said when the diagnosis names none of them, as without the collector `problems`.
 # - severity: critical wakes somebody, warning is for working hours.
 # - The links need Prometheus to know where people reach sealwatch: its external label `sealwatch_url`, for instance
 #   `global: { external_labels: { sealwatch_url: "https://sealwatch.example.org" } }`.
@@ -12,21 +14,27 @@ groups:
   - name: sealwatch-seal
     rules:
       - alert: VaultNodeSealed
-        # The second part: a firing alert does not end because the node stopped answering, which would read as "repaired".
+        # The second part: a firing alert does not end because the node stopped answering, which would read as "repaired". One that was
+        # unsealed as another cluster's does answer, and VaultForeignNode tells of it. No key share opens one that was removed: VaultNodeRemoved.
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_node_sealed) == 1
+            unless on (vault_cluster, vault_node) sealwatch_problem{problem="removed-node"}
           or
           max by (vault_cluster, vault_node) (sealwatch_node_up) == 0
             and on (vault_cluster, vault_node) ALERTS{alertname="VaultNodeSealed", alertstate="firing"}
+            unless on (vault_cluster, vault_node) sealwatch_node_failure_info{reason="wrong-cluster"}
         for: 1m
         labels:
           severity: critical
           runbook: sealed-node
         annotations:
-          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} is sealed"
+          summary: >-
+            {{/* says */}}{{ with printf "sealwatch_problem{vault_cluster=%q,vault_node=%q,problem=~'sealed-node'}" $labels.vault_cluster $labels.vault_node | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "sealed-node" }}{{ $found.Labels.vault_node }} of {{ $labels.vault_cluster }} is sealed: it serves no request and cannot take over.{{ end }}{{ else -}}
+            {{ $labels.vault_node }} of {{ $labels.vault_cluster }} is sealed{{ end }}
           description: >-
             {{ $labels.vault_node }} runs but serves nobody: it is sealed.
             Seal: {{ with printf "sealwatch_node_seal_info{vault_cluster=%q,vault_node=%q}" $labels.vault_cluster $labels.vault_node | query }}{{ . | first | label "seal_type" }}{{ else }}unknown, it does not answer now{{ end }}.
             Key shares given: {{ with printf "sealwatch_node_seal_progress{vault_cluster=%q,vault_node=%q}" $labels.vault_cluster $labels.vault_node | query }}{{ . | first | value }}{{ else }}unknown{{ end }} of {{ with printf "sealwatch_node_seal_threshold{vault_cluster=%q,vault_node=%q}" $labels.vault_cluster $labels.vault_node | query }}{{ . | first | value }}{{ else }}unknown{{ end }}.
-            Next: open the runbook before you restart anything. With auto-unseal the cause is usually the key service, and a restart then seals a working node too; with shamir, holders of key shares are needed.
+            Next: {{/* helps */}}{{ with printf "sealwatch_problem{vault_cluster=%q,vault_node=%q,problem=~'sealed-node'}" $labels.vault_cluster $labels.vault_node | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "sealed-node" }}Start the runbook before you restart anything. With key shares, their holders enter them at {{ $found.Labels.vault_node }}; with auto-unseal the cause is mostly the key service.{{ end }}{{ else -}}
+            open the runbook before you restart anything. With auto-unseal the cause is usually the key service, and a restart then seals a working node too; with shamir, holders of key shares are needed.{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/sealed-node?cluster={{ $labels.vault_cluster | urlquery }}&node={{ $labels.vault_node | urlquery }}"

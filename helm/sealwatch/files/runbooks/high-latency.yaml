@@ -32,6 +32,10 @@ steps:
     title: Look at all nodes
     check: vault.cluster-nodes
     shows: "${result.unsealed} of ${result.expected} nodes unsealed, ${result.sealed} sealed, ${result.unreachable} unreachable."
+  - id: problems
+    title: What is wrong?
+    check: cluster.problems
+    shows: '${result.count == 0 ? "No problem is known." : result.says}'
   - id: leader
     title: Is there a leader?
     check: vault.leader
@@ -51,7 +55,8 @@ steps:
     otherwise:
       finish: resolved
       say: >-
-        `${inputs.cluster}` is healthy: ${result.reason}. If people still see slow requests, they may come in waves: start
+        ${steps.problems.count > 0 ? "What is answered is quick, but something is wrong. " + steps.problems.says + " " + steps.problems.helps
+        : "`" + inputs.cluster + "` is healthy"}: ${result.reason}. If people still see slow requests, they may come in waves: start
         this runbook again in the middle of one. Otherwise look at what is between them and `${result.node}`: a load balancer,
         a proxy, name lookups, or logins against a directory that is slow itself.
   - id: requests_before
@@ -99,7 +104,7 @@ steps:
       say: >-
         Start the runbook audit-device-failure. ${steps.measure.unanswered > 0 ? "Calls with a token hang, so no API call can mend it: "
         : ""}make room where the audit writes, or repair what it writes to. Do not step down and restart nothing before: the next
-        leader writes to the same device, and an unsealed node that cannot write its audit may not come back.
+        leader may write to the same device, and an unsealed node that cannot write its audit may not come back.
   - id: leases
     title: Is it the leases?
     check: vault.leader

@@ -30,6 +30,10 @@ steps:
     title: Look at all nodes
     check: vault.cluster-nodes
     shows: "${result.unsealed} of ${result.expected} nodes unsealed, ${result.sealed} sealed, ${result.unreachable} unreachable; ${result.quorum} needed."
+  - id: problems
+    title: What is wrong?
+    check: cluster.problems
+    shows: '${result.count == 0 ? "No problem is known." : result.says}'
   - id: leader
     title: Does a node lead?
     check: vault.leader

@@ -37,6 +37,11 @@ steps:
     title: Look at all nodes
     check: vault.cluster-nodes
     shows: "${result.unsealed} of ${result.expected} nodes unsealed, ${result.sealed} sealed, ${result.unreachable} unreachable."
+  - id: problems
+    title: What is wrong?
+    check: cluster.problems
+    with: { node: "${inputs.node}" }
+    shows: '${result.count == 0 ? "No problem is known." : result.says}'
   - id: leader
     title: Is there a leader?
     check: vault.leader
@@ -56,17 +61,27 @@ steps:
     check: vault.health
     with: { node: "${inputs.node}" }
     expect: "!result.reachable || !result.initialized || result.removed"
-    shows: 'It ${result.reachable ? "answers, but has no data or was removed" : "does not answer"}.'
+    shows: 'It ${!result.reachable ? "does not answer" : !result.initialized ? "answers, and has no data" : result.removed ? "answers, and says that it was removed" : "answers"}.'
     otherwise:
       finish: stopped
       say: >-
-        `${inputs.node}` answers. Do not remove it. ${result.sealed ? "It is sealed: start the runbook sealed-node." : "If raft calls it unhealthy, look at its network, disk and clock."}
+        `${inputs.node}` answers. Do not remove it. ${result.sealed ? "It is sealed: start the runbook sealed-node." : steps.problems.count > 0 ? steps.problems.says + " " + steps.problems.helps : "If raft calls it unhealthy, look at its network, disk and clock."}
+  - id: spared
+    title: Does anything speak against removing it?
+    check: cluster.problems
+    with: { node: "${inputs.node}" }
+    expect: result.forbids.remove == ""
+    shows: '${result.forbids.remove == "" ? "No known problem does." : result.forbids.remove}'
+    otherwise:
+      finish: stopped
+      say: >-
+        Do not remove `${inputs.node}`. ${result.forbids.remove} Look at its log, its disk and its processor. Is its machine broken? Then switch it off, so that it cannot come back with old data, and start this runbook again.
   - id: member
     title: Does raft list it?
     check: vault.raft-peers
     with: { node: "${inputs.node}" }
     expect: result.peer_known
-    shows: "Raft lists it as `${result.peer_id}` at ${result.peer_address}."
+    shows: '${result.peer_known ? "Raft lists it as `" + result.peer_id + "` at " + result.peer_address : "Raft does not list it"}.'
     otherwise:
       finish: resolved
       say: >-

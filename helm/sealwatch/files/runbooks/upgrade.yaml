@@ -54,6 +54,15 @@ steps:
         more away. ${result.sealed > 0 ? "Sealed: " + result.sealed_nodes.join(", ") + " (runbook sealed-node). "
         : ""}${result.unreachable > 0 ? "Do not answer: " + result.unreachable_nodes.join(", ") + ". " : ""}Bring all of them
         back first, then start this again: it goes on where an earlier upgrade stopped.
+  - id: problems
+    title: Does any problem speak against it?
+    check: cluster.problems
+    expect: result.forbids.restart == "" && result.forbids.step_down == ""
+    shows: '${result.count == 0 ? "No problem is known." : result.says}'
+    otherwise:
+      finish: stopped
+      say: >-
+        Not now: an upgrade restarts every node and changes the leader. ${result.forbids.restart} ${result.forbids.step_down} ${result.helps}
   - id: versions
     title: May this version be installed?
     check: vault.versions

@@ -1,0 +1,18 @@
+# What people wrote for sealwatch is wrong in one part. See seal.rules.yaml for what all files here have in common.
+groups:
+  - name: sealwatch-misconfigured
+    rules:
+      - alert: SealwatchMisconfigured
+        # A cluster that is left out has no series, so no other rule can fire for it. This says so.
+        # It has no label `runbook`: what is wrong is a file of sealwatch's own, and the runbook that is broken may be the one that is needed.
+        expr: |
+          max by (part) (sealwatch_misconfigured) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "sealwatch cannot use {{ $labels.part }} as it is written"
+          description: >-
+            For 5 minutes sealwatch has done without {{ $labels.part }}, or uses it as it last was good. A cluster that is left out is not watched: no other alert fires for it.
+            Next: `sealwatch doctor` names file, line and column, and so do sealwatch's log and its web page. Correct that line of the configuration or of the file in runbooks.directory. A corrected runbook or cluster is taken with `POST /-/reload`, other parts at the next start.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/"

@@ -1,0 +1,18 @@
+# A part of sealwatch itself does not work. See seal.rules.yaml for what all files here have in common.
+groups:
+  - name: sealwatch-part
+    rules:
+      - alert: SealwatchPartDown
+        # Metrics go on without it, so nothing else would say that alerts find no card, or that no run can be started.
+        # A part that waits for another one is left out: that other one is the cause. No runbook repairs sealwatch's own disk or token.
+        expr: |
+          max by (part) (sealwatch_part_state{state=~"starting|failed"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "sealwatch works without its part {{ $labels.part }}"
+          description: >-
+            For 5 minutes the part {{ $labels.part }} of sealwatch has not worked.{{ if eq $labels.part "store" }} No run can be started or carried on, and Alertmanager keeps the alerts that it cannot deliver.{{ end }}{{ if eq $labels.part "slack" }} Nothing of what happens is shown in Slack; the terminal and the web pages work.{{ end }}
+            Next: open /-/ready of sealwatch, which says why. It is tried again by itself: when the cause is gone, nothing has to be restarted.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/"

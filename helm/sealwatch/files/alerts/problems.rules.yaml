@@ -1,0 +1,467 @@
+# Generated from src/diagnosis/problems by `npm run generate`; a test says whether it is current.
+# The words are those of sealwatch status, doctor, Slack and the runbooks. See seal.rules.yaml for what all files here have in common.
+groups:
+  - name: sealwatch-problems
+    rules:
+      - alert: VaultAuditDeviceFails
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="audit-device-fails"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultAuditDeviceFails", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="audit-device-fails"}) == 0
+        for: 2m
+        labels:
+          severity: warning
+          runbook: audit-device-failure
+        annotations:
+          summary: "{{ $labels.vault_node }} cannot write to one of its audit devices. When the last good one fails too, {{ $labels.vault_cluster }} refuses every request."
+          description: "Next: Look for `pipeline error` in the log of {{ $labels.vault_node }}: the lines behind it name the device and the cause, such as a full disk. It writes again by itself when the cause is gone."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/audit-device-failure?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultAuditDeviceLeftOut
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="audit-device-left-out"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultAuditDeviceLeftOut", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="audit-device-left-out"}) == 0
+        for: 1m
+        labels:
+          severity: warning
+          runbook: audit-device-failure
+        annotations:
+          summary: "{{ $labels.vault_node }} writes nothing to one of its audit devices, although `vault audit list` shows it."
+          description: "Next: Make its path writable on every node. Then disable the device and enable it again with the same options (`vault audit list -detailed`), or let another node lead: a device is opened only then."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/audit-device-failure?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultBackupBroken
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="broken-backup"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultBackupBroken", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="broken-backup"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "The newest backup of {{ $labels.vault_cluster }} is no whole snapshot: it cannot be restored."
+          description: "Next: Look at the job that makes it. An empty file comes from a standby, which only points to the leader, a text from a token that is refused, half a snapshot from a key service that is away or a full disk. `vault operator raft snapshot save` then fails; `curl` does not."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultCertificateEnded
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="certificate-ended"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultCertificateEnded", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="certificate-ended"}) == 0
+        for: 30s
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "The certificate of {{ $labels.vault_node }} has ended: clients of {{ $labels.vault_cluster }} that check it are not served there. The node itself runs."
+          description: "Next: Is a new one on its disk? Send SIGHUP to the process of {{ $labels.vault_node }}: it then shows the new one, if certificate and key belong together. Else renew it first. No restart is needed. No removal from raft now: {{ $labels.vault_node }} runs and has its data. No `peers.json` now: the nodes whose certificates ended run and have their data."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultCertificateEndsSoon
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="certificate-ends-soon"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultCertificateEndsSoon", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="certificate-ends-soon"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "The certificate that {{ $labels.vault_node }} of {{ $labels.vault_cluster }} shows ends soon."
+          description: "Next: Is a new one on its disk? Send SIGHUP to the process of {{ $labels.vault_node }}: it then shows the new one. Else renew it first. No restart is needed."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultCertificateOtherName
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="certificate-other-name"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultCertificateOtherName", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="certificate-other-name"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "The certificate of {{ $labels.vault_node }} is not for the name by which sealwatch knows it, so sealwatch learns nothing from it."
+          description: "Next: Set `tls.serverName` of {{ $labels.vault_cluster }} to a name that is in the certificate. Or, if clients use this name too, give {{ $labels.vault_node }} a certificate that has it."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultCertificateUnknownAuthority
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="certificate-unknown-authority"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultCertificateUnknownAuthority", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="certificate-unknown-authority"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "sealwatch does not know the authority of the certificate of {{ $labels.vault_node }}, and so learns nothing from it."
+          description: "Next: Set `tls.caFile` of {{ $labels.vault_cluster }} to the certificate of that authority. Then see that the clients of {{ $labels.vault_cluster }} know it too."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultClusterChanged
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="changed-cluster"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultClusterChanged", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="changed-cluster"}) == 0
+        for: 1m
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_cluster }} is another cluster than before: it has another id, and with it other secrets and other tokens."
+          description: "Next: Was a snapshot of another cluster restored, or was {{ $labels.vault_cluster }} initialised anew? If so on purpose, set clusters[].clusterId to the new id: until then sealwatch changes nothing there. If not, restore the newest snapshot of the old cluster, and unseal with the old cluster's key shares."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultClientCertificateRefused
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="client-certificate-refused"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultClientCertificateRefused", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="client-certificate-refused"}) == 0
+        for: 2m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_node }} ends each connection of sealwatch as soon as it is made: it seems to want another client certificate."
+          description: "Next: Set `tls.certFile` and `tls.keyFile` of {{ $labels.vault_cluster }} to a certificate of the authority in `tls_client_ca_file` of {{ $labels.vault_node }}. Was that file changed? {{ $labels.vault_node }} reads it only at its start."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultClocksApart
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="clocks-apart"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultClocksApart", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="clocks-apart"}) == 0
+        for: 5m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "The clocks of the nodes of {{ $labels.vault_cluster }} differ: tokens and certificates may end too early or too late."
+          description: "Next: See that every node keeps its time by NTP: `chronyc tracking`, or `timedatectl`."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultStandbyCutOff
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="cut-off-standby"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultStandbyCutOff", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="cut-off-standby"}) == 0
+        for: 3m
+        labels:
+          severity: warning
+          runbook: lost-peer
+        annotations:
+          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} has no contact with the leader: it may lack new data, and cannot pass requests on."
+          description: "Next: Do {{ $labels.vault_node }} and the leader reach each other's cluster port (8201)? Does `vault operator raft list-peers` have {{ $labels.vault_node }} at the address of its own `cluster_addr`? If not, stop {{ $labels.vault_node }}, empty its data directory, start it and unseal it: it joins again. No removal from raft now: {{ $labels.vault_node }} runs and has its data."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
+      - alert: VaultNodeEmpty
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="empty-node"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultNodeEmpty", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="empty-node"}) == 0
+        for: 2m
+        labels:
+          severity: warning
+          runbook: sealed-node
+        annotations:
+          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} has no data: it has not joined the cluster."
+          description: "Next: Do not initialise it: that would make a second cluster. Had it data before? Give it back its volume. Is it new? It joins by itself when its `retry_join` names a node that runs."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/sealed-node?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
+      - alert: VaultTakeoversFail
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="failing-takeovers"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultTakeoversFail", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="failing-takeovers"}) == 0
+        for: 1m30s
+        labels:
+          severity: critical
+          runbook: no-leader
+        annotations:
+          summary: "Nodes of {{ $labels.vault_cluster }} are elected again and again, and each gives up before it leads: no request is answered."
+          description: "Next: Look for `post-unseal setup failed` in the log of any unsealed node, and mend what it names. After `failed to setup audit table` make the audit log's path writable for the server's user. The nodes try again by themselves, and the first that succeeds leads. No removal from raft now: the nodes elect leaders, so the majority is there. No `peers.json` now: the nodes elect leaders, so the majority is there."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultForeignNode
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="foreign-node"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultForeignNode", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="foreign-node"}) == 0
+        for: 1m
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_node }} belongs to another cluster than {{ $labels.vault_cluster }}: clients that reach it are refused, or get other secrets."
+          description: "Next: Take {{ $labels.vault_node }} out of the load balancer. Was it initialised by mistake instead of joined? See that nothing needed was written to it, stop it, empty its data directory and let it join {{ $labels.vault_cluster }}. Is only its address in sealwatch's configuration wrong? Correct that."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultLeaderHangs
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="hanging-leader"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultLeaderHangs", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="hanging-leader"}) == 0
+        for: 30s
+        labels:
+          severity: critical
+          runbook: no-leader
+        annotations:
+          summary: "{{ $labels.vault_node }} leads {{ $labels.vault_cluster }} by its heartbeats and answers no request. No other node takes over by itself."
+          description: "Next: Are two other nodes unsealed? Then end the process of {{ $labels.vault_node }} with SIGKILL: another node leads within seconds. No step-down now: {{ $labels.vault_node }} would never answer it. No removal from raft now: {{ $labels.vault_node }} is silent, not lost. No `peers.json` now: {{ $labels.vault_node }} hangs, and the majority is there."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultTakeoverHangs
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="hanging-takeover"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultTakeoverHangs", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="hanging-takeover"}) == 0
+        for: 1m
+        labels:
+          severity: critical
+          runbook: no-leader
+        annotations:
+          summary: "{{ $labels.vault_node }} was elected to lead {{ $labels.vault_cluster }} and has not begun: until it does, no request is answered."
+          description: "Next: Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. Is it the disk of {{ $labels.vault_node }} alone, and are two other nodes unsealed? Then end its process with SIGKILL: another node is elected. No restart now: {{ $labels.vault_node }} could come back sealed, and the next node would wait for the same audit device. No removal from raft now: {{ $labels.vault_node }} is busy, not lost. No `peers.json` now: {{ $labels.vault_node }} is busy, and the majority is there. No SIGHUP now: {{ $labels.vault_node }} would wait for the audit device once more."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultLeaderWritesNothing
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="leader-writes-nothing"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultLeaderWritesNothing", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="leader-writes-nothing"}) == 0
+        for: 30s
+        labels:
+          severity: critical
+          runbook: no-leader
+        annotations:
+          summary: "{{ $labels.vault_node }} leads {{ $labels.vault_cluster }} and answers, but no write comes to its end: its disk seems to hang. No other node takes over by itself."
+          description: "Next: Are two other nodes unsealed? Then end the process of {{ $labels.vault_node }} with SIGKILL: another node leads within seconds. Look at the disk of {{ $labels.vault_node }} before it comes back. No step-down now: {{ $labels.vault_node }} would hang as well, and no longer answer reads. No `peers.json` now: the majority is there."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultManyTokensEnded
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="many-tokens-ended"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultManyTokensEnded", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="many-tokens-ended"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "A token of {{ $labels.vault_cluster }} has ended, and with it the many that it made: their applications are refused."
+          description: "Next: Repeat nothing: Vault works it off, and the token that was revoked is the last to end. Was it stolen? `vault token revoke -mode=orphan` ends it at once. Applications that are refused must log in again."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultMemberMisplaced
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="misplaced-member"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultMemberMisplaced", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="misplaced-member"}) == 0
+        for: 1m
+        labels:
+          severity: warning
+          runbook: lost-peer
+        annotations:
+          summary: "Raft of {{ $labels.vault_cluster }} looks for {{ $labels.vault_node }} at another address than its own: after the next change of leader, if not before, it gets no data."
+          description: "Next: Does another process run with the node id of {{ $labels.vault_node }}? Stop that one first. Then stop {{ $labels.vault_node }}, empty its data directory, start it and unseal it: it joins again, under its own address. Is it the leader? Then do it at a quiet hour, because another node must take over. No step-down now: {{ $labels.vault_node }} would get no data from the next leader."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
+      - alert: VaultVersionsDiffer
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="mixed-versions"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultVersionsDiffer", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="mixed-versions"}) == 0
+        for: 1d
+        labels:
+          severity: warning
+          runbook: upgrade
+        annotations:
+          summary: "The nodes of {{ $labels.vault_cluster }} run different versions: that is right during an upgrade, and not for days."
+          description: "Next: Finish the upgrade: the standbys first, one at a time, and the leader last."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/upgrade?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultTelemetryOff
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="no-telemetry"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultTelemetryOff", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="no-telemetry"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_node }} has its metrics switched off, so sealwatch cannot see whether writes, leases, limits and audit devices of {{ $labels.vault_cluster }} are well."
+          description: "Next: Add a `telemetry` stanza with `prometheus_retention_time` (24 hours) and `disable_hostname` to the file of every node, and restart one after the other, the leader last."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultCeremonyOpen
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="open-ceremony"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultCeremonyOpen", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="open-ceremony"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "Somebody has begun to make a root token or new keys for {{ $labels.vault_cluster }}."
+          description: "Next: Ask the key holders whether it is theirs, and give no share to an attempt that you did not see begin. If it is nobody's, cancel it: `vault operator generate-root -cancel`, or `vault operator rekey -cancel -nonce=…` with the nonce that `-status` shows."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultKeySharesRejected
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="rejected-shares"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultKeySharesRejected", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="rejected-shares"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: sealed-node
+        annotations:
+          summary: "Enough key shares were entered at {{ $labels.vault_node }} of {{ $labels.vault_cluster }}, and it is still sealed: they seem not to fit."
+          description: "Next: Did somebody begin anew, or restart the node, just then? Then go on. If not, entering the same shares again changes nothing. Was a snapshot restored? Restart {{ $labels.vault_node }}, which is sealed anyway, and use the key shares of the cluster that the snapshot is from."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/sealed-node?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
+      - alert: VaultNodeRemoved
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="removed-node"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultNodeRemoved", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="removed-node"}) == 0
+        for: 1m
+        labels:
+          severity: warning
+          runbook: sealed-node
+        annotations:
+          summary: "{{ $labels.vault_node }} was removed from {{ $labels.vault_cluster }}: no key share unseals it."
+          description: "Next: Shall it come back? Stop it, empty its data directory, start it and unseal it: it joins as a new node. If not, stop it and take it out of sealwatch's configuration. No unsealing now: {{ $labels.vault_node }} was removed, and Vault refuses every key share."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/sealed-node?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
+      - alert: VaultRequestLimit
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="request-limit"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultRequestLimit", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="request-limit"}) == 0
+        for: 1m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "A request limit of {{ $labels.vault_cluster }} refuses sealwatch, and all who come from the same address. That is no failure of its nodes."
+          description: "Next: Raise the limit from another address: read `sys/quotas/rate-limit/NAME` first and write back all of its fields, because those that are missing are lost. Or exempt what sealwatch reads: `rate_limit_exempt_paths` in `sys/quotas/config`."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultRequestsFail
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="requests-fail"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultRequestsFail", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="requests-fail"}) == 0
+        for: 2m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_node }} leads {{ $labels.vault_cluster }} and answers many requests with a server error."
+          description: "Next: Look for `error` in the audit log of {{ $labels.vault_node }}: it names the path and the cause of each."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultSeveralClusters
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="several-clusters"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultSeveralClusters", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="several-clusters"}) == 0
+        for: 1m
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "The nodes of {{ $labels.vault_cluster }} are several clusters instead of one, and nothing tells which of them is {{ $labels.vault_cluster }}."
+          description: "Next: Nodes were probably initialised one by one instead of joined. Keep the one that has your data; stop the others, empty their data directories and let them join it. To have sealwatch know the right one at once, set clusters[].clusterId to its id. No step-down now: it is not known which node leads {{ $labels.vault_cluster }}. No removal from raft now: it is not known which node has the data. No `peers.json` now: the nodes do not have the same data."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultNodeServesOldSecrets
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="stale-node"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultNodeServesOldSecrets", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="stale-node"}) == 0
+        for: 30s
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_node }} was removed from {{ $labels.vault_cluster }} and still answers reads, with the secrets of that time."
+          description: "Next: Stop {{ $labels.vault_node }} at once, or take it out of the load balancer. If it is to come back, empty its data directory before it starts: it joins as a new node."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultStandbyStalled
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="stalled-standby"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultStandbyStalled", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="stalled-standby"}) == 0
+        for: 5m
+        labels:
+          severity: warning
+          runbook: lost-peer
+        annotations:
+          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} gets no new data, although the leader writes."
+          description: "Next: Look at the disk and the log of {{ $labels.vault_node }}, and whether it and the leader reach each other's cluster port (8201). Does it copy a large snapshot from the leader? Its log says so: then let it finish."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
+      - alert: VaultTooFewVoters
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="too-few-voters"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultTooFewVoters", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="too-few-voters"}) == 0
+        for: 15m
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_cluster }} has fewer voters than it should, and stops if it loses one."
+          description: "Next: Stop every planned restart and upgrade of it. Let a node join in place of the one that was removed: start it with an empty data directory, and unseal it. No restart now: {{ $labels.vault_cluster }} stops while one of its voters is away."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultTwoLeaders
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="two-leaders"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultTwoLeaders", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="two-leaders"}) == 0
+        for: 1m
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "Several nodes lead {{ $labels.vault_cluster }} at the same time: what is written to one, the others do not get."
+          description: "Next: They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer, stop them, empty their data directories and let them join again. No step-down now: the nodes do not follow one leader. No removal from raft now: it is not known which side has the data that is needed. No `peers.json` now: it would hide what was written on the other side."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultKeySharesDiffer
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="unlike-shares"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultKeySharesDiffer", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="unlike-shares"}) == 0
+        for: 1m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "Nodes of {{ $labels.vault_cluster }} ask for different numbers of key shares: they do not have the same data."
+          description: "Next: Was a snapshot of another cluster restored? Restart the sealed nodes that still ask for the old number, and unseal them with the key shares of the cluster that the snapshot is from."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultVoteWithoutNode
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="vote-without-node"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultVoteWithoutNode", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="vote-without-node"}) == 0
+        for: 5m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "Raft of {{ $labels.vault_cluster }} counts the vote of a member that does not answer and is no configured node."
+          description: "Next: Is its machine gone for good? Remove the member from raft: `vault operator raft remove-peer ID`, on OpenBao `bao …`. If not, bring it back, and name it in clusters[].nodes."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"

@@ -1,0 +1,167 @@
+import { execFileSync } from "node:child_process";
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
+import { stringify } from "yaml";
+import { systemClock } from "../../src/app/system.ts";
+import { startSlackStandIn, type SlackStandIn } from "../../src/sandbox/slack/stand-in.ts";
+import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { ROLE, startPostgresql } from "../support/postgresql.ts";
+import { describeWith } from "../support/real.ts";
+import { tellAlert } from "../support/tell-alert.ts";
+import { temporaryDirectory, type TemporaryDirectory } from "../support/temporary-directory.ts";
+import { serveProcess, type ServedProcess } from "./served-process.ts";
+
+/*
+ * `sealwatch serve` as a process, with one part after the other down for real: metrics go on, the state says why, nothing is lost, and the part works
+ * again by itself when the cause is gone.
+ */
+
+const WEBHOOK = "a-webhook-token-of-tests";
+const alertOf = (alertname: string) => ({ alertname, vault_cluster: "prod" });
+
+let directory: TemporaryDirectory;
+beforeAll(async () => void (directory = await temporaryDirectory()));
+afterAll(async () => await directory[Symbol.asyncDispose]());
+
+async function start(parts: object): Promise<ServedProcess> {
+  const file = join(directory.path, "sealwatch.yaml");
+  const config = {
+    listen: "127.0.0.1:0",
+    clusters: [{ name: "prod", nodes: [{ name: "vault-0", address: "http://127.0.0.1:1" }] }],
+    alertmanager: { token: { env: "WEBHOOK" } },
+    ...parts,
+  };
+  await writeFile(file, stringify(config));
+  return await serveProcess(file, { WEBHOOK }, { whole: false });
+}
+
+async function read({ address }: ServedProcess, path: string): Promise<{ status: number; text: string }> {
+  const answer = await fetch(`${address}${path}`);
+  return { status: answer.status, text: await answer.text() };
+}
+
+/** Waits until a part is in a state; gives its line of `/-/ready`, after a look at the metrics, which never depend on it. */
+async function untilPart(served: ServedProcess, part: string, state: string): Promise<string> {
+  const line = await waitFor(
+    `${part} to be ${state}`,
+    async () =>
+      (await read(served, "/-/ready")).text.split("\n").find((each) => each.startsWith(`${part}: ${state} since `)),
+    { timeoutMs: 60_000, everyMs: 100 },
+  );
+  const { text } = await read(served, "/metrics");
+  expect(text).toContain(`sealwatch_part_state{part="${part}",state="${state}"} 1\n`);
+  expect(text).toContain('sealwatch_node_up{vault_cluster="prod",vault_node="vault-0"} 0\n');
+  return line;
+}
+
+const isRoot = process.platform === "linux" && process.getuid?.() === 0;
+
+// Only root can mount a disk that is small or read-only.
+(isRoot ? describe : describe.skip)("the disk of the store", () => {
+  it("may be read-only at the start and full later", async () => {
+    const disk = join(directory.path, "disk");
+    await mkdir(disk);
+    execFileSync("mount", ["-t", "tmpfs", "-o", "size=2m,ro", "tmpfs", disk]);
+    try {
+      const served = await start({ store: { path: join(disk, "sealwatch.db") } });
+      const why = await untilPart(served, "store", "failed");
+      expect(why).toContain(`cannot open the store in ${disk}/sealwatch.db: `);
+      await untilPart(served, "runs", "waiting");
+      // Alertmanager keeps what it cannot deliver.
+      await expect(tellAlert({ ...served, token: WEBHOOK }, "firing", alertOf("Early"))).rejects.toThrow(
+        /^the webhook answered 503: .*cannot open the store.*Alertmanager will try again/u,
+      );
+      const overview = await read(served, "/");
+      expect(overview.text).toContain("sealwatch itself");
+      expect(overview.text).toContain("vault-0");
+      expect(await read(served, "/runs/run-1")).toMatchObject({
+        status: 503,
+        text: expect.stringContaining("the store does not work since"),
+      });
+
+      execFileSync("mount", ["-o", "remount,rw", disk]);
+      await untilPart(served, "store", "ready");
+      await untilPart(served, "runs", "ready");
+      await tellAlert({ ...served, token: WEBHOOK }, "firing", alertOf("Early"));
+
+      // Nothing is left for a write-ahead log that must grow.
+      execFileSync("sh", ["-c", `dd if=/dev/zero of=${disk}/filler bs=4k 2>/dev/null || true`]);
+      expect(await untilPart(served, "store", "failed")).toContain("the disk is full");
+      await rm(join(disk, "filler"));
+      await untilPart(served, "store", "ready");
+      await tellAlert({ ...served, token: WEBHOOK }, "resolved", alertOf("Early"));
+      await served.kill("SIGTERM");
+    } finally {
+      execFileSync("umount", ["-l", disk]);
+    }
+  });
+});
+
+describe("what people must mend", () => {
+  let slack: SlackStandIn;
+  beforeAll(async () => {
+    slack = await startSlackStandIn({
+      users: [{ id: "U0ALICE", name: "alice" }],
+      channel: { id: "C0VAULT", name: "vault" },
+      botToken: "xoxb-right",
+      appToken: "xapp-right",
+      clock: systemClock,
+    });
+  });
+  afterAll(async () => await slack[Symbol.asyncDispose]());
+
+  it("is a damaged store, which stays as it is, and a wrong token of Slack; neither takes a restart", async () => {
+    const [store, token] = [join(directory.path, "damaged.db"), join(directory.path, "token")];
+    const damaged = Buffer.alloc(8192, "not a database ");
+    await writeFile(store, damaged);
+    await writeFile(token, "xoxb-wrong");
+    await writeFile(`${token}.app`, "xapp-right");
+    const served = await start({
+      store: { path: store },
+      slack: {
+        appToken: { file: `${token}.app` },
+        botToken: { file: token },
+        channel: "C0VAULT",
+        apiUrl: slack.apiUrl,
+      },
+    });
+    expect(await untilPart(served, "slack", "failed")).toContain("Slack refuses the bot token (invalid_auth)");
+    expect(await untilPart(served, "store", "failed")).toContain("it is not an SQLite database");
+    expect((await readFile(store)).equals(damaged)).toBe(true);
+
+    await writeFile(token, "xoxb-right");
+    await untilPart(served, "slack", "ready");
+    await rm(store);
+    await untilPart(served, "store", "ready");
+    // What happened meanwhile, and what happens now, finds its card.
+    await tellAlert({ ...served, token: WEBHOOK }, "firing", alertOf("VaultNodeSealed"));
+    await waitFor("a card", async () => (slack.messages().length > 0 ? true : undefined));
+    await served.kill("SIGTERM");
+  });
+});
+
+describeWith(["postgresql"], "PostgreSQL", () => {
+  it("may come after sealwatch, and go for a while", async () => {
+    await using server = await startPostgresql();
+    const database = await server.createDatabase();
+    await server.stop();
+    const password = join(directory.path, "password");
+    await writeFile(password, ROLE.password);
+    const { host, port } = server;
+    const served = await start({
+      store: {
+        postgres: { host, port, database, user: ROLE.user, password: { file: password }, tls: { mode: "disable" } },
+      },
+    });
+    await untilPart(served, "store", "failed");
+    await server.start();
+    await untilPart(served, "runs", "ready");
+    await server.kill();
+    await untilPart(served, "store", "failed");
+    await server.start();
+    await untilPart(served, "store", "ready");
+    await tellAlert({ ...served, token: WEBHOOK }, "firing", alertOf("Late"));
+    await served.kill("SIGTERM");
+  });
+});
