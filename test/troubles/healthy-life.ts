@@ -1,0 +1,108 @@
+import { setTimeout as pause } from "node:timers/promises";
+import { request } from "undici";
+import type { PortRange } from "../../src/sandbox/openbao/free-ports.ts";
+import type { OpenBaoCluster, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import { standbysOf } from "../runbooks/drills/seen.ts";
+import { requireBinary } from "../support/binaries.ts";
+import { every } from "./application.ts";
+import { restart, rollOut, waitForVoters, write } from "./operator.ts";
+import { startTroubledWorld, type TroubledWorld } from "./troubled-world.ts";
+
+/** How a healthy cluster lives, and for how long. */
+export type HealthyLife = {
+  readonly product: ServerProduct;
+  readonly minutes: number;
+  /** Two at a time look for ports in different places. */
+  readonly ports?: PortRange;
+  /** Is told what happens. */
+  readonly tell: (line: string) => void;
+};
+
+/** What Prometheus saw in that time, with the rules as shipped. */
+export type LifeSeen = {
+  readonly scrapes: number;
+  /** Names of the alerts that fired. */
+  readonly alerts: readonly string[];
+  /** At how many scrapes each problem was told. A node that restarts is stopped, and then sealed, for a moment. */
+  readonly problems: Readonly<Record<string, number>>;
+};
+
+type Life = HealthyLife & { readonly cluster: OpenBaoCluster };
+
+const USUAL_PER_SECOND = 5;
+const RUSH_PER_SECOND = 500;
+
+const EVENTS: Readonly<Record<string, (life: Life) => Promise<unknown>>> = {
+  "the leader steps down": async ({ cluster }) => await write(cluster, "sys/step-down"),
+  "all nodes are upgraded, one after the other": async ({ cluster, product }) =>
+    await rollOut(cluster, (node) => node.useBinary(requireBinary(product))),
+  "a standby loses raft's network for five seconds": async ({ cluster }) => {
+    const [{ link }] = await standbysOf(cluster);
+    link?.cut();
+    await pause(5000);
+    link?.mend();
+  },
+  "all nodes are restarted at once": async ({ cluster }) =>
+    await Promise.all(cluster.nodes.map(async (node) => await restart(node, "SIGTERM"))),
+  "the leader is killed and started again": async ({ cluster }) => await restart(await cluster.activeNode()),
+  [`${RUSH_PER_SECOND} writes a second are asked for`]: rush,
+};
+
+/** Lets a cluster live as clusters do: it writes, changes its leader, is upgraded, restarted, and loses its network for a moment. */
+export async function liveHealthily(life: HealthyLife): Promise<LifeSeen> {
+  const { product, minutes, tell, ...place } = life;
+  const binary = requireBinary(`${product}-previous`);
+  await using world = await startTroubledWorld({ binary, nodes: 3, links: true, tls: false, ...place }, "shipped");
+  const { cluster } = world;
+  await write(cluster, "sys/mounts/load", { type: "kv" });
+  const nodeAt = (turn: number) => cluster.node(`vault-${turn % 3}`);
+  world.hold(every(1000 / USUAL_PER_SECOND, async (turn) => await put(cluster, nodeAt(turn).address, turn)));
+  await world.beginScrapes();
+  const betweenMs = (minutes * 60_000) / (Object.keys(EVENTS).length + 1);
+  await pause(betweenMs);
+  for (const [name, happen] of Object.entries(EVENTS)) {
+    tell(name);
+    await Promise.all([happen({ ...life, cluster }), pause(betweenMs)]);
+    await waitForVoters(cluster);
+  }
+  return await readLife(world);
+}
+
+/** Of an hour it lasts three minutes: longer than any alert waits that a lagging standby could raise. */
+async function rush({ cluster, minutes, tell }: Life): Promise<void> {
+  const { address } = await cluster.activeNode();
+  const seconds = minutes * 3;
+  const writers = 50;
+  const begun = performance.now();
+  let [turn, acknowledged] = [0, 0];
+  const work = async (): Promise<void> => {
+    while (performance.now() - begun < seconds * 1000) {
+      const own = turn++;
+      await pause(Math.max(0, begun + (own * 1000) / RUSH_PER_SECOND - performance.now()));
+      if (await put(cluster, address, own).catch(() => false)) acknowledged++;
+    }
+  };
+  await Promise.all(Array.from({ length: writers }, work));
+  tell(`${Math.round(acknowledged / seconds)} writes a second were acknowledged for ${seconds} s`);
+}
+
+async function put({ rootToken }: OpenBaoCluster, address: string, turn: number): Promise<boolean> {
+  const sent = { method: "POST", headers: { "x-vault-token": rootToken }, headersTimeout: 5000 } as const;
+  const { statusCode, body } = await request(`${address}/v1/load/${turn % 1000}`, {
+    ...sent,
+    body: `{"turn":${turn}}`,
+  });
+  await body.dump();
+  return statusCode === 204;
+}
+
+async function readLife({ prometheus }: TroubledWorld): Promise<LifeSeen> {
+  const [scrapes] = await prometheus.query("sum_over_time(up[1d])");
+  const alerts = await prometheus.query('max by (alertname) (max_over_time(ALERTS{alertstate="firing"}[1d]))');
+  const problems = await prometheus.query("max by (problem) (count_over_time(sealwatch_problem[1d]))");
+  return {
+    scrapes: scrapes?.value ?? 0,
+    alerts: alerts.map(({ metric }) => metric["alertname"] ?? ""),
+    problems: Object.fromEntries(problems.map(({ metric, value }) => [metric["problem"] ?? "", value])),
+  };
+}

@@ -1,0 +1,88 @@
+/* What people do to their cluster by hand, rightly or by mistake. */
+import { execFile } from "node:child_process";
+import { readFile, writeFile } from "node:fs/promises";
+import { promisify } from "node:util";
+import type { OpenBaoCluster, OpenBaoNode } from "../../src/sandbox/openbao/openbao.ts";
+import { configFile } from "../../src/sandbox/openbao/server-node.ts";
+import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { readPeers } from "../runbooks/drills/raft-of.ts";
+import { standbysOf } from "../runbooks/drills/seen.ts";
+import { requireBinary } from "../support/binaries.ts";
+
+/** Changes a node's configuration file, which counts from its next start; gives what puts it back. */
+export async function editConfig(
+  { directory }: OpenBaoNode,
+  edit: (text: string) => string,
+): Promise<() => Promise<void>> {
+  const file = configFile(directory);
+  const before = await readFile(file, "utf8");
+  const after = edit(before);
+  if (after === before) throw new Error(`nothing is to be changed in ${file}`);
+  await writeFile(file, after);
+  return async () => await writeFile(file, before);
+}
+
+/** Writes to the leader with the root token, until one takes it; gives the answer's body. */
+export async function write(cluster: OpenBaoCluster, path: string, body: object = {}): Promise<unknown> {
+  const answer = await waitFor(`a leader that takes ${path}`, async () => {
+    const told = await cluster.call(await cluster.activeNode(), "POST", path, body);
+    if (told.statusCode >= 300) throw new Error(`${told.statusCode} ${JSON.stringify(told.body)}`);
+    return told;
+  });
+  return answer.body;
+}
+
+/** Does something so many times, eight at a time. */
+export async function repeat(times: number, deed: (turn: number) => Promise<unknown>): Promise<void> {
+  let turn = 0;
+  const work = async (): Promise<void> => {
+    while (turn < times) await deed(turn++);
+  };
+  await Promise.all(Array.from({ length: 8 }, work));
+}
+
+/** Ends a node, starts it with its data and unseals it. */
+export async function restart(node: OpenBaoNode, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
+  await node.kill(signal);
+  await node.start();
+  await node.unseal();
+}
+
+/** Changes and restarts one node after the other, the leader last. */
+export async function rollOut(cluster: OpenBaoCluster, change: (node: OpenBaoNode) => unknown): Promise<void> {
+  for (const node of [...(await standbysOf(cluster)), await cluster.activeNode()]) {
+    await change(node);
+    await restart(node, "SIGTERM");
+    await waitForVoters(cluster);
+  }
+}
+
+/** Lets a node join as a new one. */
+export async function joinAnew(node: OpenBaoNode): Promise<void> {
+  await node.kill();
+  await node.removeData();
+  await restart(node);
+}
+
+/** Waits until the leader lists so many healthy voters. */
+export async function waitForVoters(cluster: OpenBaoCluster, count = cluster.nodes.length): Promise<void> {
+  const areThere = async (): Promise<true | undefined> =>
+    (await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy).length === count ? true : undefined;
+  await waitFor(`${count} healthy voters`, areThere, { timeoutMs: 180_000, everyMs: 500 });
+}
+
+/** `operator raft snapshot save`. */
+export async function saveSnapshot(cluster: OpenBaoCluster, file: string): Promise<void> {
+  await waitFor("a snapshot", async () => await snapshot(cluster, cluster.rootToken, ["save", file]));
+}
+
+/** `operator raft snapshot restore -force`. */
+export async function forceRestore(cluster: OpenBaoCluster, token: string, file: string): Promise<void> {
+  await snapshot(cluster, token, ["restore", "-force", file]);
+}
+
+async function snapshot(cluster: OpenBaoCluster, token: string, args: readonly string[]): Promise<object> {
+  const { address, directory } = await cluster.activeNode();
+  const env = { HOME: directory, VAULT_ADDR: address, VAULT_CACERT: cluster.caFile, VAULT_TOKEN: token };
+  return await promisify(execFile)(requireBinary(cluster.product), ["operator", "raft", "snapshot", ...args], { env });
+}

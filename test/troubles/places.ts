@@ -1,0 +1,130 @@
+import type { StatusReport } from "../../src/cli/status/report.ts";
+import { textsOf } from "../../src/cli/rehearsal/facts.ts";
+import type { Problem, Remedy } from "../../src/diagnosis/problem.ts";
+import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
+import type { LoadedRun } from "../../src/runner/ports.ts";
+import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { line } from "../../src/slack/render/mrkdwn.ts";
+import { seeRun } from "../runbooks/drills/carry-out.ts";
+import type { PrometheusAlert, RunningPrometheus } from "../support/prometheus.ts";
+import { giveUp, openRunbook } from "../support/slack-hands.ts";
+import type { TroubledWorld } from "./troubled-world.ts";
+
+/** A problem, and the sentence by which every place must tell it. */
+export type Sought = { readonly problem: Problem; readonly sentence: string };
+
+/** A cluster needs so long to notice some faults, and a busy machine longer. */
+const PATIENCE_MS = 200_000;
+
+/** Waits until a query finds something; the error says which problems are told instead. */
+export async function waitForSeries(prometheus: RunningPrometheus, query: string): Promise<void> {
+  const isThere = async (): Promise<true | undefined> =>
+    (await prometheus.query(query)).length > 0 ? true : undefined;
+  try {
+    await waitFor(query, isThere, { timeoutMs: PATIENCE_MS, everyMs: 200 });
+  } catch (error) {
+    const told = await prometheus.query("sealwatch_problem");
+    throw new Error(`${query}: told is ${JSON.stringify(told.map(({ metric }) => metric))}`, { cause: error });
+  }
+}
+
+/** Waits until Prometheus fires the alert with that sentence. */
+export async function waitForAlertAt(
+  { prometheus }: TroubledWorld,
+  { problem, sentence }: Sought,
+): Promise<PrometheusAlert> {
+  return await waitFor(
+    `${problem.alert} firing with "${sentence}"`,
+    async () =>
+      (await prometheus.alerts()).find(
+        ({ state, labels, annotations }) =>
+          state === "firing" && labels["alertname"] === problem.alert && annotations["summary"] === sentence,
+      ),
+    { timeoutMs: PATIENCE_MS + problem.settlesMs, everyMs: 200 },
+  );
+}
+
+/** A runbook that was opened from an alert's card, up to where it waits for people. */
+export type Opened = {
+  /** Everything that it told them. */
+  readonly said: string;
+  /** The calls to which they may agree now, and the commands that they are to type. */
+  readonly offered: readonly string[];
+};
+
+/** Waits for the alert's card that tells the sentence, and opens its runbook there. */
+export async function openFromCard(world: TroubledWorld, { problem, sentence }: Sought): Promise<Opened> {
+  const inJson = JSON.stringify(line(sentence)).slice(1, -1);
+  const runId = await openRunbook(world, "alice", problem.alert ?? "", inJson);
+  const loaded = await seeRun(world, runId, "wait for people, or end", ({ run }) => isWaiting(run));
+  const events = (await world.app.core.store.runs.read(runId)).map(({ event }) => event);
+  const { run } = loaded;
+  if (run.status === "open") await giveUp(world, loaded, "alice", { what: "abort", reason: "it was read" });
+  return {
+    said: events.flatMap(textsOf).join("\n"),
+    offered: [
+      ...(run.status === "open" && run.phase.name === "gate" ? [run.phase.gate.plan.call.name] : []),
+      ...events.flatMap((event) => (event.type === "ManualBegun" ? event.commands : [])),
+    ],
+  };
+}
+
+function isWaiting(run: LoadedRun["run"]): boolean {
+  return run.status === "finished" || ["gate", "manual", "asking", "stuck", "unknown", "held"].includes(run.phase.name);
+}
+
+/** By what a call or a command is known that does it. */
+const MARKS: Readonly<Record<Remedy, RegExp>> = {
+  "step-down": /step-down/u,
+  restart: /restart/u,
+  remove: /remove-peer/u,
+  "peers.json": /peers\.json/u,
+  sighup: /HUP|reload/u,
+  unseal: /unseal/u,
+};
+
+/** Picks the offers that do one of these. */
+export function harmfulOffers({ offered }: Opened, harmful: readonly Remedy[]): readonly string[] {
+  return offered.filter((offer) => harmful.some((remedy) => MARKS[remedy].test(offer)));
+}
+
+/**
+ * Waits until the wanted problems and their alerts are told at two scrapes in a row, and nothing else than what is true beside them: a consequence
+ * may come before its cause, and must not stay.
+ */
+export async function waitForOnly(
+  world: TroubledWorld,
+  wanted: readonly Problem[],
+  beside: readonly Problem[] = [],
+): Promise<void> {
+  const namesOf = (problems: readonly Problem[]) => problems.flatMap(({ name, alert = name }) => [name, alert]);
+  // What has no alert is true for months, such as a version without fixes.
+  const allowed = namesOf([...wanted, ...beside, ...PROBLEMS.filter(({ alert }) => alert === undefined)]);
+  const scrapes = new Set<number | undefined>();
+  const isRight = async (): Promise<true | undefined> => {
+    const told = await namesTold(world);
+    if (told.some((name) => !allowed.includes(name)) || namesOf(wanted).some((name) => !told.includes(name))) {
+      scrapes.clear();
+      throw new Error(`told is: ${told.join(", ")}`);
+    }
+    const [scrape] = await world.prometheus.query('timestamp(up{job="sealwatch"})');
+    return scrapes.add(scrape?.value).size >= 2 ? true : undefined;
+  };
+  await waitFor(`only [${namesOf(wanted).join(", ")}]`, isRight, { timeoutMs: PATIENCE_MS, everyMs: 500 });
+}
+
+/** The problems in the metrics, and the alerts about the cluster that no other alert silences. */
+async function namesTold({ prometheus, alertmanager }: TroubledWorld): Promise<readonly string[]> {
+  const [problems, alerts] = await Promise.all([prometheus.query("sealwatch_problem"), alertmanager.alerts()]);
+  const heard = alerts.filter(({ labels, status }) => "runbook" in labels && status.state === "active");
+  return [
+    ...problems.map(({ metric }) => metric["problem"] ?? ""),
+    ...heard.map(({ labels }) => labels["alertname"] ?? ""),
+  ];
+}
+
+/** Names what `sealwatch status` says must not be done now. */
+export async function forbiddenNow(world: TroubledWorld): Promise<readonly Remedy[]> {
+  const [report] = JSON.parse(await world.terminal("status", "--json")) as readonly StatusReport[];
+  return (report?.problems ?? []).flatMap(({ forbids }) => forbids.map(({ remedy }) => remedy));
+}

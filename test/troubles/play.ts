@@ -1,0 +1,97 @@
+import { expect, it } from "@jest/globals";
+import { oneLine } from "../../src/cli/rehearsal/facts.ts";
+import { fill, type Problem } from "../../src/diagnosis/problem.ts";
+import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
+import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import { startApplication } from "./application.ts";
+import {
+  forbiddenNow,
+  harmfulOffers,
+  openFromCard,
+  waitForAlertAt,
+  waitForOnly,
+  waitForSeries,
+  type Sought,
+} from "./places.ts";
+import { recordTrouble } from "./record.ts";
+import type { Made, Trouble } from "./trouble.ts";
+import { startTroubledWorld, type TroubledWorld } from "./troubled-world.ts";
+
+/** Whether the results are written down: then the rules are those that people load, to the minute. */
+const RECORDS = process.env["SEALWATCH_RECORD"] !== undefined;
+
+/** One trouble lasts minutes with the rules as shipped, and several calls take their whole time while a node hangs. */
+const LONGEST_MS = 900_000;
+
+/** Makes each trouble in a cluster of its own, as a test. */
+export function playTroubles(product: ServerProduct, troubles: readonly Trouble[], { tls = false } = {}): void {
+  const played = troubles.filter(({ only = product }) => only === product);
+  it.each(played.map((trouble) => [`${trouble.report}: ${trouble.title}`, trouble] as const))(
+    "%s",
+    async (_, trouble) => {
+      const { extraConfig = "", rules = "impatient" } = trouble;
+      await using world = await startTroubledWorld(
+        { product, nodes: 3, tls, extraConfig },
+        RECORDS ? "shipped" : rules,
+      );
+      world.hold(await startApplication(world.cluster));
+      await play(world, trouble);
+    },
+    LONGEST_MS,
+  );
+}
+
+async function play(world: TroubledWorld, trouble: Trouble): Promise<void> {
+  const { report, title, harmful = [], beside = [] } = trouble;
+  const problem = problemOf(trouble.problem);
+  const { node, heal } = await make(world, trouble);
+  const begun = performance.now();
+  const sentence = fill(problem.says, { cluster: "prod", node });
+  const sought: Sought = { problem, sentence };
+  const series = `sealwatch_problem{problem="${problem.name}",vault_node="${node ?? ""}"}`;
+
+  await waitForSeries(world.prometheus, series);
+  const { labels } = await waitForAlertAt(world, sought);
+  const seconds = Math.round((performance.now() - begun) / 1000);
+  await waitForOnly(world, [problem], beside.map(problemOf));
+
+  const opened = await openFromCard(world, sought);
+  expect(oneLine(opened.said)).toContain(sentence);
+  expect(oneLine(opened.said)).toContain(trouble.advice ?? fill(problem.helps, { cluster: "prod", node }));
+  expect(harmfulOffers(opened, harmful)).toEqual([]);
+
+  for (const command of ["status", "doctor"])
+    expect(`${command}: ${oneLine(await world.terminal(command))}`).toContain(sentence);
+  expect(await forbiddenNow(world)).toEqual(expect.arrayContaining([...harmful]));
+
+  if (heal !== undefined) {
+    await heal();
+    const judged = `sealwatch_problem_judged{problem="${problem.name}"} == 1`;
+    await waitForSeries(world.prometheus, `${judged} unless on () ${series} and on () ${ONE_LEADER}`);
+  }
+  const { alertname: alert = "", runbook = "" } = labels;
+  const told = { problem: problem.name, says: sentence, alert, runbook, seconds };
+  if (RECORDS) await recordTrouble({ report, trouble: title, product: world.cluster.product, ...told });
+}
+
+const ONE_LEADER = "sealwatch_cluster_active_nodes == 1";
+
+async function make(world: TroubledWorld, trouble: Trouble): Promise<Made> {
+  const watch = async (): Promise<TroubledWorld["prometheus"]> => {
+    await world.beginScrapes();
+    await waitForSeries(world.prometheus, `${ONE_LEADER} and on () ${MEMBERS_TOLD}`);
+    await waitForOnly(world, []);
+    return world.prometheus;
+  };
+  const made = await trouble.make({ ...world, watch });
+  await world.beginScrapes();
+  return made;
+}
+
+const MEMBERS_TOLD = 'sealwatch_problem_judged{problem="quorum-at-risk"} == 1';
+
+function problemOf(name: string): Problem {
+  const found = PROBLEMS.find((problem) => problem.name === name);
+  if (found === undefined) throw new Error(`there is no problem "${name}"`);
+  return found;
+}

@@ -1,0 +1,120 @@
+import { utimes, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { systemClock } from "../../src/app/system.ts";
+import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { standbysOf } from "../runbooks/drills/seen.ts";
+import { openBaoForTest } from "../support/openbao.ts";
+import { describeWith } from "../support/real.ts";
+import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { forceRestore, saveSnapshot } from "./operator.ts";
+import { waitForSeries } from "./places.ts";
+import { playTroubles } from "./play.ts";
+import type { Made, Stage, Trouble } from "./trouble.ts";
+import { FIRST_BACKUP } from "./troubled-world.ts";
+
+/** Restores by force the snapshot of another cluster, which needs three of five key shares; gives that cluster's secrets. */
+async function restoreForeign(cluster: OpenBaoCluster) {
+  await using folder = await temporaryDirectory();
+  const seal = { type: "shamir", shares: 5, threshold: 3 } as const;
+  await using other = await openBaoForTest({ product: cluster.product, nodes: 1, tls: false, seal });
+  const file = join(folder.path, "other.snap");
+  await saveSnapshot(other, file);
+  await restoreAndSeal(cluster, cluster.rootToken, file);
+  return { rootToken: other.rootToken, shares: other.unsealKeys.slice(0, seal.threshold) };
+}
+
+/** A node seals itself when it has got data that its key does not open. */
+async function restoreAndSeal(cluster: OpenBaoCluster, token: string, file: string): Promise<void> {
+  await forceRestore(cluster, token, file);
+  for (const node of cluster.nodes)
+    await waitFor(`${node.name} sealed`, async () =>
+      (await cluster.call(node, "GET", "sys/health")).statusCode === 503 ? true : undefined,
+    );
+}
+
+async function restartWith({ nodes }: OpenBaoCluster, shares: readonly string[]): Promise<void> {
+  for (const node of nodes) {
+    await node.kill();
+    await node.start();
+  }
+  for (const node of nodes) for (const share of shares) await node.unsealWith(share);
+}
+
+/** Saves whatever is answered, as `curl -o` does. The file is dated back: for ten minutes it might still be written. */
+async function saveAnswer({ cluster, backups }: Stage, address: string, token: string): Promise<Made> {
+  const headers = { "x-vault-token": token };
+  const answer = await fetch(`${address}/v1/sys/storage/raft/snapshot`, { headers, redirect: "manual" });
+  await writeFile(join(backups, "nightly.snap"), Buffer.from(await answer.arrayBuffer()));
+  for (const [name, minutes] of [
+    [FIRST_BACKUP, 24 * 60],
+    ["nightly.snap", 10],
+  ] as const) {
+    const seconds = systemClock.now() / 1000 - minutes * 60;
+    await utimes(join(backups, name), seconds, seconds);
+  }
+  return { heal: async () => await saveSnapshot(cluster, join(backups, "by-hand.snap")) };
+}
+
+const TROUBLES: readonly Trouble[] = [
+  {
+    report: "V2",
+    title: "Another cluster's snapshot is restored by force, and no key share opens a node",
+    problem: "rejected-shares",
+    beside: ["sealed-node", "majority-sealed"],
+    advice: "which is sealed anyway, and use the key shares of the cluster that the snapshot is from.",
+    make: async ({ cluster, watch }) => {
+      const prometheus = await watch();
+      const { shares } = await restoreForeign(cluster);
+      const node = cluster.node("vault-0");
+      await cluster.call(node, "PUT", "sys/unseal", { key: shares[0] });
+      await waitForSeries(prometheus, "sealwatch_node_seal_progress == 1");
+      await cluster.call(node, "PUT", "sys/unseal", { key: shares[1] });
+      return { node: node.name, heal: async () => await restartWith(cluster, shares) };
+    },
+  },
+  {
+    report: "V2",
+    title: "Another cluster's snapshot is restored and unsealed: every application is refused",
+    problem: "changed-cluster",
+    make: async ({ cluster, watch, backups }) => {
+      await watch();
+      const { shares, rootToken } = await restoreForeign(cluster);
+      await restartWith(cluster, shares);
+      const heal = async (): Promise<void> => {
+        await restoreAndSeal(cluster, rootToken, join(backups, FIRST_BACKUP));
+        await restartWith(cluster, cluster.unsealKeys.slice(0, 2));
+      };
+      return { heal };
+    },
+  },
+  {
+    report: "V9",
+    title: "The nightly job asked a standby for the snapshot ten minutes ago",
+    // A standby of OpenBao 2.7 sends a whole snapshot.
+    only: "vault",
+    problem: "broken-backup",
+    make: async (stage) => {
+      await stage.watch();
+      const [standby] = await standbysOf(stage.cluster);
+      return await saveAnswer(stage, standby.address, stage.cluster.rootToken);
+    },
+  },
+  {
+    report: "V9",
+    title: "The nightly job was refused ten minutes ago, and saved the error as a snapshot",
+    problem: "broken-backup",
+    make: async (stage) => {
+      await stage.watch();
+      return await saveAnswer(stage, (await stage.cluster.activeNode()).address, "expired");
+    },
+  },
+];
+
+describeWith(["vault", "prometheus", "alertmanager"], "troubles of snapshots, on HashiCorp Vault", () => {
+  playTroubles("vault", TROUBLES);
+});
+
+describeWith(["openbao", "prometheus", "alertmanager"], "troubles of snapshots, on OpenBao", () => {
+  playTroubles("openbao", TROUBLES);
+});

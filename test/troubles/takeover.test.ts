@@ -1,0 +1,60 @@
+import { mkdir, rm, rmdir } from "node:fs/promises";
+import { join } from "node:path";
+import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import { standbysOf } from "../runbooks/drills/seen.ts";
+import { describeWith } from "../support/real.ts";
+import { restart, write } from "./operator.ts";
+import { playTroubles } from "./play.ts";
+import type { Trouble } from "./trouble.ts";
+
+/** Puts a directory where the standbys will look for these audit logs; gives what takes it away. */
+async function obstruct(cluster: OpenBaoCluster, files: readonly string[]): Promise<() => Promise<unknown>> {
+  const paths = (await standbysOf(cluster)).flatMap(({ directory }) => files.map((file) => join(directory, file)));
+  for (const path of paths) {
+    await rm(path, { force: true });
+    await mkdir(path);
+  }
+  return async () => await Promise.all(paths.map(async (path) => await rmdir(path)));
+}
+
+const TROUBLES: readonly Trouble[] = [
+  {
+    report: "V4",
+    title: "The leader dies, and the standbys cannot open their audit logs",
+    problem: "failing-takeovers",
+    beside: ["stopped-node"],
+    harmful: ["remove", "peers.json"],
+    make: async ({ cluster, watch }) => {
+      await watch();
+      const heal = await obstruct(cluster, ["audit-file-a.log", "audit-file-b.log"]);
+      await (await cluster.activeNode()).kill();
+      return { heal };
+    },
+  },
+  {
+    report: "V4",
+    title: "The next leader cannot open one of two audit logs, and serves without it",
+    problem: "audit-device-left-out",
+    make: async ({ cluster, watch }) => {
+      await watch();
+      const clear = await obstruct(cluster, ["audit-file-b.log"]);
+      const old = await cluster.activeNode();
+      await old.kill();
+      const next = await cluster.activeNode();
+      await restart(old);
+      const heal = async (): Promise<void> => {
+        await clear();
+        await write(cluster, "sys/step-down");
+      };
+      return { node: next.name, heal };
+    },
+  },
+];
+
+describeWith(["vault", "prometheus", "alertmanager"], "troubles of a take-over, on HashiCorp Vault", () => {
+  playTroubles("vault", TROUBLES);
+});
+
+describeWith(["openbao", "prometheus", "alertmanager"], "troubles of a take-over, on OpenBao", () => {
+  playTroubles("openbao", TROUBLES);
+});

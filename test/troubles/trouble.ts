@@ -1,0 +1,41 @@
+import type { Remedy } from "../../src/diagnosis/problem.ts";
+import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import type { RunningPrometheus } from "../support/prometheus.ts";
+import type { ReportName } from "./reports.ts";
+import type { Rules, TroubledWorld } from "./troubled-world.ts";
+
+/** Trouble is what happened to people, made again on a real cluster. */
+export type Trouble = {
+  readonly report: ReportName;
+  /** What happened, as a sentence. */
+  readonly title: string;
+  /** The only product on which it is made; default: both. */
+  readonly only?: ServerProduct;
+  /** The name of the problem that must be told. */
+  readonly problem: string;
+  /** Problems that are true as well. No other may be told beside it. */
+  readonly beside?: readonly string[];
+  /** What made it worse when it was tried on a real server. */
+  readonly harmful?: readonly Remedy[];
+  /** What the runbook must advise, where it does so in its own words; default: what the problem says that helps. */
+  readonly advice?: string;
+  /** HCL at the end of every node's configuration. */
+  readonly extraConfig?: string;
+  /** Default `impatient`. Alertmanager tells an alert's words once, so it must not fire before they are final. */
+  readonly rules?: Rules;
+  readonly make: (stage: Stage) => Promise<Made>;
+};
+
+/** A healthy cluster at which sealwatch has not looked yet. */
+export type Stage = Pick<TroubledWorld, "cluster" | "backups" | "hold"> & {
+  /** Begins to scrape, and waits until sealwatch finds the cluster well. Without it, sealwatch meets the trouble at its first look. */
+  readonly watch: () => Promise<RunningPrometheus>;
+};
+
+/** A trouble that was made. */
+export type Made = {
+  /** The node at which the problem must be told; absent: it is the whole cluster's. */
+  readonly node?: string;
+  /** Does what sealwatch advises, after which the problem must end. Absent where only time helps. */
+  readonly heal?: () => Promise<unknown>;
+};
