@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { root } from "./planted-tree.ts";
 
 /** What is on this machine only: .gitignore's folders, and git's own. */
-const LOCAL = new Set([".git", "node_modules", ".cache", "coverage"]);
+const LOCAL = new Set([".git", "node_modules", ".cache", "coverage", "dist"]);
 const DATABASE = /[.]db(?:-shm|-wal)?$/u;
 
 /** Lists the names at the repository's top that belong to it. */

@@ -145,7 +145,7 @@ const plants: readonly Plant[] = [
 /** Where a rule does not hold, because somebody must do it. */
 const permitted: Readonly<Record<string, string>> = {
   "src/app/system.ts": `export const system = { now: () => Date.now(), chance: () => Math.random() };`,
-  "src/main.ts": "export const given = process.env;",
+  "src/index.ts": "export const given = process.env;",
   "src/cli/print.ts": `console.log("hello");`,
   "src/config/environment.ts": `export const address = process.env["SEALWATCH_LISTEN"];`,
   "test/web/deep.test.ts": lines(301),

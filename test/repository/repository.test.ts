@@ -17,6 +17,7 @@ const EXPECTED = {
     ".prettierignore",
     ".prettierrc.json",
     "Dockerfile",
+    "build.js",
     "jest.config.js",
     "knip.jsonc",
     "package-lock.json",
