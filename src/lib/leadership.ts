@@ -1,3 +1,4 @@
+import { originOf } from "./origin.ts";
 import type { Timestamp } from "./clock.ts";
 import type { FailureReason } from "./failure.ts";
 
@@ -50,9 +51,4 @@ export function leaderNamed({ leader, node }: LeadAnswers, all: readonly LeadAns
 /** A leader may call itself by another address than the configured one (on Kubernetes by that of its pod); it tells which. */
 function addressesOf({ node, leader }: LeadAnswers): readonly string[] {
   return [node.address, ...(leader?.isSelf === true ? [leader.leaderAddress] : [])].map(originOf);
-}
-
-/** The same server may be written with a slash behind, or without its scheme's port. */
-function originOf(address: string): string {
-  return URL.canParse(address) ? new URL(address).origin : address;
 }

@@ -4,7 +4,6 @@ import { disputeFailure } from "../../lib/strangers.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { isForeign, leadersOf, namedBy, readLeaderWords, type LeaderWord } from "../leader-word.ts";
 import { MAX_LAG } from "../max-lag.ts";
-import { readNodeState } from "../node-state.ts";
 import { pause } from "../pause.ts";
 
 const Names = z.array(z.string());
@@ -66,7 +65,7 @@ export const stability = defineCheck({
       ...judgeLeads(leads),
       known: leader !== "",
       leader,
-      leads_seconds: await leadsSeconds(context, last, leader),
+      leads_seconds: leadsSeconds(last, leader),
       most_active: Math.max(...looks.map(({ words }) => claims(words).length)),
       answering_names: told.map(({ node }) => node.name),
       disagreeing_names: told.filter((word) => namedBy(word, last) !== leader).map(({ node }) => node.name),
@@ -132,13 +131,11 @@ function judgeLeads(leads: readonly Lead[]) {
 }
 
 /** Both times are of the leader's clock, so that ours does not matter; it tells whole seconds. */
-async function leadsSeconds(context: ActionContext, words: readonly LeaderWord[], leader: string): Promise<number> {
+function leadsSeconds(words: readonly LeaderWord[], leader: string): number {
   const word = words.find(({ node }) => node.name === leader);
   const since = word?.leader?.activeTime ?? word?.leader?.seenActiveTime;
-  if (word === undefined || since === undefined) return 0;
-  const { health } = await readNodeState(context, word.node);
-  if (health === undefined) return 0;
-  return Math.max(0, Math.floor(health.serverTimeSeconds - Time.parse(since) / 1000));
+  if (word?.health === undefined || since === undefined) return 0;
+  return Math.max(0, Math.floor(word.health.serverTimeSeconds - Time.parse(since) / 1000));
 }
 
 function judgeIndexes(told: readonly LeaderWord[]) {

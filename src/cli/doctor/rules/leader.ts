@@ -2,7 +2,7 @@ import { ok, warning } from "../diagnosis.ts";
 import type { Diagnosis } from "../diagnosis.ts";
 import type { ClusterExam } from "../examination.ts";
 import type { Rule } from "../rule.ts";
-import { sameOrigin } from "../same-origin.ts";
+import { sameOrigin } from "../../../lib/origin.ts";
 import { tellProblems } from "../told-problems.ts";
 
 /** Whether one node leads. */

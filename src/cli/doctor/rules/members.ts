@@ -4,7 +4,7 @@ import type { Diagnosis } from "../diagnosis.ts";
 import { valueOf } from "../examination.ts";
 import type { ClusterExam } from "../examination.ts";
 import type { Rule } from "../rule.ts";
-import { sameOrigin } from "../same-origin.ts";
+import { sameOrigin } from "../../../lib/origin.ts";
 import { tellProblems } from "../told-problems.ts";
 
 /** Whether the configured nodes are the cluster's, each by its own address. */
