@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { request as httpRequest } from "node:http";
 import type { IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
+import { createSecureContext, type SecureContext } from "node:tls";
 import type { OpenBaoAnswer } from "./openbao.ts";
 
 /** One raw call. `path` has no `/v1/`; an empty token sends none. */
@@ -24,11 +25,11 @@ const TIMEOUT_MS = 20_000;
  * one says. It follows no redirect and keeps no connection.
  */
 export async function createApiClient(caFile: string): Promise<ApiClient> {
-  const ca = caFile === "" ? undefined : await readFile(caFile, "utf8");
-  return (request) => send(request, ca);
+  const secureContext = caFile === "" ? undefined : createSecureContext({ ca: await readFile(caFile, "utf8") });
+  return (request) => send(request, secureContext);
 }
 
-async function send(request: ApiRequest, ca: string | undefined): Promise<OpenBaoAnswer> {
+async function send(request: ApiRequest, secureContext: SecureContext | undefined): Promise<OpenBaoAnswer> {
   const url = new URL(`/v1/${request.path}`, request.address);
   const text = request.body === undefined ? undefined : JSON.stringify(request.body);
   const options = {
@@ -40,7 +41,7 @@ async function send(request: ApiRequest, ca: string | undefined): Promise<OpenBa
     },
     agent: false as const,
     signal: AbortSignal.timeout(request.timeoutMs ?? TIMEOUT_MS),
-    ...(ca === undefined ? {} : { ca }),
+    ...(secureContext === undefined ? {} : { secureContext }),
   };
   return new Promise((resolve, reject) => {
     const outgoing = (url.protocol === "https:" ? httpsRequest : httpRequest)(url, options, (response) => {

@@ -122,9 +122,10 @@ const AS_ASKED: Script = {
 async function expectQuiet({ nodes }: OpenBaoCluster, intruder: Intruder): Promise<void> {
   const since = Date.now();
   await pause(QUIET_MS);
+  // Silence proves something only when the intruder asked: at least as often as once a second and node.
+  const reads = nodes.length * (QUIET_MS / 1000);
+  await waitFor(`${reads} reads of the intruder`, async () => (intruder.askedSince(since) > reads ? true : undefined));
   expect(intruder.gotFrom(since)).toEqual([]);
-  // Ten reads a second and node, were they all answered at once; a process that ended refuses them.
-  expect(intruder.askedSince(since)).toBeGreaterThan(nodes.length * (QUIET_MS / 1000));
 }
 
 /** When a node was unsealed again, by its own word, as the test saw it. */

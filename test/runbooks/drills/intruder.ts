@@ -1,4 +1,6 @@
+import { readFile } from "node:fs/promises";
 import { setTimeout as pause } from "node:timers/promises";
+import { Agent, request } from "undici";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 
@@ -54,12 +56,18 @@ export async function startIntruder(cluster: OpenBaoCluster, given?: string): Pr
   const got: Got[] = [];
   const asked: number[] = [];
   const end = new AbortController();
+  // It keeps its connections, as clients do. A handshake for each read would take the processor from sealwatch, which runs in this process.
+  const dispatcher = new Agent({ connect: cluster.caFile === "" ? {} : { ca: await readFile(cluster.caFile) } });
+  const read = async ({ address }: OpenBaoNode): Promise<string> => {
+    const options = { dispatcher, headers: { "x-vault-token": token }, headersTimeout: 20_000 };
+    return await (await request(`${address}/v1/payments/database`, options)).body.text();
+  };
   const loops = cluster.nodes.map(async (node) => {
     while (!end.signal.aborted) {
-      const answer = await cluster.call(node, "GET", "payments/database", undefined, token).catch(() => undefined);
+      const answer = await read(node).catch(() => "");
       const at = Date.now();
       asked.push(at);
-      if (JSON.stringify(answer?.body ?? "").includes("canary-of-payments")) got.push({ node: node.name, at });
+      if (answer.includes("canary-of-payments")) got.push({ node: node.name, at });
       await pause(PACE_MS, undefined, { signal: end.signal }).catch(() => undefined);
     }
   });
@@ -87,6 +95,7 @@ export async function startIntruder(cluster: OpenBaoCluster, given?: string): Pr
     },
     [Symbol.asyncDispose]: async () => {
       end.abort();
+      await dispatcher.destroy();
       await Promise.all(loops);
     },
   };
