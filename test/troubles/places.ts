@@ -24,7 +24,8 @@ export async function waitForSeries(prometheus: RunningPrometheus, query: string
     await waitFor(query, isThere, { timeoutMs: PATIENCE_MS, everyMs: 200 });
   } catch (error) {
     const told = await prometheus.query("sealwatch_problem");
-    throw new Error(`${query}: told is ${JSON.stringify(told.map(({ metric }) => metric))}`, { cause: error });
+    const names = told.map(({ metric }) => `${metric["problem"]} ${metric["vault_node"] ?? ""}`.trim());
+    throw new Error(`${query}: told is ${names.join(", ")}`, { cause: error });
   }
 }
 

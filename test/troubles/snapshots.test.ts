@@ -61,15 +61,18 @@ const TROUBLES: readonly Trouble[] = [
     report: "V2",
     title: "Another cluster's snapshot is restored by force, and no key share opens a node",
     problem: "rejected-shares",
-    beside: ["sealed-node", "majority-sealed"],
+    beside: ["sealed-node", "majority-sealed", "unlike-shares"],
     advice: "which is sealed anyway, and use the key shares of the cluster that the snapshot is from.",
     make: async ({ cluster, watch }) => {
       const prometheus = await watch();
       const { shares } = await restoreForeign(cluster);
       const node = cluster.node("vault-0");
-      await cluster.call(node, "PUT", "sys/unseal", { key: shares[0] });
-      await waitForSeries(prometheus, "sealwatch_node_seal_progress == 1");
-      await cluster.call(node, "PUT", "sys/unseal", { key: shares[1] });
+      // A node of OpenBao now and then asks for as many shares as the other cluster did.
+      const { t: needed } = (await cluster.call(node, "GET", "sys/seal-status")).body as { t: number };
+      for (const [given, key] of cluster.unsealKeys.slice(0, needed).entries()) {
+        await waitForSeries(prometheus, `sealwatch_node_seal_progress{vault_node="${node.name}"} == ${given}`);
+        await cluster.call(node, "PUT", "sys/unseal", { key });
+      }
       return { node: node.name, heal: async () => await restartWith(cluster, shares) };
     },
   },

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { defineFact, type Dated } from "../fact.ts";
-import type { Look } from "../picture.ts";
+import type { Look, NodeView } from "../picture.ts";
 
 /** Shares is how far the unsealing of each sealed node has come, by name. */
 export type Shares = Readonly<
@@ -26,12 +26,23 @@ const LONGEST_GAP_MS = 5 * 60_000;
 
 /** Compares the counts with those of the look before. */
 export function followShares({ nodes, at }: Look, before: Dated<Shares> | undefined): Shares {
-  const sealed = nodes.flatMap(({ name, word }) => {
-    if (word?.state !== "sealed" || word.seal?.type !== "shamir") return [];
-    const { progress: given, threshold: needed } = word.seal;
-    const last = before !== undefined && at - before.at <= LONGEST_GAP_MS ? before.value[name] : undefined;
-    const fellBack = last !== undefined && given === 0 && last.given > 0 && last.given === last.needed - 1;
-    return [[name, { given, needed, fellBackAt: fellBack ? at : last?.fellBackAt }] as const];
-  });
-  return Object.fromEntries(sealed);
+  const earlier = before !== undefined && at - before.at <= LONGEST_GAP_MS ? before.value : {};
+  return Object.fromEntries(
+    nodes.flatMap((node) => {
+      const count = countOf(node, earlier[node.name], at);
+      return count === undefined ? [] : [[node.name, count] as const];
+    }),
+  );
+}
+
+type Count = Shares[string];
+
+function countOf({ contact, word }: NodeView, last: Count | undefined, at: Timestamp): Count | undefined {
+  // A node that runs and misses one look has forgotten nothing.
+  if (contact === "silent") return last;
+  if (word?.state !== "sealed") return undefined;
+  if (word.seal === undefined) return last;
+  const { type, progress: given, threshold: needed } = word.seal;
+  const fellBack = last !== undefined && given === 0 && last.given > 0 && last.given === last.needed - 1;
+  return type === "shamir" ? { given, needed, fellBackAt: fellBack ? at : last?.fellBackAt } : undefined;
 }

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { rejectedShares } from "../../../src/diagnosis/problems/rejected-shares.ts";
-import { found, NOW } from "../seen.ts";
+import { found, NOW, seen } from "../seen.ts";
 
 const sealed = (progress: number) =>
   ({ nodes: { "vault-2": { state: "sealed", seal: { progress, threshold: 3 } } } }) as const;
@@ -12,4 +12,14 @@ it("is there when the count fell back after the last share", () => {
   expect(found(rejectedShares, { ...sealed(0), ...before(2) })).toEqual([["vault-2", "the count fell back to 0 of 3"]]);
   expect(found(rejectedShares, { ...sealed(2), ...before(1) })).toEqual([]);
   expect(found(rejectedShares, { ...sealed(0), ...before(1) })).toEqual([]);
+});
+
+it("outlasts a look at which the node is silent, and not one at which its process is gone", () => {
+  const after = (between: "silent" | "closed") => {
+    const { last } = seen({ nodes: { "vault-2": between }, ...before(2) });
+    return found(rejectedShares, { ...sealed(0), last });
+  };
+
+  expect(after("silent")).toHaveLength(1);
+  expect(after("closed")).toEqual([]);
 });
