@@ -29,6 +29,15 @@ describe("the writes of a leader", () => {
   ])("$name", ({ begun, ended, leaders = [], since }) => {
     expect(waitingSince(begun, ended, leaders)).toBe(since);
   });
+
+  it("do not wait because one began between two looks that are a moment apart", () => {
+    const calm = followWrites({ leader: "vault-0", begun: 5, ended: 5 }, undefined, 0);
+    const writing = { leader: "vault-0", begun: 6, ended: 5 };
+    const soon = followWrites(writing, { value: calm, at: 0 }, 50);
+
+    expect(soon.waitingSince).toBeUndefined();
+    expect(followWrites(writing, { value: soon, at: 50 }, 2000).waitingSince).toBe(2000);
+  });
 });
 
 describe("writes that all began between two looks, after which no counter moves,", () => {

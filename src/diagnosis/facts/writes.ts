@@ -30,6 +30,9 @@ export type Writes = {
 /** A disk that is only slow ends a write within this time. Two looks may be a moment apart. */
 export const SLOWEST_WRITE_MS = 5000;
 
+/** Between two looks that are closer together a healthy write may begin and not end. */
+const BETWEEN_LOOKS_MS = 1500;
+
 const BEGUN = "raft_apply";
 const ENDED = "raft_commitTime_count";
 /** Has samples, its quantiles, only when a write ended within the last 10 s. */
@@ -93,9 +96,10 @@ export function followWrites(now: Counts, before: Dated<Writes> | undefined, at:
     const unfinished = Math.max(0, now.begun - last.begun - (now.ended - last.ended));
     return now.ledSince === last.ledSince ? { ...calm, unfinished, endedAt: at } : calm;
   }
-  const { begunAtLastEnd, unfinished = 0, endedAt = at } = last;
+  const { begunAtLastEnd, unfinished = 0, endedAt = before?.at ?? at } = last;
+  const quietMs = at - endedAt;
   // A leader takes 128 writes at a time. In a busy cluster all of them began before the first look, and neither counter moves again.
-  const waits = now.begun > begunAtLastEnd || isFull(now, unfinished, at - endedAt);
+  const waits = (now.begun > begunAtLastEnd && quietMs >= BETWEEN_LOOKS_MS) || isFull(now, unfinished, quietMs);
   return { ...now, begunAtLastEnd, unfinished, endedAt, waitingSince: waits ? (last.waitingSince ?? at) : undefined };
 }
 
