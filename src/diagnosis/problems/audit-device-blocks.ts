@@ -1,4 +1,5 @@
 import { idleDevices } from "../facts/audit-devices.ts";
+import { isBlocked } from "../facts/auditing.ts";
 import { defineProblem } from "../problem.ts";
 import { hangsAtHealth } from "../silent-leader.ts";
 
@@ -23,8 +24,9 @@ export const auditDeviceBlocks = defineProblem({
   alert: "VaultAuditBlocked",
   settlesMs: 60_000,
   needs: ["auditing"],
-  find: ({ auditing: { leader, answer }, last, nodes }) => {
-    if (answer === "answered" || answer === "refused") return [];
+  find: ({ auditing, last, nodes }) => {
+    const { leader } = auditing;
+    if (!isBlocked(auditing)) return [];
     // `sys/health` is not audited: where that hangs too, the whole node does.
     if (hangsAtHealth(nodes, leader)) return [];
     const devices = last.auditDevices === undefined ? [] : idleDevices(last.auditDevices.value, FEW_REQUESTS);

@@ -1,3 +1,4 @@
+import { isBlocked } from "../facts/auditing.ts";
 import { defineProblem, type Seen } from "../problem.ts";
 import { findSilentLeader, hangsAtHealth } from "../silent-leader.ts";
 
@@ -33,5 +34,5 @@ export const hangingLeader = defineProblem({
 });
 
 function letsReadWait({ facts: { auditing } }: Seen): boolean {
-  return "value" in auditing && auditing.value.answer !== "answered" && auditing.value.answer !== "refused";
+  return "value" in auditing && isBlocked(auditing.value);
 }

@@ -37,6 +37,7 @@ import { requestsFail } from "./requests-fail.ts";
 import { sealedNode } from "./sealed-node.ts";
 import { severalClusters } from "./several-clusters.ts";
 import { silentNode } from "./silent-node.ts";
+import { slowRequests } from "./slow-requests.ts";
 import { staleBackup } from "./stale-backup.ts";
 import { staleNode } from "./stale-node.ts";
 import { stalledStandby } from "./stalled-standby.ts";
@@ -90,6 +91,7 @@ export const PROBLEMS: readonly Problem[] = [
   sealedNode,
   severalClusters,
   silentNode,
+  slowRequests,
   staleBackup,
   staleNode,
   stalledStandby,

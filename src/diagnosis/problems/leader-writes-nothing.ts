@@ -13,7 +13,7 @@ export const leaderWritesNothing = defineProblem({
     "step-down": "{node} would hang as well, and no longer answer reads",
     "peers.json": "the majority is there",
   },
-  explains: ["audit-device-blocks", "quorum-at-risk", "requests-fail", "stalled-standby"],
+  explains: ["audit-device-blocks", "quorum-at-risk", "requests-fail", "slow-requests", "stalled-standby"],
   runbook: "no-leader",
   alert: "VaultLeaderWritesNothing",
   settlesMs: 30_000,

@@ -5,14 +5,12 @@ import { sysAudit, type AuditDevice } from "../../vault/endpoints/sys-audit.ts";
 import { tokenLookupSelf } from "../../vault/endpoints/token-lookup-self.ts";
 import type { CallOptions } from "../../vault/transport.ts";
 import { callBudget } from "../../diagnosis/call-budget.ts";
+import { SLOW_AUDIT_MS } from "../../diagnosis/facts/auditing.ts";
 import type { Collector, Family } from "../collector.ts";
 import { gauge, withSamples, withValue } from "../family.ts";
 import { orNoted } from "../or-noted.ts";
 
 const SHARE = 0.4;
-
-/** A healthy node answers in milliseconds; what waits this long waits for a disk or a socket. */
-const SLOW_MS = 1000;
 
 /** How Vault answers when no audit device could write (500), or when one never returns (nothing). */
 const AS_IF_UNAUDITED: readonly FailureReason[] = ["server-error", "timeout"];
@@ -61,7 +59,7 @@ async function checkAudit(node: VaultNode, clock: Clock, budget: CallOptions): P
 
 /** Undefined when the read says nothing of auditing. */
 function isSuspected({ failure, durationMs }: Check): boolean | undefined {
-  if (failure === undefined) return durationMs >= SLOW_MS;
+  if (failure === undefined) return durationMs >= SLOW_AUDIT_MS;
   return AS_IF_UNAUDITED.includes(failure.reason) ? true : undefined;
 }
 

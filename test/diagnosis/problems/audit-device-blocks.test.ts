@@ -10,6 +10,7 @@ it.each([
   { answer: "late", there: true },
   { answer: "never", there: true },
   { answer: "answered", there: false },
+  { answer: "slow", there: false },
   { answer: "refused", there: false },
 ] as const)("is there when an audited read is $answer: $there", ({ answer, there }) => {
   expect(found(auditDeviceBlocks, answering(answer))).toEqual(there ? [["vault-0"]] : []);

@@ -1,0 +1,15 @@
+import { defineProblem } from "../problem.ts";
+
+/** Requests are still answered, which tells this from `audit-device-blocks`. */
+export const slowRequests = defineProblem({
+  name: "slow-requests",
+  severity: "critical",
+  says: "{node} takes a second or more for the smallest request to {cluster} that it must audit.",
+  helps:
+    "Look at the disk of the audit log, and at what reads each audit pipe or socket. Are they well? Then the runbook high-latency measures where the time goes.",
+  runbook: "audit-device-failure",
+  alert: "VaultAuditBlocked",
+  settlesMs: 120_000,
+  needs: ["auditing"],
+  find: ({ auditing: { leader, answer } }) => (answer === "slow" ? [{ node: leader }] : []),
+});
