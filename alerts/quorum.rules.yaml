@@ -4,32 +4,31 @@ groups:
     rules:
       - alert: VaultQuorumAtRisk
         # The first part is one alert for each lost voter, so that the runbook knows which; the second part, without a node, is for a
-        # margin that no unhealthy voter explains. The condition, twice the same:
+        # margin that no unhealthy voter explains. Both hold while:
         # - margin <= 0: no voter may be lost any more.
         # - expected margin > 0: three voters or more. One or two never have a margin, and that is no incident.
         # - unless autopilot calls every server healthy: then it is sealwatch alone that cannot reach a node. Autopilot notices a
         #   really dead one well within the two minutes.
-        # The third part is a voter that gets no data while autopilot calls it healthy: only the diagnosis sees that.
+        # - unless the diagnosis has looked and misses no voter: one that only lags under many writes is not lost.
+        # The last part is a voter that gets no data while autopilot calls it healthy.
         # sealwatch reads all this from the active node at every scrape, so an earlier leader's old numbers play no part.
         expr: |
           (
             max by (vault_cluster, vault_node, raft_node_id) (sealwatch_raft_peer_healthy) == 0
               and max by (vault_cluster, vault_node, raft_node_id) (sealwatch_raft_peer_voter) == 1
-              and on (vault_cluster) max by (vault_cluster) (sealwatch_raft_margin) <= 0
-              and on (vault_cluster) max by (vault_cluster) (sealwatch_raft_expected_margin) > 0
-              unless on (vault_cluster) max by (vault_cluster) (sealwatch_raft_autopilot_healthy) == 1
+            or on (vault_cluster)
+            max by (vault_cluster) (sealwatch_raft_margin)
           )
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_raft_margin) <= 0
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_raft_expected_margin) > 0
+            unless on (vault_cluster) max by (vault_cluster) (sealwatch_raft_autopilot_healthy) == 1
+            unless on (vault_cluster) (
+              sealwatch_problem_judged{problem="quorum-at-risk"} == 1
+                unless on (vault_cluster) sealwatch_problem{problem=~"foreign-node|leader-writes-nothing|quorum-at-risk|sealed-node|two-leaders"}
+            )
           or on (vault_cluster)
-          (
-            max by (vault_cluster) (sealwatch_raft_margin) <= 0
-              and max by (vault_cluster) (sealwatch_raft_expected_margin) > 0
-              unless max by (vault_cluster) (sealwatch_raft_autopilot_healthy) == 1
-          )
-          or on (vault_cluster)
-          (
-            max by (vault_cluster, vault_node, raft_node_id) (sealwatch_raft_peer_voter)
-              and on (vault_cluster, vault_node) sealwatch_problem{problem="quorum-at-risk", vault_node!=""}
-          )
+          max by (vault_cluster, vault_node, raft_node_id) (sealwatch_raft_peer_voter)
+            and on (vault_cluster, vault_node) sealwatch_problem{problem="quorum-at-risk", vault_node!=""}
         for: 2m
         labels:
           severity: critical

@@ -278,3 +278,24 @@ tests:
       - expr: count(ALERTS{alertname="VaultQuorumAtRisk",alertstate="firing"})
         eval_time: 10m
         exp_samples: [{ labels: "{}", value: 1 }]
+
+  - name: "fires: by the diagnosis where it can judge, and by the margin where it cannot"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_raft_margin{vault_cluster="busy"}', values: "0x20" }
+      - { series: 'sealwatch_raft_expected_margin{vault_cluster="busy"}', values: "1x20" }
+      - { series: 'sealwatch_raft_autopilot_healthy{vault_cluster="busy"}', values: "0x20" }
+      - { series: 'sealwatch_problem_judged{vault_cluster="busy",problem="quorum-at-risk"}', values: "1x20" }
+      - { series: 'sealwatch_raft_margin{vault_cluster="lost"}', values: "0x20" }
+      - { series: 'sealwatch_raft_expected_margin{vault_cluster="lost"}', values: "1x20" }
+      - { series: 'sealwatch_raft_autopilot_healthy{vault_cluster="lost"}', values: "0x20" }
+      - { series: 'sealwatch_problem_judged{vault_cluster="lost",problem="quorum-at-risk"}', values: "1x20" }
+      - { series: 'sealwatch_problem{vault_cluster="lost",problem="quorum-at-risk"}', values: "1x20" }
+      - { series: 'sealwatch_raft_margin{vault_cluster="untold"}', values: "0x20" }
+      - { series: 'sealwatch_raft_expected_margin{vault_cluster="untold"}', values: "1x20" }
+      - { series: 'sealwatch_raft_autopilot_healthy{vault_cluster="untold"}', values: "0x20" }
+      - { series: 'sealwatch_problem_judged{vault_cluster="untold",problem="quorum-at-risk"}', values: "0x20" }
+    promql_expr_test:
+      - expr: sum by (vault_cluster) (ALERTS{alertname="VaultQuorumAtRisk",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{ labels: '{vault_cluster="lost"}', value: 1 }, { labels: '{vault_cluster="untold"}', value: 1 }]

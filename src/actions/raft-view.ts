@@ -1,4 +1,5 @@
-import { countsAsHealthy } from "../diagnosis/membership.ts";
+import { progressAt, type NodeProgress } from "../diagnosis/facts/progress.ts";
+import { autopilotReport, judgeMember, LAST_CONTACT_MS, type AutopilotReport } from "../diagnosis/member-health.ts";
 import { FailureError } from "../lib/failure.ts";
 import type { PolicyRule } from "../lib/vault-policy.ts";
 import type { AutopilotState } from "../vault/endpoints/raft-autopilot-state.ts";
@@ -8,6 +9,7 @@ import type { RaftMatches } from "../lib/raft-members.ts";
 import { matchRaftMembers } from "../lib/raft-members.ts";
 import type { ActionContext } from "./action.ts";
 import { findMember } from "./find-member.ts";
+import { lookAtNode } from "./look-at-nodes.ts";
 import { nodeRead } from "./node-read.ts";
 import type { NodeReading, NodeState } from "./node-state.ts";
 import { readNodeStates } from "./node-state.ts";
@@ -18,12 +20,6 @@ export const RAFT_VIEW_POLICY = [
   { path: "sys/storage/raft/configuration", capabilities: ["read"] },
   { path: "sys/storage/raft/autopilot/state", capabilities: ["read"] },
 ] as const satisfies readonly PolicyRule[];
-
-/**
- * Autopilot's own default for an unhealthy silence (`last_contact_threshold`). A leader that has just begun calls everybody unhealthy of
- * whom it has not heard yet, and counts their silence from its own beginning: only after this time does its word mean something.
- */
-const SILENCE_MS = 10_000;
 
 /** A member of the cluster according to raft, with what autopilot and the node itself say of it. */
 export type RaftMember = {
@@ -37,11 +33,14 @@ export type RaftMember = {
   readonly leader: boolean;
   /** Autopilot's word; undefined when it never heard of the member since the leader began. */
   readonly autopilotHealthy: boolean | undefined;
-  /** The leader heard of it in the last 10 s, or began to lead so lately that it cannot say. */
+  /**
+   * The leader heard of it in the last 10 s, or began to lead so lately that it cannot say: a new leader calls every member unhealthy of which
+   * it has not heard yet, and counts the silence from its own beginning.
+   */
   readonly heardLately: boolean;
   /** The node's own word; undefined when it is not configured. */
   readonly state: NodeState | undefined;
-  /** Autopilot calls it healthy, and it answers unsealed where it can be asked: in doubt a member does not count. */
+  /** By `judgeMember`: in doubt a member does not count. */
   readonly healthy: boolean;
 };
 
@@ -74,7 +73,9 @@ export async function readRaftView(context: ActionContext, active: VaultNode): P
   const find = (node: VaultNode): RaftServer | undefined => findMember(context, { active, servers }, node);
   find(active);
   const matches = matchRaftMembers(context.cluster.nodes, servers);
-  const members = servers.map((server) => toMember(server, { active, autopilot, readings, matches }));
+  const members = await Promise.all(
+    servers.map(async (server) => await readMember(context, server, { active, autopilot, readings, matches })),
+  );
   return {
     hasRaft: true,
     active,
@@ -136,21 +137,36 @@ type Sources = {
   readonly matches: Matches;
 };
 
-function toMember(server: RaftServer, { active, autopilot, readings, matches }: Sources): RaftMember {
+async function readMember(context: ActionContext, server: RaftServer, sources: Sources): Promise<RaftMember> {
+  const { active, autopilot, readings, matches } = sources;
   const name = matches.pairs.find(({ member }) => member === server)?.node.name;
   const reading = readings.find(({ node }) => node.name === name);
-  const reported = autopilot.servers.find(({ id }) => id === server.nodeId);
+  const report = autopilotReport(autopilot, server.nodeId);
+  const isUnsealed = reading && reading.state === "unsealed";
+  const progress = reading?.state === "unsealed" ? await progressInDoubt(context, reading.node, report) : undefined;
   return {
     id: server.nodeId,
     name: name ?? server.nodeId,
     address: server.address,
     voter: server.voter,
     leader: server.leader || autopilot.leader === server.nodeId || active.name === name,
-    autopilotHealthy: reported?.healthy,
-    heardLately: reported?.lastContactMs !== undefined && reported.lastContactMs < SILENCE_MS,
+    autopilotHealthy: report.healthy,
+    heardLately: (report.lastContactMs ?? Infinity) < LAST_CONTACT_MS,
     state: reading?.state,
-    healthy: countsAsHealthy(reported?.healthy, reading && reading.state === "unsealed"),
+    healthy: judgeMember(report, { isUnsealed, progress }, context.clock.now()) === "healthy",
   };
+}
+
+/** Asks a node for its index only where that can change whether it counts: autopilot sees it lag, or the diagnosis saw it stand still. */
+async function progressInDoubt(
+  context: ActionContext,
+  node: VaultNode,
+  { lag }: AutopilotReport,
+): Promise<NodeProgress | undefined> {
+  const last = (await context.services.lastProgress?.(context.cluster.name))?.[node.name];
+  if (lag === undefined && last?.standsSince === undefined) return undefined;
+  const { leader } = await lookAtNode(context, node, ["sys/leader"]);
+  return progressAt(last, leader?.raftAppliedIndex, context.clock.now());
 }
 
 function withoutMember(nodes: readonly VaultNode[], { pairs }: Matches): readonly VaultNode[] {

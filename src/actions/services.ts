@@ -1,3 +1,4 @@
+import type { LastProgress } from "../diagnosis/diagnosis.ts";
 import type { Judgement } from "../diagnosis/judge.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -191,6 +192,7 @@ export type LookAtCluster = (cluster: VaultCluster, options: { readonly signal: 
 /** What checks and actions may use besides the cluster. */
 export type ActionServices = {
   readonly diagnose?: LookAtCluster;
+  readonly lastProgress?: LastProgress;
   readonly exec?: ExecCommands;
   readonly prometheus?: PrometheusApi;
   readonly httpProbes?: HttpProbes;

@@ -54,7 +54,8 @@ export async function readUpgradeView(context: ActionContext, target: Version): 
 export function holdUp({ name, reading: { state }, member, lag }: UpgradeNode): string {
   if (state !== "unsealed") return `${name} is ${state}`;
   if (member === undefined) return `${name} is no member of raft`;
-  if (!member.healthy) return `autopilot does not call ${name} healthy`;
+  if (!member.healthy)
+    return member.autopilotHealthy === true ? `${name} gets no new data` : `autopilot does not call ${name} healthy`;
   if (lag === undefined) return `${name} does not tell its raft index`;
   return lag > MAX_LAG ? `${name} is ${lag} entries behind the leader` : "";
 }

@@ -77,7 +77,10 @@ export async function openCore(options: CoreOptions): Promise<Core> {
 /** Keeps what `services` reads at each use. */
 function withDiagnosis(services: ActionServices, diagnosis: Diagnosis = createDiagnosis()): ActionServices {
   const diagnose = createLookAtCluster(diagnosis, systemClock);
-  return Object.defineProperties({ diagnose }, Object.getOwnPropertyDescriptors(services));
+  return Object.defineProperties(
+    { diagnose, lastProgress: diagnosis.lastProgress },
+    Object.getOwnPropertyDescriptors(services),
+  );
 }
 
 /** Makes the runs of a store; none moves before `begin()`. `stop` ends what they use besides, too. */

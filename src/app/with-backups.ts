@@ -7,6 +7,7 @@ export function withBackups(
   of: (cluster: string) => readonly BackupWatch[] | undefined,
 ): Diagnosis {
   return {
+    ...diagnosis,
     look: async (reads) => {
       const watches = of(reads.cluster.name);
       return await diagnosis.look(watches === undefined ? reads : { ...reads, backups: () => watches });

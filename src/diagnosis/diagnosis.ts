@@ -5,6 +5,7 @@ import type { PolicyRule } from "../lib/vault-policy.ts";
 import { callBudget } from "./call-budget.ts";
 import type { Dated, Fact, FactReads, Told } from "./fact.ts";
 import { FACTS, type FactName } from "./facts/index.ts";
+import type { Progress } from "./facts/progress.ts";
 import { judge, type Judgement, type Memory } from "./judge.ts";
 import { findLead, leaderOf } from "./lead.ts";
 import { viewCluster, type Look } from "./picture.ts";
@@ -23,7 +24,11 @@ export type DiagnosisMemory = {
 export type Diagnosis = {
   /** Looks once. Never throws: what cannot be read is unknown. */
   readonly look: (reads: Reads) => Promise<Judgement>;
+  readonly lastProgress: LastProgress;
 };
+
+/** Tells how far each node of a cluster had come at the last look, by name. It asks no node. */
+export type LastProgress = (cluster: string) => Promise<Progress["nodes"]>;
 
 const NAMES = Object.keys(FACTS) as readonly FactName[];
 
@@ -63,6 +68,7 @@ export function createDiagnosis(
   const denials = new Map<string, Denial>();
   const slowReads = createSlowReads();
   return {
+    lastProgress: async (cluster) => (await memory.load(cluster))?.last.progress?.value.nodes ?? {},
     look: async (reads) => {
       const { cluster, clock } = reads;
       const at = clock.now();

@@ -13,11 +13,3 @@ export function isUnlisted({ facts }: Pick<Seen, "facts">, name: string): boolea
   if (!("value" in facts.members) || facts.members.value.length === 0) return false;
   return facts.members.value.every(({ node }) => node !== undefined && node !== name);
 }
-
-/**
- * Whether a member counts towards the margin: autopilot calls it healthy and, because autopilot notices a dead server only after 10 s, it
- * answers unsealed where it is a configured node. In doubt it does not count.
- */
-export function countsAsHealthy(byAutopilot: boolean | undefined, isUnsealed: boolean | undefined): boolean {
-  return byAutopilot === true && isUnsealed !== false;
-}

@@ -14,7 +14,7 @@ import { license } from "./collectors/license.ts";
 import { createProblemsCollector } from "./collectors/problems.ts";
 import { ownToken } from "./collectors/own-token.ts";
 import { quotas } from "./collectors/quotas.ts";
-import { raft } from "./collectors/raft.ts";
+import { createRaftCollector } from "./collectors/raft.ts";
 import { replication } from "./collectors/replication.ts";
 import { tokens } from "./collectors/tokens.ts";
 
@@ -35,7 +35,7 @@ export function createCollectors({ backups, leaseWalk, diagnosis, enabled }: Reg
   const all = [
     createNodeCollector(),
     createLeadershipCollector(),
-    raft,
+    createRaftCollector(diagnosis?.lastProgress),
     createBackupCollector(backups),
     createLeasesCollector(),
     createLeaseWalkCollector(leaseWalk),

@@ -132,8 +132,14 @@ const MISTAKES = [
   {
     name: "silence without autopilot",
     subject: "quorum",
-    from: "unless max by (vault_cluster) (sealwatch_raft_autopilot_healthy) == 1",
-    to: "and max by (vault_cluster) (sealwatch_raft_autopilot_healthy) == 0",
+    from: "unless on (vault_cluster) max by (vault_cluster) (sealwatch_raft_autopilot_healthy) == 1",
+    to: "and on (vault_cluster) max by (vault_cluster) (sealwatch_raft_autopilot_healthy) == 0",
+  },
+  {
+    name: "a page for standbys that only lag",
+    subject: "quorum",
+    from: 'sealwatch_problem_judged{problem="quorum-at-risk"} == 1',
+    to: 'sealwatch_problem_judged{problem="quorum-at-risk"} == 2',
   },
   {
     name: "no name of the lost voter",

@@ -67,6 +67,14 @@ describe("the alerts", () => {
     expect(unsaid.map(({ name }) => name)).toEqual([]);
   });
 
+  it("miss a voter with every problem that may stand in place of quorum-at-risk", () => {
+    const causes = PROBLEMS.filter(({ name, explains = [] }) => [name, ...explains].includes("quorum-at-risk"));
+
+    expect(rules.find(({ alert }) => alert === "VaultQuorumAtRisk")?.expr).toContain(
+      `"${causes.map(({ name }) => name).join("|")}"`,
+    );
+  });
+
   it("miss a leader with every problem that may stand in place of no-leader", () => {
     const leaderless = PROBLEMS.filter(
       ({ alert, explains = [] }) =>

@@ -5,7 +5,7 @@ import { systemTimers } from "../../src/app/system.ts";
 import type { BackupState, BackupWatch } from "../../src/backup/watch.ts";
 import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
 import type { Collector } from "../../src/exporter/collector.ts";
-import { raft } from "../../src/exporter/collectors/raft.ts";
+import { createRaftCollector } from "../../src/exporter/collectors/raft.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
 import type { Failure } from "../../src/lib/failure.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
@@ -16,6 +16,8 @@ import type { Insight } from "../../src/slack/insight.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { recordingLogger } from "./recording-logger.ts";
+
+const raft = createRaftCollector();
 
 const TOKEN = "s.CANARY-insight-0001";
 const NOW = Date.UTC(2026, 10, 22, 3, 4);

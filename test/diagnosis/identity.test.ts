@@ -1,10 +1,12 @@
 import { expect, it } from "@jest/globals";
 import { createProblemsCollector } from "../../src/exporter/collectors/problems.ts";
-import { raft } from "../../src/exporter/collectors/raft.ts";
+import { createRaftCollector } from "../../src/exporter/collectors/raft.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/start-simulated-cluster.ts";
 import { createMemoryStore } from "../../src/store/memory.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { scrape } from "../exporter/scrape.ts";
+
+const raft = createRaftCollector();
 
 const clock = { now: () => Date.now() };
 

@@ -1,13 +1,15 @@
 import { describe, expect, it } from "@jest/globals";
 import { createLeasesCollector } from "../../src/exporter/collectors/leases.ts";
 import { createNodeCollector } from "../../src/exporter/collectors/node.ts";
-import { raft } from "../../src/exporter/collectors/raft.ts";
+import { createRaftCollector } from "../../src/exporter/collectors/raft.ts";
 import { probeNodes } from "../../src/diagnosis/probe-nodes.ts";
 import { withoutStrangers } from "../../src/diagnosis/without-strangers.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { fakeCluster, OUR_ID, type FakeClusterOptions, type FakeNode } from "../exporter/fake-cluster.ts";
 import { clock, outcomeOf } from "../exporter/scrape.ts";
+
+const raft = createRaftCollector();
 
 const THEIR_ID = "99999999-8888-7777-6666-555555555555";
 const deadline = { signal: new AbortController().signal, timeoutMs: 50 };

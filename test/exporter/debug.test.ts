@@ -5,12 +5,14 @@ import { describe, expect, it } from "@jest/globals";
 import { createCallRecorder } from "../../src/exporter/call-recorder.ts";
 import type { Collector } from "../../src/exporter/collector.ts";
 import { createNodeCollector } from "../../src/exporter/collectors/node.ts";
-import { raft } from "../../src/exporter/collectors/raft.ts";
+import { createRaftCollector } from "../../src/exporter/collectors/raft.ts";
 import { createProbeHistory } from "../../src/exporter/probe-history.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { clock } from "./scrape.ts";
 import { serve } from "./serve.ts";
+
+const raft = createRaftCollector();
 
 const TOKEN = "hvs.CANARYCANARYCANARYCANARY1";
 const BODY = "s.bodycanarybodycanarybody00";

@@ -1,11 +1,13 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Collector } from "../../src/exporter/collector.ts";
 import { createNodeCollector } from "../../src/exporter/collectors/node.ts";
-import { raft } from "../../src/exporter/collectors/raft.ts";
+import { createRaftCollector } from "../../src/exporter/collectors/raft.ts";
 import { gauge, withValue } from "../../src/exporter/family.ts";
 import { silentLogger, type LogFacts } from "../../src/lib/logger.ts";
 import { fakeCluster } from "./fake-cluster.ts";
 import { serve } from "./serve.ts";
+
+const raft = createRaftCollector();
 
 const family = gauge("sealwatch_something", "Something.");
 

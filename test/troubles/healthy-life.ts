@@ -25,6 +25,8 @@ export type LifeSeen = {
   readonly alerts: readonly string[];
   /** At how many scrapes each problem was told. A node that restarts is stopped, and then sealed, for a moment. */
   readonly problems: Readonly<Record<string, number>>;
+  /** At how many scrapes no voter could be spared, by our count and by autopilot's. */
+  readonly withoutMargin: { readonly ours: number; readonly autopilot: number };
 };
 
 type Life = HealthyLife & { readonly cluster: OpenBaoCluster };
@@ -100,7 +102,10 @@ async function readLife({ prometheus }: TroubledWorld): Promise<LifeSeen> {
   const [scrapes] = await prometheus.query("sum_over_time(up[1d])");
   const alerts = await prometheus.query('max by (alertname) (max_over_time(ALERTS{alertstate="firing"}[1d]))');
   const problems = await prometheus.query("max by (problem) (count_over_time(sealwatch_problem[1d]))");
+  const [ours] = await prometheus.query("count_over_time((sealwatch_raft_margin <= 0)[1d:10s])");
+  const [autopilot] = await prometheus.query("count_over_time((sealwatch_raft_failure_tolerance <= 0)[1d:10s])");
   return {
+    withoutMargin: { ours: ours?.value ?? 0, autopilot: autopilot?.value ?? 0 },
     scrapes: scrapes?.value ?? 0,
     alerts: alerts.map(({ metric }) => metric["alertname"] ?? ""),
     problems: Object.fromEntries(problems.map(({ metric, value }) => [metric["problem"] ?? "", value])),

@@ -4,9 +4,10 @@ import type { VaultNode } from "../../vault/cluster.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, type FactReads } from "../fact.ts";
 import { viewOf } from "../lead.ts";
+import { autopilotReport, type AutopilotReport } from "../member-health.ts";
 
 /** Member is a server that raft counts, alive or dead, as the leader lists it. */
-export type Member = {
+export type Member = AutopilotReport & {
   readonly id: string;
   /** Its name in the configuration; undefined when no configured node is it. */
   readonly node: string | undefined;
@@ -14,10 +15,6 @@ export type Member = {
   readonly address: string;
   readonly voter: boolean;
   readonly leader: boolean;
-  /** Autopilot's word, up to 10 s old; undefined when it never heard of the member. */
-  readonly healthy: boolean | undefined;
-  /** How long ago the leader last heard of it, in milliseconds, as autopilot last saw it. */
-  readonly lastContactMs: number | undefined;
 };
 
 /** Finding the leader and asking it once, one after the other, end before the deadline does. */
@@ -45,16 +42,12 @@ async function readMembers(active: VaultNode, reads: FactReads): Promise<readonl
   const budget = callBudget(reads, SHARE);
   const [{ servers }, autopilot] = await Promise.all([active.raftConfiguration(budget), active.autopilotState(budget)]);
   const { pairs } = matchRaftMembers(reads.cluster.nodes, servers);
-  return servers.map((server) => {
-    const seen = autopilot.servers.find(({ id }) => id === server.nodeId);
-    return {
-      id: server.nodeId,
-      node: pairs.find(({ member }) => member === server)?.node.name,
-      address: server.address,
-      voter: server.voter,
-      leader: server.leader,
-      healthy: seen?.healthy,
-      lastContactMs: seen?.lastContactMs,
-    };
-  });
+  return servers.map((server) => ({
+    id: server.nodeId,
+    node: pairs.find(({ member }) => member === server)?.node.name,
+    address: server.address,
+    voter: server.voter,
+    leader: server.leader,
+    ...autopilotReport(autopilot, server.nodeId),
+  }));
 }

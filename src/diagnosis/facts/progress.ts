@@ -10,7 +10,8 @@ export type Progress = {
   readonly nodes: Readonly<Record<string, NodeProgress>>;
 };
 
-type NodeProgress = {
+/** NodeProgress is how far one node has come. */
+export type NodeProgress = {
   /** What the node has applied. */
   readonly index: number;
   /** Since when that stands still although the leader was ahead of it. */
@@ -41,6 +42,16 @@ export function followProgress(
     return [[name, { index, movedAt, standsSince: stands ? (last.standsSince ?? at) : undefined }] as const];
   });
   return { leaderIndex, nodes: Object.fromEntries(told) };
+}
+
+/** Brings a node's progress up to date between two looks, by the index that it tells now. */
+export function progressAt(
+  last: NodeProgress | undefined,
+  index: number | undefined,
+  at: Timestamp,
+): NodeProgress | undefined {
+  if (index === undefined) return undefined;
+  return last?.index === index ? last : { index, standsSince: undefined, movedAt: lastMove(last, index, at) };
 }
 
 function lastMove(last: NodeProgress | undefined, index: number, at: Timestamp): Timestamp | undefined {

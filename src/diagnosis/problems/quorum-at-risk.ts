@@ -1,6 +1,7 @@
 import { margin } from "../../lib/quorum.ts";
 import type { Facts } from "../facts/index.ts";
 import type { Member } from "../facts/members.ts";
+import { judgeMember } from "../member-health.ts";
 import { defineProblem, type Seen } from "../problem.ts";
 
 /** One more lost voter stops the cluster. One or two voters never have one to spare: that is `too-few-voters`, or no incident. */
@@ -31,19 +32,7 @@ export const quorumAtRisk = defineProblem({
   },
 });
 
-/** Autopilot hears of a standby every 5 s, and looks every 10 s. */
-const UNHEARD_MS = 30_000;
-
-/**
- * What an unsealed node tells of its index is surer than autopilot, which goes by reports that may fail or come late. Where nothing is written,
- * the index tells nothing.
- */
-function isLost(
-  { node, healthy, lastContactMs = 0 }: Member,
-  { progress, at }: Seen & Pick<Facts, "progress">,
-): boolean {
-  const own = node === undefined ? undefined : progress.nodes[node];
-  if (own === undefined) return healthy !== true;
-  const isUnheard = healthy === false && lastContactMs > UNHEARD_MS;
-  return own.standsSince !== undefined || (isUnheard && at - (own.movedAt ?? 0) > UNHEARD_MS);
+function isLost(member: Member, { progress, at }: Seen & Pick<Facts, "progress">): boolean {
+  const own = member.node === undefined ? undefined : progress.nodes[member.node];
+  return judgeMember(member, { progress: own }, at) === "lost";
 }

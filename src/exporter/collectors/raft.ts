@@ -1,4 +1,7 @@
-import { countsAsHealthy } from "../../diagnosis/membership.ts";
+import type { LastProgress } from "../../diagnosis/diagnosis.ts";
+import { progressAt, type Progress } from "../../diagnosis/facts/progress.ts";
+import { autopilotReport, judgeMember } from "../../diagnosis/member-health.ts";
+import type { Timestamp } from "../../lib/clock.ts";
 import { quorum as majority } from "../../lib/quorum.ts";
 import { FailureError, type Failure } from "../../lib/failure.ts";
 import { matchRaftMembers } from "../../lib/raft-members.ts";
@@ -9,7 +12,7 @@ import type { SysSealStatus } from "../../vault/endpoints/sys-seal-status.ts";
 import type { CallOptions } from "../../vault/transport.ts";
 import { activeProbe } from "../active-probe.ts";
 import { callBudget } from "../../diagnosis/call-budget.ts";
-import type { Collector, Family, Sample } from "../collector.ts";
+import type { CollectContext, Collector, Family, Sample } from "../collector.ts";
 import { gauge, withSamples, withValue } from "../family.ts";
 import { orNoted } from "../or-noted.ts";
 import { isUnsealed, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
@@ -18,7 +21,7 @@ import { isUnsealed, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
 const SHARE = 0.4;
 const PEER = ["raft_node_id", "vault_node"];
 const HEALTHY =
-  "Healthy is what autopilot calls healthy and, because autopilot notices a dead server only after 10 s, what also answers us unsealed when it is a configured node.";
+  "Healthy is autopilot's word, corrected by a configured node's own: it must answer unsealed, and its index tells whether it keeps up.";
 
 const voters = gauge("sealwatch_raft_voters", "Members that vote, dead ones included.");
 const nonVoters = gauge("sealwatch_raft_non_voters", "Members that do not vote.");
@@ -78,8 +81,14 @@ type Peer = {
   readonly probe: NodeProbe | undefined;
 };
 
-/** Who votes, who is healthy and how many more may be lost, from the active node. */
-export const raft: Collector = {
+type JudgedPeer = Peer & { readonly isHealthy: boolean };
+
+/** Creates the collector of who votes, who is healthy and how many more may be lost, from the active node. */
+export function createRaftCollector(lastProgress?: LastProgress): Collector {
+  return { ...DECLARATION, collect: async (context) => await collect(context, lastProgress) };
+}
+
+const DECLARATION: Omit<Collector, "collect"> = {
   name: "raft",
   help: "Members, quorum and margin of integrated storage, from the active node.",
   families: [
@@ -104,20 +113,24 @@ export const raft: Collector = {
     { path: "sys/storage/raft/configuration", capabilities: ["read"] },
     { path: "sys/storage/raft/autopilot/state", capabilities: ["read"] },
   ],
-  async collect(context) {
-    const { node: active, seal } = await activeProbe(context);
-    const hasRaft = seal === undefined || (await mayHaveRaft(active, seal, callBudget(context, SHARE)));
-    if (!hasRaft) return [];
-    const [configuration, autopilot] = await Promise.all([
-      active.raftConfiguration(callBudget(context, SHARE)),
-      // Without autopilot the members are still known, only not their health.
-      orNoted(context, active.autopilotState(callBudget(context, SHARE))),
-    ]);
-    const peers = toPeers(configuration.servers, autopilot, await context.probes());
-    if (!peers.some(({ probe }) => probe?.node.name === active.name)) context.note(unmatched(active, peers));
-    return [...memberFamilies(peers), ...(autopilot ? healthFamilies(peers, autopilot) : [])];
-  },
 };
+
+async function collect(context: CollectContext, lastProgress: LastProgress | undefined): Promise<readonly Family[]> {
+  const { node: active, seal } = await activeProbe(context);
+  const hasRaft = seal === undefined || (await mayHaveRaft(active, seal, callBudget(context, SHARE)));
+  if (!hasRaft) return [];
+  const [configuration, autopilot] = await Promise.all([
+    active.raftConfiguration(callBudget(context, SHARE)),
+    // Without autopilot the members are still known, only not their health.
+    orNoted(context, active.autopilotState(callBudget(context, SHARE))),
+  ]);
+  const peers = toPeers(configuration.servers, autopilot, await context.probes());
+  if (!peers.some(({ probe }) => probe?.node.name === active.name)) context.note(unmatched(active, peers));
+  if (autopilot === undefined) return memberFamilies(peers);
+  const last = (await lastProgress?.(context.cluster.name)) ?? {};
+  const judged = peers.map((peer) => judgePeer(peer, autopilot, last, context.clock.now()));
+  return [...memberFamilies(peers), ...healthFamilies(judged, autopilot)];
+}
 
 /** Raft may keep only the lock of another storage (`ha_storage`), so the server is asked: without raft it does not have the path. */
 async function mayHaveRaft(node: VaultNode, { storageType }: SysSealStatus, budget: CallOptions): Promise<boolean> {
@@ -171,8 +184,8 @@ function memberFamilies(peers: readonly Peer[]): readonly Family[] {
   ];
 }
 
-function healthFamilies(peers: readonly Peer[], autopilot: AutopilotState): readonly Family[] {
-  const healthy = peers.filter((peer) => isVoter(peer) && isHealthy(peer)).length;
+function healthFamilies(peers: readonly JudgedPeer[], autopilot: AutopilotState): readonly Family[] {
+  const healthy = peers.filter((peer) => isVoter(peer) && peer.isHealthy).length;
   const leader = peers.find(({ server }) => server.nodeId === autopilot.leader);
   return [
     withValue(healthyVoters, healthy),
@@ -185,11 +198,11 @@ function healthFamilies(peers: readonly Peer[], autopilot: AutopilotState): read
   ];
 }
 
-function peerFamilies(peers: readonly Peer[], leaderIndex: number | undefined): readonly Family[] {
+function peerFamilies(peers: readonly JudgedPeer[], leaderIndex: number | undefined): readonly Family[] {
   return [
     withSamples(
       peerHealthy,
-      perPeer(peers, (peer) => Number(isHealthy(peer))),
+      perPeer(peers, (peer) => Number(peer.isHealthy)),
     ),
     withSamples(
       peerIndexLag,
@@ -214,7 +227,7 @@ function statusOf(peer: Peer): readonly Sample[] {
   return [{ labels: { ...labelsOf(peer), ...said }, value: 1 }];
 }
 
-function perPeer(peers: readonly Peer[], read: (peer: Peer) => number | undefined): readonly Sample[] {
+function perPeer<P extends Peer>(peers: readonly P[], read: (peer: P) => number | undefined): readonly Sample[] {
   return peers.flatMap((peer) => {
     const value = read(peer);
     return value === undefined ? [] : [{ labels: labelsOf(peer), value }];
@@ -230,8 +243,11 @@ function isVoter({ server }: Peer): boolean {
   return server.voter;
 }
 
-function isHealthy({ autopilot, probe }: Peer): boolean {
-  return countsAsHealthy(autopilot?.healthy, probe && isUnsealed(probe.state));
+function judgePeer(peer: Peer, autopilot: AutopilotState, last: Progress["nodes"], at: Timestamp): JudgedPeer {
+  const { server, probe } = peer;
+  const progress = probe && progressAt(last[probe.node.name], probe.leader?.raftAppliedIndex, at);
+  const own = { isUnsealed: probe && isUnsealed(probe.state), progress };
+  return { ...peer, isHealthy: judgeMember(autopilotReport(autopilot, server.nodeId), own, at) === "healthy" };
 }
 
 /** A follower's echo may be younger than the leader's own number; it is not ahead of its leader. */

@@ -33,6 +33,23 @@ describe("vault.raft-peers", () => {
     });
   });
 
+  it("counts a voter that has caught up since autopilot saw it lag", async () => {
+    const fake = createFakeCluster(["active", "standby", "standby"]);
+    Object.assign(fake.node("vault-2"), { healthy: false, silentMs: 0, reportedIndex: 1 });
+    expect(await raftPeers.read(contextOf(fake), {})).toMatchObject({ margin: 1, unhealthy_names: [] });
+  });
+
+  it("does not count a voter that the diagnosis saw stand still", async () => {
+    const fake = createFakeCluster(["active", "standby", "standby"]);
+    const context = contextOf(fake);
+    const stalled = { index: fake.node("vault-2").index, standsSince: context.clock.now() - 60_000 };
+    const services = { ...context.services, lastProgress: async () => ({ "vault-2": stalled }) };
+    expect(await raftPeers.read({ ...context, services }, {})).toMatchObject({
+      margin: 0,
+      unhealthy_names: ["vault-2"],
+    });
+  });
+
   it("changes nothing when no node is given", async () => {
     const answer = await raftPeers.read(contextOf(createFakeCluster(["active", "standby", "standby"])), {});
     expect(answer).toMatchObject({ peer_known: false, peer_id: "", voters_after_removal: 3, healthy_after_removal: 3 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { raft } from "../../../src/exporter/collectors/raft.ts";
+import { createRaftCollector } from "../../../src/exporter/collectors/raft.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import type { VaultNode } from "../../../src/vault/cluster.ts";
 import {
@@ -11,6 +11,8 @@ import {
   type FakeState,
 } from "../fake-cluster.ts";
 import { outcomeOf, samplesOf, scrape } from "../scrape.ts";
+
+const raft = createRaftCollector();
 
 const threeNodes = (third: FakeState) => [
   { name: "vault-0", state: "active" as const },
@@ -258,6 +260,24 @@ sealwatch_raft_peer_status_info{vault_cluster="prod",raft_node_id="id-reader",va
     const cluster = fakeCluster({ nodes: [{ name: "vault-0", state }] });
 
     expect(await outcomeOf(cluster, raft)).toEqual({ samples: "", reason });
+  });
+
+  it("counts a voter that has caught up since autopilot saw it lag", async () => {
+    const lagging = ["vault-1", "vault-2"].map((name) => autopilotServer(name, { healthy: false, lastIndex: 1 }));
+    const autopilot = autopilotState([autopilotServer("vault-0", { status: "leader" }), ...lagging]);
+    const cluster = fakeCluster({ nodes: threeNodes("standby"), autopilot });
+
+    expect(valuesOf(await samplesOf(cluster, raft))).toMatchObject({ margin: 1, autopilot_healthy: 0 });
+  });
+
+  it.each([
+    { name: "does not count a voter that the diagnosis saw stand still", index: 100, margin: 0 },
+    { name: "counts such a voter again as soon as its index has moved", index: 90, margin: 1 },
+  ])("$name", async ({ index, margin }) => {
+    const collector = createRaftCollector(async () => ({ "vault-2": { index, standsSince: -60_000 } }));
+    const cluster = fakeCluster({ nodes: threeNodes("standby") });
+
+    expect(valuesOf(await samplesOf(cluster, collector))).toMatchObject({ margin });
   });
 
   it("asks the active node alone with its token", async () => {

@@ -1,6 +1,6 @@
 import { checks } from "../../../actions/registry.ts";
 import type { Action, Check } from "../../../actions/action.ts";
-import type { ActionServices, LookAtCluster, PastRun } from "../../../actions/services.ts";
+import type { ActionServices, PastRun } from "../../../actions/services.ts";
 import type { Clock, Timers } from "../../../lib/clock.ts";
 import { wait } from "../../../lib/wait.ts";
 import { createLookAtCluster } from "../../../app/look-at-cluster.ts";
@@ -85,7 +85,7 @@ export function createInstance({ stage, rehearsed, number }: InstanceOptions): I
     services: {
       ...servicesOf(stage, setting),
       ...bodyOf(stage, timers, life),
-      diagnose: diagnoseAt(stage.time.clock),
+      ...diagnosisAt(stage.time.clock),
     },
     checks: new Map([...checks].map(([key, check]) => [key, countedCheck(check, life)])),
     actions: new Map([...actions].map(([key, action]) => [key, countedAction(action, life)])),
@@ -102,11 +102,9 @@ export function createInstance({ stage, rehearsed, number }: InstanceOptions): I
 }
 
 /** The simulated clusters have no backups. */
-function diagnoseAt(clock: Clock): LookAtCluster {
-  return createLookAtCluster(
-    withBackups(createDiagnosis(), () => []),
-    clock,
-  );
+function diagnosisAt(clock: Clock): Pick<ActionServices, "diagnose" | "lastProgress"> {
+  const diagnosis = withBackups(createDiagnosis(), () => []);
+  return { diagnose: createLookAtCluster(diagnosis, clock), lastProgress: diagnosis.lastProgress };
 }
 
 const HEALTH = {
