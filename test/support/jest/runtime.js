@@ -11,7 +11,9 @@ const TESTS = new URL("../../", import.meta.url).href;
 const GLOBALS = "jest:globals";
 /** So many times as many random cases as the tests ask for: to find what fails rarely. */
 const TIMES = Number(process.env["SEALWATCH_RANDOM_TIMES"] ?? 1);
-const MANY_CASES = "many-cases:fast-check";
+/** The same cases in every run, so that a commit that passed passes again; new ones only in a search for what fails rarely. */
+const SEED = Number(process.env["SEALWATCH_SEED"] ?? (TIMES > 1 ? Date.now() : 1));
+const SEEDED = "seeded:fast-check";
 const require = createRequire(import.meta.url);
 let files = 0;
 
@@ -19,13 +21,13 @@ registerHooks({
   resolve(specifier, context, next) {
     const file = context.parentURL?.startsWith(TESTS) ? new URL(context.parentURL).search : "";
     if (file === "") return next(specifier, context);
-    if (specifier === "fast-check" && TIMES > 1) return { url: MANY_CASES, shortCircuit: true };
+    if (specifier === "fast-check") return { url: SEEDED, shortCircuit: true };
     if (specifier === "@jest/globals") return { url: GLOBALS + file, shortCircuit: true };
     const found = next(specifier, context);
     return found.url.startsWith(TESTS) && !found.url.includes("?") ? { ...found, url: found.url + file } : found;
   },
   load(url, context, next) {
-    if (url === MANY_CASES) return { format: "module", source: manyCases(), shortCircuit: true };
+    if (url === SEEDED) return { format: "module", source: seeded(), shortCircuit: true };
     if (!url.startsWith(GLOBALS)) return next(url, context);
     const names = "afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest, test";
     return { format: "module", source: `export const { ${names} } = globalThis;`, shortCircuit: true };
@@ -67,12 +69,13 @@ export default class NodeRuntime extends Runtime {
   }
 }
 
-function manyCases() {
+function seeded() {
   return `
     import fc from ${JSON.stringify(import.meta.resolve("fast-check"))};
     export * from ${JSON.stringify(import.meta.resolve("fast-check"))};
+    fc.configureGlobal({ seed: ${SEED} });
     export const assert = (property, options) =>
-      fc.assert(property, { endOnFailure: true, ...options, numRuns: (options?.numRuns ?? 100) * ${TIMES} });
+      fc.assert(property, { endOnFailure: ${TIMES > 1}, ...options, numRuns: (options?.numRuns ?? 100) * ${TIMES} });
     export default { ...fc, assert };
   `;
 }
