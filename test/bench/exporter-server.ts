@@ -10,8 +10,8 @@ import { changingPages } from "./native-pages.ts";
 
 const ACTIVE = 1;
 
-/** Both sides of a round are told the same page; the next round finds other values on it. */
-const READS_OF_A_PAGE = 2;
+/** The three sides of a round are told the same page; the next round finds other values on it. */
+const READS_OF_A_PAGE = 3;
 
 const pages = changingPages(Number(process.argv[2]));
 const names = pages.map((_page, index) => `vault-${index}`);

@@ -1,7 +1,8 @@
 /*
  * Scrapes `/metrics` of a running `sealwatch serve` with five nodes, the usual collectors and all of the nodes' own metrics merged, beside bare undici
  * requests for the very same answers, all at once. Nodes, program and client are processes of their own; the two sides take turns, so that a busy
- * machine slows both. Processor time is that of the program and that of the bare client.
+ * machine slows both. A relay that passes the same bytes on unread shows what the second way over the network costs by itself.
+ * Processor time is that of the program and that of the bare client.
  */
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
@@ -40,6 +41,12 @@ async function startNodes(pageBytes: number): Promise<{ readonly child: ChildPro
   child.stderr.pipe(process.stderr);
   const said = await createInterface({ input: child.stdout })[Symbol.asyncIterator]().next();
   return { child, addresses: JSON.parse(String(said.value)) as string[] };
+}
+
+async function startRelay(asked: readonly Asked[]) {
+  const child = spawn(process.execPath, [fileOf("exporter-relay.ts"), ...asked.map(({ url }) => url)]);
+  const [url] = (await once(createInterface({ input: child.stdout }), "line")) as [string];
+  return { child, ask: async () => await get({ url, token: false }) };
 }
 
 async function freePort(): Promise<number> {
@@ -97,7 +104,8 @@ async function compare(directory: string, pageBytes: number): Promise<void> {
   const asked = JSON.parse((await get(requests)).toString()) as readonly Asked[];
   const bare = async (): Promise<unknown> => await Promise.all(asked.map(get));
   const scrape = async (): Promise<unknown> => await get(program.page);
-  const [floor, ours]: [number[], number[]] = [[], []];
+  const relay = await startRelay(asked);
+  const [floor, ours, relayed]: [number[], number[], number[]] = [[], [], []];
   const spent = { floor: 0, ours: 0 };
   for (let round = -WARM_UP; round < ROUNDS; round++) {
     if (round === 0) spent.ours = -(await processorMs(program.child));
@@ -105,7 +113,9 @@ async function compare(directory: string, pageBytes: number): Promise<void> {
     const one = await timed(bare);
     const { user, system } = process.cpuUsage(before);
     const other = await timed(scrape);
+    const third = await timed(relay.ask);
     if (round < 0) continue;
+    relayed.push(third);
     floor.push(one);
     ours.push(other);
     spent.floor += (user + system) / 1000;
@@ -116,10 +126,11 @@ async function compare(directory: string, pageBytes: number): Promise<void> {
   const what = `/metrics, 5 nodes, ${pageBytes / 1000} kB of their own each`;
   const sides = (part: number) => ({ unit: "ms", ours: percentile(ours, part), floor: percentile(floor, part) });
   tell({ what: `${what}: p50`, ...sides(0.5), target: { atMost: 1.3 } });
+  tell({ what: `${what}: p50 of the relay`, ...sides(0.5), ours: percentile(relayed, 0.5) });
   tell({ what: `${what}: p99`, ...sides(0.99), target: { atMost: 2 } });
   tell({ what: `${what}: processor`, unit: "ms", ours: spent.ours / ROUNDS, floor: spent.floor / ROUNDS });
   process.stdout.write(`${asked.length} requests a scrape; the program has ${rssMb.toFixed(0)} MB RSS\n`);
-  for (const child of [program.child, nodes.child]) {
+  for (const child of [program.child, relay.child, nodes.child]) {
     const ended = once(child, "exit");
     child.kill("SIGTERM");
     await ended;
