@@ -6,9 +6,9 @@ import { requireBinary } from "./binaries.ts";
 /** A process whose disk is worse than before, until it is mended. */
 export type SlowDisk = AsyncDisposable & { readonly mend: () => Promise<void> };
 
-/** Makes the disk of a process slow, as a worn or busy one is: every fdatasync takes longer. */
-export function slowDownDisk(pid: number, milliseconds: number): SlowDisk {
-  const child = spawn(requireBinary("strace"), delaying(pid, milliseconds), { stdio: "ignore" });
+/** Makes the disk of a process slow, as a worn or busy one is: every write to these files takes longer, or without them every fdatasync. */
+export function slowDownDisk(pid: number, milliseconds: number, files: readonly string[] = []): SlowDisk {
+  const child = spawn(requireBinary("strace"), delaying(pid, milliseconds, files), { stdio: "ignore" });
   const ended = once(child, "exit");
   const mend = async (): Promise<void> => {
     child.kill("SIGTERM");

@@ -26,7 +26,7 @@ const LONGEST_MS = 900_000;
 /** Makes each trouble in a cluster of its own, as a test. */
 export function playTroubles(product: ServerProduct, troubles: readonly Trouble[], { tls = false } = {}): void {
   const played = troubles.filter(({ only = product }) => only === product);
-  it.each(played.map((trouble) => [`${trouble.report}: ${trouble.title}`, trouble] as const))(
+  it.each(played.map((trouble) => [[trouble.report ?? [], trouble.title].flat().join(": "), trouble] as const))(
     "%s",
     async (_, trouble) => {
       const { extraConfig = "", rules = "impatient" } = trouble;
@@ -37,7 +37,7 @@ export function playTroubles(product: ServerProduct, troubles: readonly Trouble[
       world.hold(await startApplication(world.cluster));
       await play(world, trouble);
     },
-    LONGEST_MS,
+    LONGEST_MS + Math.max(0, ...played.map(({ problem }) => problemOf(problem).settlesMs)),
   );
 }
 
@@ -71,7 +71,8 @@ async function play(world: TroubledWorld, trouble: Trouble): Promise<void> {
   }
   const { alertname: alert = "", runbook = "" } = labels;
   const told = { problem: problem.name, says: sentence, alert, runbook, seconds };
-  if (RECORDS) await recordTrouble({ report, trouble: title, product: world.cluster.product, ...told });
+  if (RECORDS && report !== undefined)
+    await recordTrouble({ report, trouble: title, product: world.cluster.product, ...told });
 }
 
 const ONE_LEADER = "sealwatch_cluster_active_nodes == 1";

@@ -6,7 +6,8 @@ import type { Rules, TroubledWorld } from "./troubled-world.ts";
 
 /** Trouble is what happened to people, made again on a real cluster. */
 export type Trouble = {
-  readonly report: ReportName;
+  /** Absent for one that no report tells of: it is not recorded. */
+  readonly report?: ReportName;
   /** What happened, as a sentence. */
   readonly title: string;
   /** The only product on which it is made; default: both. */

@@ -1,0 +1,37 @@
+import { expect, it } from "@jest/globals";
+import type { FactReads } from "../../../src/diagnosis/fact.ts";
+import { auditing, type Auditing } from "../../../src/diagnosis/facts/auditing.ts";
+import { FailureError } from "../../../src/lib/failure.ts";
+
+/** Looks at a leader whose audited read takes so long, and waits 4 s for it. */
+async function answerAfter(tookMs: number, before?: Omit<Auditing, "leader">) {
+  let now = 0;
+  const read = async (_: unknown, { timeoutMs }: { timeoutMs: number }) => {
+    now += Math.min(tookMs, timeoutMs);
+    if (tookMs > timeoutMs) throw new FailureError({ reason: "timeout", retryable: true, message: "no answer" });
+  };
+  const reads = {
+    timeoutMs: 10_000,
+    look: { at: 0 },
+    clock: { now: () => now },
+    active: async () => ({ name: "vault-0", read }),
+    slowly: () => undefined,
+  } as unknown as FactReads;
+  return (await auditing.read(reads, before && { at: 0, value: { leader: "vault-0", ...before } })).answer;
+}
+
+it.each([
+  [999, "answered"],
+  [1000, "slow"],
+  [5000, "waits"],
+])("calls a read of %d ms %s", async (tookMs, answer) => {
+  expect(await answerAfter(tookMs)).toBe(answer);
+});
+
+it("goes on calling reads slow when one takes a little longer than it waits", async () => {
+  expect(await answerAfter(5000, { answer: "slow", tookMs: 3000 })).toBe("slow");
+});
+
+it("no longer does when one takes far longer than they did", async () => {
+  expect(await answerAfter(20_000, { answer: "slow", tookMs: 1200 })).toBe("waits");
+});
