@@ -9,6 +9,7 @@ import { startOwnedProcess, type OwnedProcess } from "../../src/sandbox/openbao/
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { requireBinary } from "./binaries.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
+import { portsOfWorker } from "./ports.ts";
 
 /** A real kube-apiserver with RBAC on a real etcd, without anything that would run pods: they are what the administrator says. */
 export type KubernetesApi = AsyncDisposable & {
@@ -36,7 +37,7 @@ const Kubeconfig = z.object({ users: z.tuple([z.object({ user: z.object({ token:
 export async function startKubernetesApi(): Promise<KubernetesApi> {
   await using stack = new AsyncDisposableStack();
   const { path: directory } = stack.use(await temporaryDirectory());
-  const [clientPort = 0, peerPort = 0, apiPort = 0] = await findFreePorts(3);
+  const [clientPort = 0, peerPort = 0, apiPort = 0] = await findFreePorts(3, portsOfWorker());
   const etcd = await startEtcd(directory, clientPort, peerPort);
   stack.defer(async () => await etcd.kill());
   const address = `https://127.0.0.1:${apiPort}`;

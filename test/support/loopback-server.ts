@@ -3,6 +3,7 @@ import { findFreePorts, isFreePort } from "../../src/sandbox/openbao/free-ports.
 import { startOwnedProcess } from "../../src/sandbox/openbao/owned-process.ts";
 import type { OwnedProcess } from "../../src/sandbox/openbao/owned-process.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { portsOfWorker } from "./ports.ts";
 
 /** A server program that serves HTTP on one port. */
 export type LoopbackOptions = {
@@ -22,7 +23,7 @@ const ATTEMPTS = 3;
 /** Starts a server on a free port of 127.0.0.1 and waits until it is ready; tries another port when that one was taken. */
 export async function startLoopbackServer(options: LoopbackOptions): Promise<LoopbackServer> {
   for (let attempt = 1; ; attempt++) {
-    const [port = 0] = await findFreePorts(1);
+    const [port = 0] = await findFreePorts(1, portsOfWorker());
     try {
       return await start(options, port);
     } catch (error) {

@@ -1,7 +1,7 @@
 import { startOpenBao } from "../../src/sandbox/openbao/start-openbao.ts";
 import type { OpenBaoCluster, OpenBaoOptions, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
-import type { PortRange } from "../../src/sandbox/openbao/free-ports.ts";
 import { requireBinary } from "./binaries.ts";
+import { portsOfWorker } from "./ports.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 /** Options of a test's cluster: the program and the directory are found for it. */
@@ -30,11 +30,4 @@ export async function openBaoForTest(options: TestClusterOptions): Promise<OpenB
     await directory[Symbol.asyncDispose]();
     throw error;
   }
-}
-
-/** Jest runs files beside each other, each worker in a process of its own: none looks for ports where another does. */
-export function portsOfWorker(): PortRange {
-  const worker = Number(process.env["JEST_WORKER_ID"] ?? "1");
-  const from = 12_000 + ((worker - 1) % 8) * 2500;
-  return { from, to: from + 2500 };
 }

@@ -11,6 +11,7 @@ import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { requireBinary } from "./binaries.ts";
 import { isRunning } from "./is-running.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
+import { portsOfWorker } from "./ports.ts";
 
 /** How a throw-away server is started. */
 export type PostgresqlOptions = {
@@ -80,7 +81,7 @@ async function prepare(directory: string, options: PostgresqlOptions) {
   // What is on PATH may be a link to where all programs are.
   const binaries = dirname(await realpath(requireBinary("postgresql")));
   await run(join(binaries, program), [...args], { ...as, cwd: directory, env });
-  const [port = 0] = await findFreePorts(1);
+  const [port = 0] = await findFreePorts(1, portsOfWorker());
   const certificate = tls ? await makeCertificate(directory, as) : undefined;
   const fast = durable ? {} : FAST;
   const network = { listen_addresses: "127.0.0.1", unix_socket_directories: "", port: String(port) };

@@ -7,7 +7,7 @@ import { configFile, createServerNode } from "../../src/sandbox/openbao/server-n
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
 import { requireBinary } from "../support/binaries.ts";
-import { portsOfWorker } from "../support/openbao.ts";
+import { portsOfWorker } from "../support/ports.ts";
 import { describeWith } from "../support/real.ts";
 import { editConfig, joinAnew, restart, waitForVoters, write } from "./operator.ts";
 import { playTroubles } from "./play.ts";

@@ -12,13 +12,19 @@ export type PortRange = { readonly from: number; readonly to: number };
 const USUAL: PortRange = { from: 10_000, to: 12_000 };
 const ATTEMPTS = 200;
 
+/** The ports that were given out last. One may be free and yet not to be had: a node listens on its cluster port only while it is unsealed. */
+const recent: number[] = [];
+const REMEMBERED = 200;
+
 /** Finds `count` different TCP ports of a range of 127.0.0.1 on which nothing listens now. */
 export async function findFreePorts(count: number, { from, to } = USUAL): Promise<number[]> {
   const found = new Set<number>();
   for (let attempt = 0; found.size < count; attempt++) {
     if (attempt >= ATTEMPTS + count) throw noPorts(count);
     const port = randomInt(from, to);
-    if (!found.has(port) && (await isFreePort(port))) found.add(port);
+    if (recent.includes(port)) continue;
+    if (recent.push(port) > REMEMBERED) recent.shift();
+    if (await isFreePort(port)) found.add(port);
   }
   return [...found];
 }

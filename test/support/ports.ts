@@ -1,0 +1,8 @@
+import type { PortRange } from "../../src/sandbox/openbao/free-ports.ts";
+
+/** Jest runs files beside each other, each worker in a process of its own: none looks for ports where another does. */
+export function portsOfWorker(): PortRange {
+  const worker = Number(process.env["JEST_WORKER_ID"] ?? "1");
+  const from = 12_000 + ((worker - 1) % 8) * 2500;
+  return { from, to: from + 2500 };
+}
