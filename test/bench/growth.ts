@@ -64,7 +64,7 @@ async function filledStore(runs: number, name: string): Promise<string> {
     await store.runs.append(`R${run}`, 0, [said("x".repeat(8000))], summary());
     await store.messages.put({ key: `run:R${run}/card`, channel: "C1", ts: "1.1", digest: "d" });
   }
-  await store.close();
+  store.close();
   return path;
 }
 
@@ -97,7 +97,7 @@ await compare("values sought in 50 000 lines of an audit log", [1, 1000, FLAT], 
 
 await compare("runs in a store that is opened", [300, 10_000, FLAT], async (runs) => {
   const path = await filledStore(runs, "open");
-  return async () => await openSqliteStore({ path }).close();
+  return () => openSqliteStore({ path }).close();
 });
 
 await compare("runs in a store, for 1 000 lists of one run's messages", [300, 10_000, FLAT], async (runs) => {

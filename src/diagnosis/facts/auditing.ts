@@ -18,8 +18,6 @@ export type Auditing = {
    * - `refused`: no device could write the request.
    */
   readonly answer: "answered" | "slow" | "waits" | "late" | "never" | "refused";
-  /** How long the read took; absent while it waits. */
-  readonly tookMs?: number;
 };
 
 const SHARE = 0.4;
@@ -39,21 +37,15 @@ export const auditing = defineFact<Auditing>({
     const { cluster, clock, slowly } = reads;
     const active = await reads.active();
     const { name: leader } = active;
-    const budget = callBudget(reads, SHARE);
-    const ended = await readAudited(active, clock, budget);
-    if (ended.failure?.reason !== "timeout") return { leader, answer: answerOf(ended), tookMs: ended.ms };
+    const ended = await readAudited(active, clock, callBudget(reads, SHARE));
+    if (ended.failure?.reason !== "timeout") return { leader, answer: answerOf(ended) };
     const told = slowly("audited read", async (call) => await readAudited(cluster.node(leader), clock, call));
-    if (told !== undefined && "value" in told) return { leader, answer: answerOf(told.value), tookMs: told.value.ms };
+    if (told !== undefined && "value" in told) return { leader, answer: answerOf(told.value) };
     // A terminal does not live to see its read end, and says what the server's came to.
     const isRecent = before?.value.leader === leader && reads.look.at - before.at < RECENT_MS;
-    return isRecent && explainsTimeout(before.value, budget.timeoutMs) ? before.value : { leader, answer: "waits" };
+    return isRecent && before.value.answer !== "answered" ? before.value : { leader, answer: "waits" };
   },
 });
-
-/** Slow reads differ much from one to the next, so only a far longer wait is news. */
-function explainsTimeout({ answer, tookMs = 0 }: Auditing, timeoutMs: number): boolean {
-  return answer === "slow" ? 3 * tookMs >= timeoutMs : answer !== "answered";
-}
 
 /** Whether the read waits as it does for a device that takes nothing. */
 export function isBlocked({ answer }: Auditing): boolean {

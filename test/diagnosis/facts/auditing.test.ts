@@ -3,7 +3,7 @@ import type { FactReads } from "../../../src/diagnosis/fact.ts";
 import { auditing, type Auditing } from "../../../src/diagnosis/facts/auditing.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 
-/** Looks at a leader whose audited read takes so long, and waits 4 s for it. */
+/** Looks at a leader whose audited read takes so long, and waits 3 s for it. */
 async function answerAfter(tookMs: number, before?: Omit<Auditing, "leader">) {
   let now = 0;
   const read = async (_: unknown, { timeoutMs }: { timeoutMs: number }) => {
@@ -28,10 +28,7 @@ it.each([
   expect(await answerAfter(tookMs)).toBe(answer);
 });
 
-it("goes on calling reads slow when one takes a little longer than it waits", async () => {
-  expect(await answerAfter(5000, { answer: "slow", tookMs: 3000 })).toBe("slow");
-});
-
-it("no longer does when one takes far longer than they did", async () => {
-  expect(await answerAfter(20_000, { answer: "slow", tookMs: 1200 })).toBe("waits");
+it("goes on calling reads slow until the one that outlasts this look has ended", async () => {
+  expect(await answerAfter(5000, { answer: "slow" })).toBe("slow");
+  expect(await answerAfter(5000, { answer: "answered" })).toBe("waits");
 });
