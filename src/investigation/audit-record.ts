@@ -15,8 +15,11 @@ export type AuditRecord = {
   readonly requestId: string;
   readonly at: Timestamp;
   readonly actor: NamedToken;
-  /** The token that asked, as the device writes it: only for comparing, a raw log has it in plain text. */
-  readonly clientToken: string;
+  /**
+   * The token that asked, as the device writes it: only for comparing, a raw log has it in plain text. HashiCorp's Vault writes two forms: the
+   * one that people hold (`hvs.CAES…`), and the one inside it.
+   */
+  readonly clientTokens: readonly string[];
   readonly operation: string;
   readonly path: string;
   /** `secret/`; the first part of the path where the log does not say. */
@@ -25,6 +28,8 @@ export type AuditRecord = {
   readonly failed: boolean;
   /** The token that the answer gave away: a login's, or a child's. */
   readonly issued: NamedToken | undefined;
+  /** That token itself, only for comparing; empty when there is none. */
+  readonly issuedToken: string;
 };
 
 /** Names are for people; nobody reads longer ones, and they are held. */
@@ -49,7 +54,12 @@ type Line = {
   } | null;
   readonly error?: unknown;
 };
-type Auth = { readonly accessor?: unknown; readonly display_name?: unknown; readonly entity_id?: unknown };
+type Auth = {
+  readonly client_token?: unknown;
+  readonly accessor?: unknown;
+  readonly display_name?: unknown;
+  readonly entity_id?: unknown;
+};
 
 /**
  * Reads one line; undefined for what is no record of an audit log. A line that was cut off in its answer (lists of leases are long) still tells
@@ -66,12 +76,13 @@ export function parseAuditRecord(text: string): AuditRecord | undefined {
     requestId: id,
     at,
     actor: actorOf(line),
-    clientToken: short(line.request?.client_token),
+    clientTokens: clientTokensOf(line),
     operation: short(operation),
     path,
     mount: mountOf(line, path),
     failed: typeof line.error === "string" && line.error !== "",
     issued: issuedBy(line),
+    issuedToken: short(line.response?.auth?.client_token),
   };
 }
 
@@ -114,6 +125,11 @@ function actorOf({ type, auth, request, response }: Line): NamedToken {
   if (asked !== "") return told.accessor === asked ? told : { accessor: asked, displayName: "", entityId: "" };
   const login = type === "response" && response?.auth !== undefined && response.auth !== null;
   return login ? NOBODY : told;
+}
+
+function clientTokensOf({ auth, request, response }: Line): readonly string[] {
+  const held = auth?.client_token === response?.auth?.client_token ? "" : short(auth?.client_token);
+  return [short(request?.client_token), held].filter((token) => token !== "");
 }
 
 const NOBODY: NamedToken = { accessor: "", displayName: "", entityId: "" };

@@ -34,11 +34,11 @@ export function createRecordMatcher(filter: RecordFilter): MatchRecord {
   const mentions = values === undefined ? () => true : createMentionFinder(values);
   return (record, text) => {
     if (!fitsRequest(filter, record)) return undefined;
-    const { actor, clientToken, issued } = record;
+    const { actor, clientTokens, issued, issuedToken } = record;
     if (!mentions(text, actor)) return undefined;
     if (!wantsSomebody(filter)) return "mention";
-    if (isWanted(filter, actor, clientToken)) return "actor";
-    if (issued !== undefined && isWanted(filter, issued, "")) return "issued";
+    if (isWanted(filter, actor, clientTokens)) return "actor";
+    if (issued !== undefined && isWanted(filter, issued, [issuedToken])) return "issued";
     return values !== undefined && isNamed(filter, actor) ? "mention" : undefined;
   };
 }
@@ -63,11 +63,11 @@ function wantsSomebody({ entities, displayNames, accessors, values }: RecordFilt
   return [entities, displayNames, accessors, values].some((wanted) => wanted !== undefined);
 }
 
-function isWanted(filter: RecordFilter, token: NamedToken, clientToken: string): boolean {
+function isWanted(filter: RecordFilter, token: NamedToken, forms: readonly string[]): boolean {
   const { values } = filter;
   const isLookedFor = (value: string): boolean =>
     values?.hashes.has(value) === true || values?.plain.has(value) === true;
-  return isNamed(filter, token) && (values === undefined || isLookedFor(token.accessor) || isLookedFor(clientToken));
+  return isNamed(filter, token) && (values === undefined || isLookedFor(token.accessor) || forms.some(isLookedFor));
 }
 
 function isNamed({ entities, displayNames, accessors }: RecordFilter, token: NamedToken): boolean {

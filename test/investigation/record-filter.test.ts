@@ -14,7 +14,15 @@ function recordOf(given: Partial<AuditRecord>): AuditRecord {
     path: "secret/app",
     mount: "secret/",
   } as const;
-  return { ...asked, actor: tokenOf(""), clientToken: "", failed: false, issued: undefined, ...given };
+  return {
+    ...asked,
+    actor: tokenOf(""),
+    clientTokens: [],
+    issuedToken: "",
+    failed: false,
+    issued: undefined,
+    ...given,
+  };
 }
 
 const hash = (digits: string): string => `hmac-sha256:${digits.padStart(64, "0")}`;
@@ -74,7 +82,7 @@ describe("a search for values", () => {
     const seen = new Set<Match | undefined>();
     fc.assert(
       fc.property(given, ({ words, accessor, clientToken, issued, hashes: wanted, plain }) => {
-        const record = recordOf({ actor: tokenOf(accessor), clientToken, issued });
+        const record = recordOf({ actor: tokenOf(accessor), clientTokens: [clientToken], issued });
         const line = words.join("");
         const match = createRecordMatcher({ values: { plain: new Set(plain), hashes: new Set(wanted) } });
         const found = match(record, line);
@@ -90,12 +98,12 @@ describe("a search for values", () => {
 type Wanted = { readonly plain: readonly string[]; readonly hashes: readonly string[] };
 
 function plainWay(
-  { actor, clientToken, issued }: AuditRecord,
+  { actor, clientTokens, issued }: AuditRecord,
   line: string,
   { plain, hashes }: Wanted,
 ): Match | undefined {
   const known = [...plain, ...hashes];
   if (!hashes.some((each) => line.includes(each)) && !plain.includes(actor.accessor)) return undefined;
-  if (known.includes(actor.accessor) || known.includes(clientToken)) return "actor";
+  if (known.includes(actor.accessor) || clientTokens.some((token) => known.includes(token))) return "actor";
   return issued !== undefined && (known.includes(issued.accessor) || known.includes("")) ? "issued" : "mention";
 }

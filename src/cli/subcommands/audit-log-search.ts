@@ -125,7 +125,11 @@ async function writeList(world: SearchWorld, listing: Listing): Promise<number> 
     io.err("the token that asked is one of them and was left out");
   if (living > MOST_REVOKED)
     io.err(`vault.revoke-list takes at most ${MOST_REVOKED} tokens: narrow the search, or revoke by prefix`);
-  return EXIT.fine;
+  if (found.requests === 0 || found.actors.some((actor) => actor.wanted)) return EXIT.fine;
+  io.err(
+    "the list is empty: the records only mention what was looked for; choose a token above with --accessor, and list again under another name",
+  );
+  return EXIT.failed;
 }
 
 function print(io: Io, found: Found, json: boolean): void {
