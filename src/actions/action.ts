@@ -31,6 +31,8 @@ export type Check = {
   readonly output: z.ZodObject;
   /** What the token for reading must permit. Empty when it works without a token: then it works while the cluster is sealed. */
   readonly policy: readonly PolicyRule[];
+  /** How long it may take, in milliseconds; default 10 s. */
+  readonly readWithinMs?: number;
   readonly read: (context: ActionContext, input: Values) => Promise<Values>;
 };
 
@@ -77,6 +79,8 @@ export type Action = {
   readonly perform: (context: ActionContext, input: Values) => Promise<Values>;
   /** Reads only. Says whether the effect is there. */
   readonly probe: (context: ActionContext, input: Values, attempt: ProbedAttempt) => Promise<Probe>;
+  /** How long reading the preconditions may take, in milliseconds; default 10 s. */
+  readonly readWithinMs?: number;
   /** How long after a good answer the effect may take to be seen, in milliseconds. */
   readonly verifyWithinMs: number;
   /** How long the call itself may take, in milliseconds; it is also the life of its token. */

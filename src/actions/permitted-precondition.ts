@@ -4,6 +4,7 @@ import { renderPolicyRule } from "../lib/vault-policy.ts";
 import type { VaultNode } from "../vault/cluster.ts";
 import type { ActionContext, Precondition } from "./action.ts";
 import { nodeRead } from "./node-read.ts";
+import { unlessFailed } from "./unless-failed.ts";
 
 /** What the token for actions must be permitted so that it may ask what it is permitted; Vault's `default` policy has it. */
 export const PERMITTED_POLICY = {
@@ -28,6 +29,21 @@ export async function readPermittedPrecondition(
   if (active === undefined) return fact(false, "no leader", NO_LEADER);
   if (operator.kind === "static") return await judgeConfigured(context, active, calls);
   return fact(true, "minted at approval", operator.describe(action));
+}
+
+/** The same for a call that must get past a blocked audit device, which holds this question up as well: then only the call will tell. */
+export async function readPermittedIfAnswered(
+  ...given: Parameters<typeof readPermittedPrecondition>
+): Promise<Precondition> {
+  const told = await unlessFailed(given[0], async () => await readPermittedPrecondition(...given), ["timeout"]);
+  return (
+    told ??
+    fact(
+      true,
+      "unchecked",
+      "it is not known whether the token for actions may do it: the leader did not say within 2 s",
+    )
+  );
 }
 
 const NO_LEADER =

@@ -229,7 +229,7 @@ class DriverState {
     const { checks, actions, clock, timers, holder, locks, services } = this.#deps;
     // Apart from `abort`, which says that nobody wants the answer: a read that was too slow is an answer, and is paused after.
     const late = new AbortController();
-    const cancel = timers.after(timeLimit(effect, actions), () => late.abort());
+    const cancel = timers.after(timeLimit(effect, checks, actions), () => late.abort());
     const signal = AbortSignal.any([abort.signal, late.signal]);
     const mayLeave = async (): Promise<void> => await lookBeforeCall(effect, run.id, this.#deps);
     const context = {

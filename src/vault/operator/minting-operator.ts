@@ -34,8 +34,11 @@ export type MintingOptions = {
   readonly logger?: Logger;
 };
 
-/** Choosing a node, the login and the token; nothing was called yet, so a slow cluster is let be soon. */
-const OPEN_MS = 10_000;
+/**
+ * Choosing a node, the login and the token get a third of the call's time, within these bounds. So a call that is meant to get past a blocked
+ * audit device gets its token too, which then takes 40 s.
+ */
+const OPEN_MS = { least: 10_000, most: 120_000 };
 
 /**
  * Creates the operator that mints: for each approved call a login, and from it a token with the action's policy alone, for the call's time, not
@@ -54,6 +57,10 @@ export function createMintingOperator(options: MintingOptions): Operator {
     },
     open: async (call, limits) => await new Minting(options, call).open(limits),
   };
+}
+
+function timeToOpen({ ttlMs }: OperatorCall): number {
+  return Math.min(OPEN_MS.most, Math.max(OPEN_MS.least, Math.ceil(ttlMs / 3)));
 }
 
 function mountOf({ auth }: OperatorConfig): string {
@@ -80,10 +87,13 @@ class Minting {
     this.#logger = options.logger ?? silentLogger;
   }
 
-  async open({ timeoutMs = OPEN_MS, signal }: CallOptions): Promise<OperatorSession> {
+  async open({ timeoutMs = timeToOpen(this.#call), signal }: CallOptions): Promise<OperatorSession> {
     const late = AbortSignal.timeout(timeoutMs);
-    // Each call has the transport's own time-out besides: a frozen node must leave time for another.
-    const limits = { signal: signal === undefined ? late : AbortSignal.any([signal, late]) };
+    // The login must leave time for the token.
+    const limits = {
+      signal: signal === undefined ? late : AbortSignal.any([signal, late]),
+      timeoutMs: Math.ceil(timeoutMs / 2),
+    };
     const { transport, login } = await this.#logIn(limits);
     const minted = await this.#mint(transport, login, limits);
     const { cluster, transports } = this.#options;
@@ -94,10 +104,10 @@ class Minting {
     };
   }
 
-  async #logIn(limits: CallOptions): Promise<{ readonly transport: VaultTransport; readonly login: Login }> {
+  async #logIn(limits: Required<CallOptions>): Promise<{ readonly transport: VaultTransport; readonly login: Login }> {
     const { name, config, clock, readSecret } = this.#options;
     try {
-      const transport = await this.#choose(limits);
+      const transport = await this.#choose({ signal: limits.signal });
       const login = await logIn(transport, { auth: config.auth, namespace: this.#namespace, readSecret }, limits);
       this.#diesAt = login.ttlMs === 0 ? Infinity : clock.now() + login.ttlMs;
       return { transport, login };
