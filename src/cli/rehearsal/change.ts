@@ -50,11 +50,16 @@ export const Change = z
       .describe("What key holders are in the middle of making."),
     kms: z.enum(["up", "down"]).optional().describe("The key service, and with it auto-unseal."),
     audit: z
-      .enum(["works", "slow", "blocks", "fails"])
+      .enum(["works", "slow", "blocks", "one blocks", "fails"])
       .optional()
       .describe(
-        "The audit devices of the node that leads: what is audited takes 1.5 s, hangs, or is answered with 500; on OpenBao its standbys answer from their own.",
+        "The audit devices of the node that leads: what is audited takes 1.5 s (slow), hangs (blocks), or is answered with 500 (fails); on OpenBao its standbys answer from their own. With `one blocks` HashiCorp's Vault answers after 20 s, until file-b/ is disabled.",
       ),
+    auditMode: z
+      .string()
+      .regex(/^0[0-7]{3}$/u, 'a mode in quotes, like "0600"')
+      .optional()
+      .describe("The `mode` of the audit files."),
     leases: z.array(z.string().min(1)).optional().describe("Leases that there are from now on, by their ids."),
     irrevocable: z.int().min(0).optional().describe("So many leases could not be revoked, and never will be."),
     lock: z.enum(["taken", "free"]).optional().describe("Another run takes the cluster for itself, or gives it back."),

@@ -12,6 +12,9 @@ export function metricsPage(state: ClusterState, node: NodeState, now: Timestamp
     gauge("go_goroutines", 580, "Number of goroutines that currently exist."),
     gauge("process_resident_memory_bytes", 1.2e8, "Resident memory size in bytes."),
     counter("vault_audit_log_request_failure", state.system.auditFailures),
+    ...[...state.system.auditWrites].map(([path, count]) =>
+      summary({ name: `vault_audit_${path.replaceAll(/[-/]/gu, "_")}_log_request`, count, sum: count / 10 }),
+    ),
     gauge(`vault_core_active{${cluster}}`, Number(active)),
     gauge(`vault_core_in_flight_requests{${cluster}}`, 0),
     gauge(`vault_core_unsealed{${cluster}}`, Number(!node.sealed)),

@@ -37,7 +37,7 @@ function auditAnswer({ state }: RouteContext): SimulatedAnswer {
   const device = (path: string) => ({
     description: "",
     local: false,
-    options: { file_path: `audit-${path.replace("/", "")}.log` },
+    options: { file_path: `audit-${path.replace("/", "")}.log`, mode: state.system.auditMode },
     path,
     type: "file",
   });

@@ -31,6 +31,10 @@ export type SystemState = {
   authMethods: readonly string[];
   /** Requests that no audit device wrote down. */
   auditFailures: number;
+  /** The option `mode` of the devices, where it was set. */
+  auditMode?: string;
+  /** Requests that each device wrote, by its path; counted only while one blocks. */
+  readonly auditWrites: Map<string, number>;
   readonly quotas: Map<string, { readonly rate: number; readonly interval: number; readonly path: string }>;
   keyring: { readonly term: number; readonly installedAt: Timestamp; readonly encryptions: number };
   rootGeneration: Ceremony | undefined;
@@ -46,6 +50,7 @@ export function createSystemState(now: Timestamp): SystemState {
     auditDevices: ["file-a/", "file-b/"],
     authMethods: ["approle", "token", "userpass"],
     auditFailures: 0,
+    auditWrites: new Map(),
     quotas: new Map(),
     keyring: { term: 1, installedAt: now, encryptions: 3 },
     rootGeneration: undefined,

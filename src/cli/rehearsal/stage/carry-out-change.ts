@@ -44,6 +44,7 @@ function changeServices(world: World, change: Change, odd: Odd): void {
   if (change.unmount !== undefined)
     state.system.authMethods = state.system.authMethods.filter((method) => method !== change.unmount);
   if (change.audit !== undefined) odd.audit.set(change.audit);
+  if (change.auditMode !== undefined) world.state.system.auditMode = change.auditMode;
   if (change.leases !== undefined) state.leases = { ...state.leases, ...leasesOf(change.leases) };
   if (change.irrevocable !== undefined)
     state.leases = { ...state.leases, irrevocable: { database_1a2b3c4d: change.irrevocable } };

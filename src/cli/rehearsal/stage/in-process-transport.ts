@@ -1,5 +1,6 @@
 import type { Dispatcher } from "undici";
-import type { VaultTransport } from "../../../vault/transport.ts";
+import { AUDITED_CALL_MS } from "../../../actions/node-read.ts";
+import type { CallOptions, VaultTransport } from "../../../vault/transport.ts";
 import type { NodeAddress } from "../../../vault/live-nodes.ts";
 import { createVaultTransport } from "../../../vault/http-transport.ts";
 import { CutOff } from "../../../wire/send.ts";
@@ -29,20 +30,34 @@ const CONNECTED = { resolveMs: undefined, connectMs: 0, tlsMs: undefined, certif
 
 /** Creates the real transport with the network cut out: what it sends reaches a simulated node of this process, on the test's time. */
 export function createInProcessTransport(node: NodeAddress, wire: Wire): VaultTransport {
-  const dispatch: Dispatcher["dispatch"] = (options, handler) => {
-    void deliver(handler, async (signal) => await answered(wire, node.name, toRequest(options), signal));
-    return true;
-  };
-  const source = (token: string) => ({ read: async () => new Secret(token) });
+  const [usual, patient] = [transportOver(node, wire, PATIENCE_MS), transportOver(node, wire, AUDITED_CALL_MS)];
+  const fitting = ({ timeoutMs = 0 }: CallOptions): VaultTransport => (timeoutMs < AUDITED_CALL_MS ? usual : patient);
   return {
-    ...createVaultTransport({
-      node,
-      tokens: { read: source(TOKENS.reading), operate: source(TOKENS.actions) },
-      dispatcher: { dispatch } as unknown as Dispatcher,
-    }),
+    ...usual,
+    request: async (asked) => await fitting(asked).request(asked),
+    stream: async (asked) => await fitting(asked).stream(asked),
     probeListener: async () =>
       wire.isClosed(node.name) ? { ...CONNECTED, connectMs: undefined, refused: true } : CONNECTED,
   };
+}
+
+/** A wire, with how long the caller waits for an answer that comes late. */
+type PatientWire = Wire & { readonly patienceMs: number };
+
+function transportOver(node: NodeAddress, wire: Wire, patienceMs: number): VaultTransport {
+  const dispatch: Dispatcher["dispatch"] = (options, handler) => {
+    void deliver(
+      handler,
+      async (signal) => await answered({ ...wire, patienceMs }, node.name, toRequest(options), signal),
+    );
+    return true;
+  };
+  const source = (token: string) => ({ read: async () => new Secret(token) });
+  return createVaultTransport({
+    node,
+    tokens: { read: source(TOKENS.reading), operate: source(TOKENS.actions) },
+    dispatcher: { dispatch } as unknown as Dispatcher,
+  });
 }
 
 /** Tells of an answer as undici does. */
@@ -98,7 +113,12 @@ function toRequest({ path, method, headers, body }: Dispatcher.DispatchOptions):
   };
 }
 
-async function answered(wire: Wire, node: string, request: SimulatedRequest, signal: AbortSignal): Promise<Answered> {
+async function answered(
+  wire: PatientWire,
+  node: string,
+  request: SimulatedRequest,
+  signal: AbortSignal,
+): Promise<Answered> {
   for (;;) {
     const reply = await wire.carry(node, request);
     signal.throwIfAborted();
@@ -106,7 +126,7 @@ async function answered(wire: Wire, node: string, request: SimulatedRequest, sig
     if (reply === undefined) throw brokenBy("UND_ERR_CLOSED");
     if (reply.kind === "refused") throw brokenBy("ECONNREFUSED");
     if (reply.kind === "frozen") {
-      await hanging(reply.thawed, wire, signal);
+      await hanging(reply.thawed, { ...wire, patienceMs: PATIENCE_MS }, signal);
       continue;
     }
     if (reply.takesMs !== undefined) await hanging(wait(reply.takesMs, wire.timers), wire, signal);
@@ -117,10 +137,14 @@ async function answered(wire: Wire, node: string, request: SimulatedRequest, sig
 }
 
 /** Waits for a node that hangs, as long as the transport would: but on the test's time. */
-async function hanging(thawed: Promise<void>, { timers, hangs, died }: Wire, signal: AbortSignal): Promise<void> {
+async function hanging(
+  thawed: Promise<void>,
+  { timers, hangs, died, patienceMs }: PatientWire,
+  signal: AbortSignal,
+): Promise<void> {
   const goesOn = hangs();
   const { promise, resolve, reject } = Promise.withResolvers<void>();
-  const cancel = timers.after(PATIENCE_MS, () => reject(new CutOff("timeout")));
+  const cancel = timers.after(patienceMs, () => reject(new CutOff("timeout")));
   const onAbort = (): void => reject(signal.reason as Error);
   signal.addEventListener("abort", onAbort, { once: true });
   void Promise.race([thawed, died]).then(resolve);

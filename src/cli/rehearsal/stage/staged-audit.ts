@@ -8,7 +8,11 @@ const NOT_AUDITED = ["sys/health", "sys/seal-status", "sys/leader", "sys/init"];
 /** More than anybody takes for quick, and less than a read waits. */
 const SLOW_MS = 1500;
 
-type Condition = "works" | "slow" | "blocks" | "fails";
+/** HashiCorp's Vault gives a device 10 s for the request, and 10 s for the answer. */
+const BESIDE_BLOCKED_MS = 20_000;
+const BLOCKED = "file-b/";
+
+type Condition = "works" | "slow" | "blocks" | "one blocks" | "fails";
 type Asked = { readonly node: string; readonly path: string };
 
 /** StagedAudit is how the audit devices of the leading node do. */
@@ -25,21 +29,29 @@ export function createStagedAudit(): StagedAudit {
   return {
     set: (next) => {
       condition = next;
-      if (next !== "blocks") works.resolve();
+      if (next !== "blocks" && next !== "one blocks") works.resolve();
       else works = Promise.withResolvers();
     },
     around: (state, asked, answer) => {
       if (condition === "works" || !isAudited(state, asked)) return answer();
-      if (condition === "blocks") return { kind: "frozen", thawed: works.promise };
-      if (condition === "slow") return slowed(answer());
+      if (condition === "one blocks" && state.settings.product === "vault") return besideBlocked(state, answer);
+      if (condition === "blocks" || condition === "one blocks") return { kind: "frozen", thawed: works.promise };
+      if (condition === "slow") return slowed(answer(), SLOW_MS);
       state.system.auditFailures += 1;
       return { kind: "answer", answer: errors(500, "internal error"), fault: undefined };
     },
   };
 }
 
-function slowed(reply: Reply): Reply {
-  return reply.kind === "answer" ? { ...reply, takesMs: SLOW_MS } : reply;
+function besideBlocked({ system }: ClusterState, answer: () => Reply): Reply {
+  if (!system.auditDevices.includes(BLOCKED)) return answer();
+  for (const path of system.auditDevices)
+    system.auditWrites.set(path, (system.auditWrites.get(path) ?? 0) + Number(path !== BLOCKED));
+  return slowed(answer(), BESIDE_BLOCKED_MS);
+}
+
+function slowed(reply: Reply, takesMs: number): Reply {
+  return reply.kind === "answer" ? { ...reply, takesMs } : reply;
 }
 
 /** A standby of HashiCorp's asks the leader, whose devices then write; one of OpenBao has devices of its own for what it answers. */
