@@ -88,6 +88,7 @@ tests:
         - rounds[1].election
         - rounds[1].leads
         - rounds[1].seal_again
+        - rounds[1].still
         - rounds[2].guard
         - rounds[2].taken_over
       calls:
@@ -386,7 +387,6 @@ tests:
       - { at: evidence, confirm: true }
       - { at: healing, confirm: true }
       - { at: seal_all, by: [approver, second], approve: prod }
-      - { at: seal_all, by: approver, markDone: what could be sealed is sealed }
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
@@ -403,12 +403,14 @@ tests:
         - seal_all
         - after
         - stop_open
+        - restarted
         - closed
         - silent
         - sealed
         - rounds
         - rounds[0].guard
         - rounds[0].taken_over
+      failures: [{ step: restarted, reason: timeout }]
       calls: [vault.seal-cluster on vault-0, vault.seal-cluster on vault-1]
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
@@ -668,12 +670,14 @@ tests:
         - rounds[0].election
         - rounds[0].leads
         - rounds[0].seal_again
+        - rounds[0].still
         - rounds[1].guard
         - rounds[1].taken_over
         - rounds[1].alarm
         - rounds[1].election
         - rounds[1].leads
         - rounds[1].seal_again
+        - rounds[1].still
         - rounds[2].guard
         - rounds[2].taken_over
         - rounds[2].alarm
@@ -790,3 +794,117 @@ tests:
       says: [1 of 1 nodes of `prod` say themselves that they are sealed.]
       outcome: resolved
       cluster: { leader: none, sealed: [vault-0] }
+
+  - name: HashiCorp's server is sealed while an audit device blocks, and the last node is restarted
+    cluster: { product: vault, faults: [{ audit: one blocks }] }
+    changes:
+      - { when: stop_open, after: 5s, do: [{ stop: vault-2 }] }
+      - { when: restarted, after: 3s, do: [{ start: vault-2 }] }
+    people:
+      - { at: measure, answer: seal everything }
+      - { at: holders, confirm: true }
+      - { at: evidence, confirm: true }
+      - { at: healing, confirm: true }
+      - { at: seal_all, by: [approver, second], approve: prod }
+      - { at: "rounds[0].guard", skip: we open it now }
+    expect:
+      path:
+        [
+          situation,
+          leader,
+          cost,
+          measure,
+          seal,
+          holders,
+          evidence,
+          healing,
+          leader_now,
+          seal_all,
+          after,
+          stop_open,
+          restarted,
+          closed,
+          sealed,
+          rounds,
+          "rounds[0].guard",
+          "rounds[0].taken_over",
+        ]
+      calls: [vault.seal-cluster on vault-0, vault.seal-cluster on vault-1]
+      gates: [{ step: seal_all, outcome: agreed }]
+      outcome: resolved
+      says: [with a Shamir seal they come back sealed, performance secondaries go on serving]
+      saysNot: [OpenBao]
+      cluster: { sealed: [vault-0, vault-1, vault-2] }
+
+  - name: HashiCorp's server with a frozen standby is sealed without a question, and its machine is looked at
+    cluster: { product: vault, faults: [{ freeze: vault-2 }] }
+    changes: [{ when: stop_open, after: 5s, do: [{ stop: vault-1 }] }]
+    people:
+      - { at: measure, answer: seal everything }
+      - { at: holders, confirm: true }
+      - { at: evidence, confirm: true }
+      - { at: healing, confirm: true }
+      - { at: seal_all, by: [approver, second], approve: prod }
+      - { at: silent, confirm: true }
+      - { at: "rounds[0].guard", skip: we open it now }
+    expect:
+      path:
+        [
+          situation,
+          leader,
+          cost,
+          measure,
+          seal,
+          holders,
+          evidence,
+          healing,
+          leader_now,
+          seal_all,
+          after,
+          stop_open,
+          closed,
+          silent,
+          sealed,
+          rounds,
+          "rounds[0].guard",
+          "rounds[0].taken_over",
+        ]
+      calls: [vault.seal-cluster on vault-0]
+      gates: [{ step: seal_all, outcome: agreed }]
+      outcome: resolved
+
+  - name: on HashiCorp's server the node that a second seal leaves open is stopped, and raises no alarm
+    cluster: { product: vault, seal: awskms, faults: [{ seal: [vault-0, vault-1] }, { stop: vault-2 }] }
+    changes:
+      - { when: "rounds[0].guard", after: 5s, do: [{ stop: [vault-0, vault-1] }, { start: [vault-0, vault-1] }] }
+      - { when: "rounds[0].stop_again", after: 5s, do: [{ stop: vault-0 }] }
+    people:
+      - { at: silent, confirm: true }
+      - { at: "rounds[0].seal_again", by: [approver, second], approve: prod }
+      - { at: "rounds[1].guard", skip: we open it now }
+    expect:
+      path:
+        [
+          situation,
+          leader,
+          after,
+          closed,
+          silent,
+          sealed,
+          rounds,
+          "rounds[0].guard",
+          "rounds[0].taken_over",
+          "rounds[0].alarm",
+          "rounds[0].election",
+          "rounds[0].leads",
+          "rounds[0].seal_again",
+          "rounds[0].still",
+          "rounds[0].stop_again",
+          "rounds[1].guard",
+          "rounds[1].taken_over",
+        ]
+      calls: [vault.seal-cluster on vault-1]
+      gates: [{ step: "rounds[0].seal_again", outcome: agreed }]
+      outcome: resolved
+      says: [Secrets flow again as soon as 2 nodes are unsealed., "*vault-0 is still unsealed.*"]
+      saysNot: [OpenBao]

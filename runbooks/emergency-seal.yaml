@@ -16,14 +16,15 @@ escalate: >-
   the owner of the KMS key, because without them nobody opens the cluster again.
 departs: >-
   The usual advice is to seal once. `operator seal` seals one node: a standby takes over at once and secrets keep flowing.
-  Here every node is sealed at its own address, and each one's own word is read. On a cluster with auto-unseal a restart
+  Here every node is sealed at its own address, and each one's own word is read. HashiCorp's Vault seals only the node that
+  leads, so there it is one leader after the other, and people close the nodes that are left. On a cluster with auto-unseal a restart
   unseals a node again, and one single node of OpenBao answers reads without a leader. So what restarts nodes is switched
   off first, and the sealed cluster is watched.
 rollback: >-
   The runbook reopen-after-seal unseals the cluster, and revokes what has to be revoked before everybody comes back. A
   revoked token or lease does not come back, and a disabled auth method has lost its roles.
 owner: the maintainers of sealwatch
-reviewed: 2026-11-22
+reviewed: 2026-12-25
 drillEvery: 180d
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -38,12 +39,13 @@ steps:
     shows: '${result.known ? "`" + result.node + "` leads." : "No node leads."}'
   - id: cost
     title: What a seal costs
-    when: steps.situation.sealed < steps.situation.expected
+    when: steps.situation.unsealed > 0 || steps.situation.sealed < steps.situation.quorum
     say: >-
       To seal `${inputs.cluster}` stops every application that needs a secret from it, until people unseal
       ${steps.situation.expected} nodes. It takes no secret back that was read already, and revokes nothing. Is it known which
       token, role or login is misused? Then a smaller measure stops it, and everybody else goes on working.
-      ${steps.leader.known ? "" : "But no node leads now, so nothing can be revoked: what is left is to seal, or to stop the processes. An OpenBao standby answers reads without a leader."}
+      ${steps.leader.known ? "" : "But no node leads now, so nothing can be revoked: what is left is to seal, or to stop the processes." + (steps.situation.product == "vault" ? "" : " An OpenBao standby answers reads without a leader.")}
+      ${steps.situation.product == "vault" ? "Vault Enterprise: performance secondaries go on serving, and each needs a seal of its own. `vault read sys/replication/performance/status` names them." : ""}
   - id: measure
     title: What is enough?
     when: steps.leader.known
@@ -83,6 +85,7 @@ steps:
       You have the accessor: the second command, with a token of your own that may revoke.
       You have the token itself: the first and the third. It is typed at a prompt, and revokes itself.
       An accessor from an audit log is a hash and revokes nothing, though Vault may answer well: `sealwatch audit-log search` finds whose it is.
+      Is it the last token of an administrator? Make a second one and try it first: from Vault 2.0 on, key shares alone make no root token.
       A root token and its children go too. Then try the token: it must be refused with 403. Only then press Done.
     commands:
       - 'read -rs ${steps.situation.product == "openbao" ? "BAO_TOKEN" : "VAULT_TOKEN"} && export ${steps.situation.product == "openbao" ? "BAO_TOKEN" : "VAULT_TOKEN"}'
@@ -140,7 +143,7 @@ steps:
     manual: |-
       This destroys the roles and the configuration of auth/${steps.method.answer}, and logs out everybody who came by it, machines too.
       Save what must be written again: the first two commands show it. A secret of the method (a client secret, a bind password) is not shown: you need it from where it came.
-      Do you still get in without this method? If your own token was made by it, the third command ends your own token too: have another way in first.
+      Do you still get in without this method? If your own token was made by it, the third command ends your own token too: have another way in first, and try it. From Vault 2.0 on, key shares are none, unless the server's file has `enable_unauthenticated_access = ["generate-root"]`.
       Then the third command. Many tokens take minutes; this step ends by itself when the method is gone.
     commands:
       - '${steps.situation.product == "openbao" ? "bao" : "vault"} auth list -address=${steps.leader.address} -detailed'
@@ -178,13 +181,14 @@ steps:
   # Everything.
   - id: seal
     title: What opens it again?
-    when: steps.situation.unsealed > 0
+    when: steps.situation.unsealed > 0 || (steps.situation.sealed > 0 && steps.situation.sealed < steps.situation.quorum)
     check: vault.seal-status
-    with: { node: "${steps.situation.unsealed_nodes[0]}" }
+    with:
+      { node: "${steps.situation.unsealed > 0 ? steps.situation.unsealed_nodes[0] : steps.situation.sealed_nodes[0]}" }
     shows: 'Seal `${result.type}`${result.auto_unseal ? ", which unseals by itself at a restart" : ", " + string(result.threshold) + " of " + string(result.shares) + " key shares"}.'
   - id: holders
     title: Who opens it again?
-    when: steps.situation.sealed < steps.situation.expected
+    when: steps.situation.unsealed > 0 || steps.situation.sealed < steps.situation.quorum
     manual: |-
       Make sure of it *before* you seal. Speak to them now, by telephone: an entry in a list opens nothing.
       ${!has(steps.seal) ? "No node answers that is unsealed: look up what seal it has. Shamir needs the holders of key shares, auto-unseal the KMS key."
@@ -194,7 +198,7 @@ steps:
       Say who leads the response to the incident, and who tells the owners of the applications.
   - id: evidence
     title: Save what only an open cluster knows
-    when: steps.leader.known && steps.situation.sealed < steps.situation.expected
+    when: steps.leader.known
     manual: |-
       The audit log holds hashes. Only an unsealed cluster computes them (sys/audit-hash), and each audit device has its own.
       Is it known who did it? `sealwatch audit-log search --list` makes the list of tokens to revoke now, and needs the open cluster for it.
@@ -207,10 +211,10 @@ steps:
       - 'read -rs VALUE && printf %s "$VALUE" | ${steps.situation.product == "openbao" ? "bao" : "vault"} write -address=${steps.leader.address} sys/audit-hash/DEVICE input=-'
   - id: healing
     title: Switch off what restarts nodes
-    when: steps.situation.sealed < steps.situation.expected
+    when: steps.situation.unsealed > 0 || steps.situation.sealed < steps.situation.quorum
     manual: |-
       ${has(steps.seal) && !steps.seal.auto_unseal ? "With a Shamir seal a restarted node stays sealed. Still switch off what unseals by machine (a sidecar or a job that holds key shares), if you have any."
-      : "With auto-unseal *every restart unseals the node again*, and that one node may answer reads at once, without the others. A server may even end when it is sealed, and its supervisor starts it again."}
+      : "With auto-unseal *every restart unseals the node again*, and " + (steps.situation.product == "vault" ? "secrets flow as soon as a majority is unsealed" : "that one node may answer reads at once, without the others") + ". A server may even end when it is sealed, and its supervisor starts it again."}
       1. Surest, with auto-unseal: *disable* the KMS key, or take the nodes' right to use it. Running nodes do not notice. Never delete it and never schedule its deletion: the data would be gone for good. Look first whether another cluster uses the same key.
       2. systemd: the drop-in below on every node (`systemctl show -p Restart` must say `no`). It is gone after a reboot of the machine.
       3. Kubernetes: a liveness probe on sys/health restarts a sealed pod, and a pod that ends is always started again. Probes of a running pod cannot be changed: be ready to scale to 0 right after the seal. Look first that `whenScaled` is `Retain` or empty: with `Delete` the scaling would delete the data.
@@ -223,9 +227,9 @@ steps:
       - az keyvault key set-attributes --vault-name VAULT --name KEY --enabled false
   - id: leader_now
     title: Does a node lead now?
-    when: steps.situation.sealed < steps.situation.expected
+    when: steps.situation.unsealed > 0 || steps.situation.sealed < steps.situation.quorum
     check: vault.leader
-    shows: '${result.known ? "`" + result.node + "` leads." : "No node leads: nothing can be sealed by a call."}'
+    shows: '${result.known ? "`" + result.node + "` leads. If the seal fails or hangs, skip it: the step after it closes the nodes on their machines." : "No node leads: nothing can be sealed by a call."}'
   - id: seal_all
     title: Seal every node
     when: has(steps.leader_now) && steps.leader_now.known
@@ -236,23 +240,31 @@ steps:
     check: vault.open-nodes
     shows: '${result.shut} of ${result.expected} nodes say that they are sealed${result.open ? ". NOT SEALED: " + result.open_nodes.join(", ") : ""}${result.silent > 0 ? ". Do not answer: " + result.silent_nodes.join(", ") : ""}.'
   - id: stop_open
-    title: Stop what is not sealed
+    title: Close what is not sealed
     when: steps.after.open
     manual: |-
       Not sealed: ${steps.after.open_nodes.join(", ")}. ${has(steps.leader_now) && steps.leader_now.known
-      ? (steps.situation.product == "vault" ? "Vault seals active nodes only, and nobody leads any more." : "It was not sealed by a call.")
-      : "Nobody leads, so no call can be approved. An OpenBao standby answers reads all the same."}
-      Stop their processes now, on the machines. This step ends by itself when none of them answers as unsealed.
-      On OpenBao a token that may update sys/seal also seals a node without a leader: the last command, with a token of your own.
+      ? (steps.situation.product == "vault" && has(steps.seal_all) ? "Vault seals active nodes only, and nobody leads any more." : "It was not sealed by a call.")
+      : "Nobody leads, so no call can be approved." + (steps.situation.product == "vault" ? "" : " An OpenBao standby answers reads all the same.")}
+      ${steps.situation.product == "vault" && has(steps.seal) && !steps.seal.auto_unseal ? "Restart their processes now, on the machines: with a Shamir seal they come back sealed." : "Stop their processes now, on the machines."} One that does not end in seconds needs SIGKILL. This step ends by itself when none of them answers as unsealed.
+      ${steps.situation.product == "vault" ? "A standby refuses `vault operator seal`." : "On OpenBao a token that may update sys/seal also seals a node without a leader: `bao operator seal -address=https://NODE:8200`."}
     commands:
-      - 'sudo systemctl stop ${steps.situation.product == "openbao" ? "openbao" : "vault"}'
+      - 'sudo systemctl ${steps.situation.product == "vault" && has(steps.seal) && !steps.seal.auto_unseal ? "restart" : "stop"} ${steps.situation.product == "openbao" ? "openbao" : "vault"}'
       - kubectl scale statefulset NAME --replicas=0
-      - '${steps.situation.product == "openbao" ? "bao" : "vault"} operator seal -address=https://NODE:8200'
     watch:
       check: vault.open-nodes
       until: "!result.open"
       every: 1s
       progress: '${result.open ? "still unsealed: " + result.open_nodes.join(", ") : "none answers as unsealed"}'
+  - id: restarted
+    title: Are they back, and sealed?
+    when: has(steps.stop_open) && steps.situation.product == "vault" && has(steps.seal) && !steps.seal.auto_unseal && steps.after.silent == 0
+    wait: vault.open-nodes
+    until: result.silent == 0 || result.open
+    every: 1s
+    timeout: 30s
+    onFailure: continue
+    progress: "${result.shut} of ${result.expected} nodes say that they are sealed."
   - id: closed
     title: Is any node silent?
     check: vault.open-nodes
@@ -301,13 +313,14 @@ steps:
             People took over. ${result.open ? "NOT SEALED NOW: " + result.open_nodes.join(", ") + ". "
             : "No node is unsealed: " + string(result.shut) + " of " + string(result.expected) + " say that they are sealed. "}This
             run does not watch any more. Start the runbook reopen-after-seal when the investigation knows what to revoke; to watch
-            again, start this one again: it goes straight to the watch.
+            again, start this one again: before the watch it asks only about nodes that do not answer.
       - id: alarm
         title: A NODE IS UNSEALED AGAIN
         loud: true
         say: >-
-          `${steps.guard.open_nodes.join("`, `")}` of `${inputs.cluster}` WAS UNSEALED AGAIN. Whoever has a token may get secrets from it
-          now: on OpenBao one node alone answers reads. Stop its process at once; in some seconds this run says whether it can be
+          `${steps.guard.open_nodes.join("`, `")}` of `${inputs.cluster}` WAS UNSEALED AGAIN. ${steps.situation.product == "vault" ? "Secrets flow again
+          as soon as " + string(steps.situation.quorum) + " nodes are unsealed." : "Whoever has a token may get secrets from it
+          now: on OpenBao one node alone answers reads."} Stop its process at once; in some seconds this run says whether it can be
           sealed by a call. It was restarted with a key service that works, or somebody entered key shares. Find out who or what did that: a
           supervisor, a liveness probe, an autoscaler, configuration management, a machine that came back.
       - id: election
@@ -321,25 +334,29 @@ steps:
       - id: leads
         title: Does a node lead again?
         check: vault.leader
-        shows: '${result.known ? "`" + result.node + "` LEADS: THE CLUSTER SERVES EVERYBODY." : "No node leads. On OpenBao an unsealed node answers reads all the same."}'
+        shows: '${result.known ? "`" + result.node + "` LEADS: THE CLUSTER SERVES EVERYBODY." : steps.situation.product == "vault" ? "No node leads." : "No node leads. On OpenBao an unsealed node answers reads all the same."}'
       - id: seal_again
         title: Seal every node again
         when: steps.leads.known
         do: vault.seal-cluster
         with: { cluster: "${inputs.cluster}" }
+      - id: still
+        title: Is a node still unsealed?
+        when: steps.leads.known
+        check: vault.open-nodes
+        shows: '${result.open ? "NOT SEALED: " + result.open_nodes.join(", ") : "No node answers as unsealed"}.'
       - id: stop_again
         title: Stop the node that is open
-        when: "!steps.leads.known"
+        when: "!has(steps.still) || steps.still.open"
         manual: |-
-          *${steps.guard.open_nodes.join(", ")} is unsealed.* No node leads, so sealwatch can have no call approved. Be quick: on OpenBao it answers reads to every valid token.
-          1. Stop its process on the machine, so that nothing starts it again: the first or the second command.
-          2. On OpenBao the third command seals it at once, with a token of your own that may update sys/seal.
+          ${has(steps.still) ? "*" + steps.still.open_nodes.join(", ") + " is still unsealed.*" : "*" + steps.guard.open_nodes.join(", ") + " is unsealed.* No node leads, so sealwatch can have no call approved."} ${steps.situation.product == "vault" ? "Vault seals active nodes only." : "Be quick: on OpenBao it answers reads to every valid token."}
+          1. Stop its process on the machine, so that nothing starts it again.
+          2. ${steps.situation.product == "vault" ? "Do not only restart it: with auto-unseal it comes back unsealed." : "On OpenBao `bao operator seal -address=https://NODE:8200` seals it at once, with a token of your own that may update sys/seal."}
           3. Then end what started it, and disable the KMS key if that was not done.
           This step ends by itself when no node answers as unsealed. Then the watch goes on.
         commands:
           - 'sudo systemctl disable --now ${steps.situation.product == "openbao" ? "openbao" : "vault"}'
           - kubectl scale statefulset NAME --replicas=0
-          - '${steps.situation.product == "openbao" ? "bao" : "vault"} operator seal -address=https://NODE:8200'
         watch:
           check: vault.open-nodes
           every: 1s
@@ -360,8 +377,7 @@ steps:
     title: Nobody watches any more
     say: >-
       Three times a node was unsealed again. ${steps.too_often.shut} of ${steps.too_often.expected} nodes say now that they are
-      sealed, and this run watches no longer. Find out what starts or unseals them, and start this runbook again: it goes
-      straight to the watch.
+      sealed, and this run watches no longer. Find out what starts or unseals them, and start this runbook again to watch.
 onCancel:
   steps:
     - id: left

@@ -3,7 +3,7 @@ import type { Failure, FailureReason } from "../lib/failure.ts";
 import { quorum } from "../lib/quorum.ts";
 import type { VaultNode } from "../vault/cluster.ts";
 import type { ActionContext } from "./action.ts";
-import { nodeRead } from "./node-read.ts";
+import { auditedCall, nodeRead } from "./node-read.ts";
 import type { NodeReading } from "./node-state.ts";
 import { readNodeStates } from "./node-state.ts";
 import { waitForLeader } from "./wait-for-leader.ts";
@@ -31,6 +31,9 @@ export async function sealStandbysFirst(context: ActionContext, active: VaultNod
   return done;
 }
 
+/** How long to wait for the next leader: where a majority answers unsealed, and where one would need nodes that do not answer. */
+const ELECTION_MS = { due: 30_000, unlikely: 15_000 };
+
 /**
  * Seals whoever leads, waits for the next leader, and so on: Vault seals the active node only. It ends when fewer nodes than a quorum of
  * `voters` are left, because then nobody can lead any more; these stay unsealed.
@@ -40,8 +43,13 @@ export async function sealLeaderAfterLeader(context: ActionContext, voters: numb
   const done = new Map<string, NodeSeal>();
   const isLeft = ({ node, state }: NodeReading): boolean =>
     state !== "sealed" && state !== "removed" && state !== "uninitialized" && done.get(node.name)?.result !== "sealed";
-  while (readings.filter(isLeft).length >= quorum(voters)) {
-    const leader = await waitForLeader(context);
+  const unconfigured = Math.max(0, voters - readings.length);
+  while (readings.filter(isLeft).length + unconfigured >= quorum(voters)) {
+    const answering = readings.filter((reading) => isLeft(reading) && reading.state === "unsealed").length;
+    const leader = await waitForLeader(
+      context,
+      answering >= quorum(readings.length) ? ELECTION_MS.due : ELECTION_MS.unlikely,
+    );
     if (leader === undefined || done.has(leader.name)) break;
     done.set(leader.name, await sealNow(context, leader));
   }
@@ -67,7 +75,7 @@ async function sealIfOpen(context: ActionContext, reading: NodeReading): Promise
 
 async function sealNow(context: ActionContext, node: VaultNode): Promise<NodeSeal> {
   try {
-    await node.seal({ signal: context.signal });
+    await node.seal(await auditedCall(context));
     return { node, called: true, result: "sealed", failure: undefined };
   } catch (error) {
     if (context.signal.aborted || !(error instanceof FailureError)) throw error;

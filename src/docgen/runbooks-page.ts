@@ -22,7 +22,7 @@ Each of these was carried out on a real cluster with the real fault, started and
 tests (\`test/runbooks/drills\`), and \`npm run drills\` records them again. How to write your own: [writing-runbooks.md](writing-runbooks.md). What some of these runs looked like: [examples](examples).
 
 ${markdownTable(
-  ["runbook", "answers", "drills", "steps taken in a drill"],
+  ["runbook", "answers", "drills on Vault", "on OpenBao", "steps taken in a drill"],
   runbooks.map((runbook) => overviewRow(runbook, of(runbook, drills))),
 )}
 
@@ -41,7 +41,7 @@ function overviewRow({ id, title, alerts, steps }: ShownRunbook, drills: readonl
   return [
     `[\`${id}\`](#${id}): ${title}`,
     alerts.map((alert) => `\`${alert}\``).join(", ") || "-",
-    String(drills.length),
+    ...["Vault", "OpenBao"].map((product) => String(drills.filter(({ server }) => server.startsWith(product)).length)),
     `${taken.length} of ${steps.length}`,
   ];
 }

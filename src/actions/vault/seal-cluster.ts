@@ -7,20 +7,26 @@ import type { ActionContext, Precondition } from "../action.ts";
 import { defineAction } from "../action.ts";
 import { ClusterInput, namedClusterPrecondition, requireNamedCluster } from "../cluster-input.ts";
 import { lookAtEverySeal } from "../look-at-every-seal.ts";
-import { nodeRead } from "../node-read.ts";
+import { AUDITED_CALL_MS, nodeRead } from "../node-read.ts";
+import { readNodeStates, type NodeReading } from "../node-state.ts";
 import { orUnknown } from "../or-unknown.ts";
-import { readPermittedPrecondition } from "../permitted-precondition.ts";
+import { readPermittedIfAnswered } from "../permitted-precondition.ts";
 import type { RaftView } from "../raft-view.ts";
-import { countVoters, orWithoutRaft, RAFT_VIEW_POLICY, readRaftView } from "../raft-view.ts";
+import { orWithoutRaft, RAFT_VIEW_POLICY, readRaftView } from "../raft-view.ts";
 import { sealLeaderAfterLeader, sealStandbysFirst, throwIfNothingWasSealed } from "../seal-every-node.ts";
 import { unsealFact } from "../seal-facts.ts";
+import { unlessFailed } from "../unless-failed.ts";
 
 const CALL = { path: "sys/seal", capabilities: ["update", "sudo"] } as const satisfies PolicyRule;
 const NAME = "vault.seal-cluster";
 
+/** Without raft, and where its voters are not known, a single node may lead: leaders are sealed until none comes. */
+const NO_MAJORITY = 1;
+
 /**
  * Seals every node, each at its own address: one call of `sys/seal` seals one node, and a standby takes over at once. OpenBao's standbys
- * go first. Vault seals active nodes only, so its leaders are sealed one after the other until no quorum is left.
+ * go first. Vault seals active nodes only, so its leaders are sealed one after the other until no quorum is left. It needs no
+ * answer that an audit device can hold up.
  */
 export const sealCluster = defineAction({
   name: NAME,
@@ -44,9 +50,9 @@ export const sealCluster = defineAction({
   policy: RAFT_VIEW_POLICY,
   grants: [CALL],
   explain: ({ cluster }) => ({
-    call: `PUT sys/seal on every node of ${cluster}, each at its own address`,
+    call: `PUT sys/seal on every node of ${cluster}, each at its own address; on HashiCorp's Vault on one leader after the other`,
     cost: `NOBODY GETS ANY SECRET from ${cluster} until it is unsealed: no logins, no renewals, no certificates. Leases that end meanwhile are revoked only afterwards. The token of this call cannot be revoked on a sealed cluster; it ends with its own short life.`,
-    proof: `Every node of ${cluster} says in its own sys/seal-status that it is sealed.`,
+    proof: `Every node of ${cluster} says in its own sys/seal-status that it is sealed. On HashiCorp's Vault: no node leads, and too few are unsealed to elect one.`,
   }),
   preconditions: async (context, { cluster }) => {
     const facts = await readActivePreconditions(context, async (active) => await readFacts(context, active));
@@ -57,7 +63,7 @@ export const sealCluster = defineAction({
     const [active, product] = await Promise.all([readActive(context), context.cluster.product(nodeRead(context))]);
     const done =
       product === "vault"
-        ? await sealLeaderAfterLeader(context, await countVotersOf(context, active))
+        ? await sealLeaderAfterLeader(context, await countVoters(context, active))
         : await sealStandbysFirst(context, active);
     throwIfNothingWasSealed(done);
     const nodes = done.map(({ node: { name }, result, failure }) => ({
@@ -75,20 +81,21 @@ export const sealCluster = defineAction({
     return await orUnknown(context, async () => await lookAtEverySeal(context));
   },
   verifyWithinMs: 30_000,
-  performWithinMs: 120_000,
+  performWithinMs: 4 * AUDITED_CALL_MS,
 });
 
 async function readFacts(context: ActionContext, active: VaultNode): Promise<readonly Precondition[]> {
-  const [view, seal, product, permitted] = await Promise.all([
-    readRaftView(context, active),
+  const [view, readings, seal, product, permitted] = await Promise.all([
+    unlessFailed(context, async () => await readRaftView(context, active), ["timeout"]),
+    readNodeStates(context),
     active.sealStatus(nodeRead(context)),
     context.cluster.product(nodeRead(context)),
-    readPermittedPrecondition(context, active, [CALL], NAME),
+    readPermittedIfAnswered(context, active, [CALL], NAME),
   ]);
-  return [nodesFact(view), stopsFact(view, product === "vault"), unsealFact(seal), permitted];
+  return [nodesFact(readings), stopsFact(view, readings, product === "vault"), unsealFact(seal), permitted];
 }
 
-function nodesFact({ readings }: RaftView): Precondition {
+function nodesFact(readings: readonly NodeReading[]): Precondition {
   const value = Object.fromEntries(readings.map(({ node, state }) => [node.name, state]));
   const open = readings.filter(({ state }) => state === "unsealed").map(({ node }) => node.name);
   const others = readings
@@ -99,16 +106,19 @@ function nodesFact({ readings }: RaftView): Precondition {
 }
 
 /** What cannot be reached is not sealed: as long as it is no quorum, the rest stops all the same. */
-function stopsFact(view: RaftView, onlyLeaders: boolean): Precondition {
-  const { voters } = countVoters(view);
+function stopsFact(view: RaftView | undefined, readings: readonly NodeReading[], onlyLeaders: boolean): Precondition {
+  const members =
+    view?.members.filter(({ voter }) => voter) ?? readings.map(({ node: { name }, state }) => ({ name, state }));
+  const voters = members.length;
+  const counted = view === undefined ? "configured nodes (the leader did not name its voters within 2 s)" : "voters";
   const needed = quorum(voters);
-  const beyond = view.members
-    .filter(({ voter, state }) => voter && (state === undefined || state === "unreachable" || state === "unknown"))
+  const beyond = members
+    .filter(({ state }) => state === undefined || state === "unreachable" || state === "unknown")
     .map(({ name }) => name)
     .sort();
   const ok = beyond.length < needed;
   const left = onlyLeaders
-    ? ` Vault seals active nodes only: up to ${needed - 1} stay unsealed without a leader, so stop their processes.`
+    ? ` Vault seals active nodes only: up to ${needed - 1} stay unsealed without a leader, so restart their processes, or with auto-unseal stop them.`
     : "";
   const reach = beyond.length === 0 ? "every voter can be reached" : `not to be sealed from here: ${beyond.join(", ")}`;
   const end = ok
@@ -118,12 +128,15 @@ function stopsFact(view: RaftView, onlyLeaders: boolean): Precondition {
     name: "stops",
     ok,
     value: { voters, needed, beyond_reach: beyond },
-    text: `${voters} voters, ${needed} needed to serve; ${reach}; ${end}.${left}`,
+    text: `${voters} ${counted}, ${needed} needed to serve; ${reach}; ${end}.${left}`,
   };
 }
 
-async function countVotersOf(context: ActionContext, active: VaultNode): Promise<number> {
-  const told = await orWithoutRaft(context, active, async () => await active.raftConfiguration(nodeRead(context)));
-  // Without raft no majority is needed: nodes lead one after the other until none is left.
-  return told?.servers.filter(({ voter }) => voter).length ?? 1;
+async function countVoters(context: ActionContext, active: VaultNode): Promise<number> {
+  const ask = async (): Promise<number> => {
+    const told = await orWithoutRaft(context, active, async () => await active.raftConfiguration(nodeRead(context)));
+    return told?.servers.filter(({ voter }) => voter).length ?? NO_MAJORITY;
+  };
+  const told = await unlessFailed(context, ask, ["timeout"]);
+  return told ?? NO_MAJORITY;
 }

@@ -39,8 +39,8 @@ describe("vault.seal-cluster on a simulated Vault", () => {
       expect(server.leader()).toBeUndefined();
       expect(output?.["not_sealed"]).toHaveLength(2);
       expect(await seal?.probe(context, { cluster: "prod" }, { at: 0 })).toEqual({
-        verdict: "unknown",
-        evidence: expect.stringContaining("stop the processes that are unsealed"),
+        verdict: "done",
+        evidence: expect.stringContaining("close the others on their machines"),
       });
     } finally {
       await cluster.close();

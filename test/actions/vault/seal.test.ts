@@ -127,7 +127,7 @@ describe("the preconditions of vault.seal-cluster", () => {
 
   it("say on Vault who stays unsealed", async () => {
     const fact = await sealCluster.fact(asVault(fakeOf("active", "standby", "standby")), "stops");
-    expect(fact.text).toContain("up to 1 stay unsealed without a leader, so stop their processes");
+    expect(fact.text).toContain("up to 1 stay unsealed without a leader, so restart their processes");
   });
 });
 
@@ -171,8 +171,8 @@ describe("performing vault.seal-cluster", () => {
     expect(fake.changes.map(({ node }) => node)).toEqual(["vault-0", "vault-1", "vault-2"]);
     expect(output).toMatchObject({ not_sealed: ["vault-3", "vault-4"] });
     expect(await sealCluster.probe(fake)).toEqual({
-      verdict: "unknown",
-      evidence: expect.stringContaining("nobody leads, and Vault seals active nodes only: stop the processes"),
+      verdict: "done",
+      evidence: expect.stringContaining("close the others on their machines"),
     });
   });
 });
@@ -220,6 +220,18 @@ describe("probing vault.seal-cluster", () => {
       fake: asVault(fakeOf("sealed", "standby", "standby")),
       verdict: "not-done",
       evidence: "vault-1 is unsealed",
+    },
+    {
+      name: "a majority of Vault does not answer, and may serve by itself",
+      fake: asVault(fakeOf("sealed", "standby", "unreachable", "unreachable", "unreachable")),
+      verdict: "unknown",
+      evidence: "vault-4 does not answer",
+    },
+    {
+      name: "Vault has no leader, and no node was sealed",
+      fake: asVault(fakeOf("standby", "standby", "unreachable", "unreachable")),
+      verdict: "unknown",
+      evidence: "vault-0 is unsealed",
     },
     {
       name: "the addresses lead elsewhere",

@@ -40,12 +40,13 @@ export async function endDrill(world: DrillWorld, { ended, seconds }: CarriedOut
       expect({ place, index, leaks: text.includes(secret) }).toEqual({ place, index, leaks: false });
   if (process.env["SEALWATCH_RECORD"] === undefined || run.status !== "finished" || run.result === "planned") return;
   const events = stored.map(({ event }) => event);
+  const { product } = world.cluster;
   const record: DrillRecord = {
     runbook: run.runbook.id,
     digest: run.runbookDigest,
     fault: story.fault,
     cluster: story.cluster,
-    server: `OpenBao ${await readVersion("openbao")}`,
+    server: `${product === "vault" ? "Vault" : "OpenBao"} ${await readVersion(product)}`,
     begun: story.begun,
     path: [...new Set(events.flatMap((event) => (event.type === "StepStarted" ? [definitionPath(event.step)] : [])))],
     calls: events.flatMap((event) => (event.type === "StepAttempted" ? [callText(event.plan.call)] : [])),
