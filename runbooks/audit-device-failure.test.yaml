@@ -154,7 +154,14 @@ tests:
       calls: [vault.audit-disable on vault-0]
       gates: [{ step: disable, danger: destructive, approvals: 2, outcome: agreed }]
       outcome: resolved
-      says: [management, or its log after the last start., No node answers audited reads., EVIDENCE IS LOST]
+      says:
+        [
+          management,
+          or its log after the last start.,
+          No node answers audited reads.,
+          EVIDENCE IS LOST,
+          There is one audit device only,
+        ]
 
   - name: on HashiCorp's server nothing is taken away unless somebody names it
     cluster: { product: vault }
@@ -542,3 +549,83 @@ tests:
       failures: [{ step: devices, reason: server-error }, { step: before, reason: server-error }]
       outcome: resolved
       says: ["`vault-0` leads.", "The cluster can lose no node: restart nothing."]
+
+  - name: on HashiCorp's server the device that blocks is named, and disabled while it blocks
+    cluster: { product: vault, faults: [{ audit: one blocks }] }
+    people:
+      - { at: take_away, answer: disable it }
+      - { at: unblock, by: [approver, second], approve: prod }
+      - { at: grows, confirm: true }
+    expect:
+      path:
+        [
+          situation,
+          problems,
+          leader,
+          answer,
+          devices,
+          before,
+          finding,
+          counted,
+          take_away,
+          unblock,
+          steady,
+          listed,
+          failures,
+          grows,
+          flat,
+          again,
+          done,
+        ]
+      failures: [{ step: devices, reason: timeout }, { step: before, reason: timeout }]
+      calls: [vault.audit-disable on vault-0]
+      gates: [{ step: unblock, danger: destructive, outcome: agreed }]
+      outcome: resolved
+      says: ["Stands still: file-b/. Writes: file-a/.", There is one audit device only]
+
+  - name: the blocked device stays, because the gate is rejected, expires, and at last finds no leader
+    cluster: { product: vault, faults: [{ audit: one blocks }] }
+    changes: [{ when: unblock, is: agreed, do: [{ stop: [vault-0, vault-1] }] }]
+    people:
+      - { at: take_away, answer: disable it }
+      - { at: unblock, by: approver, reject: security wants it kept }
+      - { at: unblock, retry: true }
+      - { at: unblock, expire: true }
+      - { at: unblock, retry: true }
+      - { at: unblock, by: [approver, second], approve: prod }
+      - { at: unblock, retry: true }
+      - { at: unblock, abort: that comes first }
+    expect:
+      path: [situation, problems, leader, answer, devices, before, finding, counted, take_away, unblock]
+      failures:
+        [
+          { step: devices, reason: timeout },
+          { step: before, reason: timeout },
+          { step: unblock, reason: refused },
+          { step: unblock, reason: refused },
+          { step: unblock, reason: refused },
+          { step: unblock, reason: refused },
+        ]
+      gates:
+        [{ step: unblock, outcome: rejected }, { step: unblock, outcome: expired }, { step: unblock, outcome: voided }]
+      outcome: aborted
+
+  - name: people would rather bring the reader back
+    cluster: { product: vault, faults: [{ audit: one blocks }] }
+    people:
+      - { at: take_away, skip: the shipper is being restarted }
+      - { at: blocked, abort: the day shift takes over }
+    expect:
+      path: [situation, problems, leader, answer, devices, before, finding, counted, take_away, blocked]
+      failures: [{ step: devices, reason: timeout }, { step: before, reason: timeout }]
+      outcome: aborted
+
+  - name: HashiCorp's server does not even list its devices, as after a SIGHUP, and people are told the way out
+    cluster: { product: vault, faults: [{ audit: blocks }] }
+    people: [{ at: blocked, abort: we end the leader }]
+    expect:
+      path: [situation, problems, leader, answer, devices, before, finding, counted, blocked]
+      failures:
+        [{ step: devices, reason: timeout }, { step: before, reason: timeout }, { step: counted, reason: timeout }]
+      outcome: aborted
+      says: ["end the leader with SIGKILL, and disable the device on the next leader"]

@@ -11,6 +11,7 @@ import { latest } from "./run/latest.ts";
 import { answerTime } from "./vault/answer-time.ts";
 import { auditDevices } from "./vault/audit-devices.ts";
 import { auditDisable } from "./vault/audit-disable.ts";
+import { auditWrites } from "./vault/audit-writes.ts";
 import { authMethod } from "./vault/auth-method.ts";
 import { autopilot } from "./vault/autopilot.ts";
 import { capabilities } from "./vault/capabilities.ts";
@@ -59,6 +60,7 @@ export const checks: ReadonlyMap<string, Check> = byName([
   age,
   answerTime,
   auditDevices,
+  auditWrites,
   authMethod,
   autopilot,
   capabilities,

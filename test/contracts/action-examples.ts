@@ -17,6 +17,7 @@ const EXAMPLES: Readonly<Record<string, Values>> = {
   "vault.answer-time": {},
   "vault.audit-devices": {},
   "vault.audit-disable": { device: "file/" },
+  "vault.audit-writes": {},
   "vault.auth-method": { path: "userpass" },
   "vault.autopilot": {},
   "vault.capabilities": { paths: "sys/metrics, sys/seal", capability: "update" },

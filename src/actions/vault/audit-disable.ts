@@ -8,9 +8,10 @@ import { tokenLookupSelf } from "../../vault/endpoints/token-lookup-self.ts";
 import { readActive, readActivePreconditions } from "../active-preconditions.ts";
 import type { ActionContext, Precondition, Probe } from "../action.ts";
 import { defineAction } from "../action.ts";
-import { nodeRead } from "../node-read.ts";
+import { AUDIT_WRITES_MS, AUDIT_WRITES_POLICY, readAuditWrites, type AuditWrites } from "../audit-writes.ts";
+import { auditedCall, AUDITED_CALL_MS } from "../node-read.ts";
 import { orUnknown } from "../or-unknown.ts";
-import { readPermittedPrecondition } from "../permitted-precondition.ts";
+import { readPermittedIfAnswered } from "../permitted-precondition.ts";
 import { refusedCall } from "../refused-call.ts";
 
 const NAME = "vault.audit-disable";
@@ -20,7 +21,7 @@ const Device = z.string().regex(/^[\w-]+(?:\/[\w-]+)*\/?$/u, "the path of an aud
 
 /**
  * Takes an audit device away. Vault answers a request only when one device at least has written it, and stops wholly when none can; so the
- * last one is never taken, and a device that blocks cannot be taken by a call that it blocks.
+ * last one that writes is never taken. On HashiCorp's Vault it works while the device blocks, with 20 s for each request.
  */
 export const auditDisable = defineAction({
   name: NAME,
@@ -29,11 +30,7 @@ export const auditDisable = defineAction({
   effect: "once",
   input: z.strictObject({ device: Device }),
   output: z.object({ disabled: z.string() }),
-  policy: [
-    { path: "sys/audit", capabilities: ["read", "sudo"] },
-    { path: "sys/config/state/sanitized", capabilities: ["read"] },
-    { path: "auth/token/lookup-self", capabilities: ["read"] },
-  ],
+  policy: [...AUDIT_WRITES_POLICY, { path: "sys/config/state/sanitized", capabilities: ["read"] }],
   grants: [{ path: "sys/audit/*", capabilities: ["delete", "sudo"] }],
   explain: ({ device }) => ({
     call: `DELETE sys/audit/${bare(device)} on the active node`,
@@ -44,30 +41,33 @@ export const auditDisable = defineAction({
     await readActivePreconditions(context, async (active) => await readFacts(context, active, device)),
   perform: async (context, { device }) => {
     const active = await readActive(context);
-    const devices = await active.read(sysAudit, nodeRead(context));
+    const devices = await active.read(sysAudit, await auditedCall(context));
     if (!devices.some(isCalled(device)))
       throw refusedCall(`cannot disable ${device}: there is no such audit device; list them again`);
     if (devices.length < 2)
       throw refusedCall(`cannot disable ${device}: it is the only audit device; enable another first`);
-    await active.disableAuditDevice(bare(device), { signal: context.signal });
+    await active.disableAuditDevice(bare(device), await auditedCall(context));
     return { disabled: bare(device) };
   },
   probe: async (context, { device }) => await orUnknown(context, async () => await lookAtDevices(context, device)),
+  readWithinMs: AUDIT_WRITES_MS,
+  // The login, the token, the list and the call.
+  performWithinMs: 4 * AUDITED_CALL_MS,
+  probeTimeoutMs: AUDITED_CALL_MS,
   verifyWithinMs: 10_000,
 });
 
 async function readFacts(context: ActionContext, active: VaultNode, device: string): Promise<readonly Precondition[]> {
   const call: PolicyRule = { path: `sys/audit/${bare(device)}`, capabilities: ["delete", "sudo"] };
-  const [devices, declared, writes, permitted] = await Promise.all([
-    active.read(sysAudit, nodeRead(context)),
+  const [counted, declared, writes, permitted] = await Promise.all([
+    readAuditWrites(context, active),
     readDeclared(context, active),
     readsAudited(context, active),
-    readPermittedPrecondition(context, active, [call], NAME),
+    readPermittedIfAnswered(context, active, [call], NAME),
   ]);
-  const others = devices.filter((each) => !isCalled(device)(each));
   return [
-    deviceFact(device, devices.find(isCalled(device))),
-    anotherFact(device, others),
+    deviceFact(device, counted.devices.find(isCalled(device))),
+    anotherFact(device, counted),
     writesFact(writes),
     declaredFact(device, declared),
     permitted,
@@ -87,16 +87,26 @@ function deviceFact(device: string, found: AuditDevice | undefined): Preconditio
   };
 }
 
-function anotherFact(device: string, others: readonly AuditDevice[]): Precondition {
-  const names = others.map(({ path }) => path).sort();
-  const text =
-    names.length === 0
-      ? `${device} is the only audit device: without it nothing is written down`
-      : `these go on: ${names.join(", ")}; look that each of them grows, because Vault does not tell which device wrote`;
-  return { name: "another", ok: names.length > 0, value: names, text };
+/** Beside a device that blocks, another must be seen writing: with the blocked one left alone, Vault refuses every request, the cure included. */
+function anotherFact(device: string, { devices, writing, idle, isBlocked }: AuditWrites): Precondition {
+  const others = devices.filter((each) => !isCalled(device)(each)).map(({ path }) => path);
+  const names = others.filter((path) => (isBlocked ? writing.includes(path) : !idle.includes(path))).sort();
+  const fact = { name: "another", ok: names.length > 0, value: names };
+  if (fact.ok)
+    return {
+      ...fact,
+      text: `these go on: ${names.join(", ")}; look that each of them grows, because one with a full disk is counted too`,
+    };
+  if (others.length === 0)
+    return { ...fact, text: `${device} is the only audit device: without it nothing is written down` };
+  const why = idle.length > 0 ? `it is ${idle.join(", ")} that stands still` : "the leader's metrics do not tell";
+  return {
+    ...fact,
+    text: `no other device is seen writing (${why}): without ${device} Vault may refuse every request`,
+  };
 }
 
-/** A read is answered when one device at least wrote it down; which one, Vault does not tell. */
+/** A read is answered when one device at least wrote it down. */
 function writesFact(failure: FailureError | undefined): Precondition {
   const text =
     failure === undefined
@@ -122,7 +132,7 @@ function declaredFact(device: string, declared: readonly string[] | undefined): 
 
 async function lookAtDevices(context: ActionContext, device: string): Promise<Probe> {
   const active = await readActive(context);
-  const devices = await active.read(sysAudit, nodeRead(context));
+  const devices = await active.read(sysAudit, await auditedCall(context));
   const names = devices.map(({ path }) => path).join(", ") || "none";
   return {
     verdict: devices.some(isCalled(device)) ? "not-done" : "done",
@@ -133,7 +143,7 @@ async function lookAtDevices(context: ActionContext, device: string): Promise<Pr
 /** Vault has no such list, and a policy may lack it. */
 async function readDeclared(context: ActionContext, active: VaultNode): Promise<readonly string[] | undefined> {
   try {
-    return await active.read(declaredAuditDevices, nodeRead(context));
+    return await active.read(declaredAuditDevices, await auditedCall(context));
   } catch (error) {
     if (error instanceof FailureError && (error.reason === "denied" || error.reason === "not-found")) return undefined;
     throw error;
@@ -142,7 +152,7 @@ async function readDeclared(context: ActionContext, active: VaultNode): Promise<
 
 async function readsAudited(context: ActionContext, active: VaultNode): Promise<FailureError | undefined> {
   try {
-    await active.read(tokenLookupSelf, nodeRead(context));
+    await active.read(tokenLookupSelf, await auditedCall(context));
     return undefined;
   } catch (error) {
     if (context.signal.aborted || !(error instanceof FailureError)) throw error;

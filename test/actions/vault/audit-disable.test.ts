@@ -12,7 +12,7 @@ const withDevices = (...paths: readonly string[]): FakeCluster =>
   );
 
 describe("vault.audit-disable", () => {
-  it("tells who goes on, and that Vault does not say which device wrote", async () => {
+  it("tells who goes on, and asks for a look at each", async () => {
     const facts = await disable.facts(well());
     expect(facts.filter(({ ok }) => !ok)).toEqual([]);
     expect(facts.map(({ name, value }) => [name, value]).slice(2, 6)).toEqual([
@@ -21,7 +21,7 @@ describe("vault.audit-disable", () => {
       ["writes", true],
       ["by-api", "free"],
     ]);
-    expect(facts.find(({ name }) => name === "another")?.text).toContain("does not tell which device wrote");
+    expect(facts.find(({ name }) => name === "another")?.text).toContain("look that each of them grows");
   });
 
   const refusals: readonly { name: string; fake: () => FakeCluster; breaks: string[] }[] = [

@@ -62,7 +62,10 @@ const LOGIN_ROLE = {
 const CLIENTS = { openbao: "bao", vault: "vault" } as const;
 
 /** Starts three nodes and gives sealwatch what the printed commands give it. */
-export async function startOperatorWorld(product: ServerProduct = "openbao"): Promise<OperatorWorld> {
+export async function startOperatorWorld(
+  product: ServerProduct = "openbao",
+  { reads = false } = {},
+): Promise<OperatorWorld> {
   const cleanup = createCleanup();
   try {
     const directory = await temporaryDirectory();
@@ -82,7 +85,8 @@ export async function startOperatorWorld(product: ServerProduct = "openbao"): Pr
     await tools.asRoot("POST", "sys/auth/approle", { type: "approle" });
     const secretId = { file: join(directory.path, "secret-id") };
     const auth = { method: "approle", roleId: ROLE_ID, secretId };
-    const settings = settingsFor({ name: "prod", product, nodes, operator: { auth } });
+    const entry = { name: "prod", product, nodes, operator: { auth } };
+    const settings = settingsFor(entry);
     const repair = async (): Promise<void> => {
       await tools.paste(`${client} policy write sealwatch-login - <<'EOF'\n${policyText(settings, "operator")}EOF`);
       await tools.paste(policyText(settings, "actions"));
@@ -106,7 +110,9 @@ export async function startOperatorWorld(product: ServerProduct = "openbao"): Pr
       const cluster = openCluster(settingsFor({ name: "prod", nodes, namespace: name, operator }), logger);
       return { cluster, close: cluster.close };
     };
-    const cluster = openCluster(settings, logger);
+    const reading = reads ? { token: { file: join(directory.path, "token") } } : {};
+    if (reading.token) await writeFile(reading.token.file, bao.rootToken);
+    const cluster = openCluster(settingsFor({ ...entry, ...reading }), logger);
     cleanup.add(cluster.close);
     const tokens = (): readonly string[] =>
       proxied.exchanges.flatMap(

@@ -4,27 +4,27 @@ title: Audit devices fail
 alerts: [VaultAuditBlocked]
 meaning: >-
   Vault writes every request to its audit devices before it answers. When no device can write, it answers 500. When one
-  device takes no more data and gives no error, it waits, even though another device works. Health and seal status are
-  not audited, so both go on looking well.
+  device takes no more data and gives no error, it waits, even though another device works: HashiCorp's Vault 20 s for
+  each request, OpenBao for ever. Health and seal status are not audited, so both go on looking well.
 impact: >-
-  On the nodes that this runbook names no request with a token is answered: no login, no secret, no renewal. Where the
-  active node is one of them, nothing can be written anywhere. Leases that cannot be renewed end.
+  On the nodes that this runbook names, requests with a token fail or come too late: logins, secrets, renewals. Where the
+  active node is one of them, every write does. Leases that cannot be renewed end.
 verify: >-
   A small audited read is answered on every node in less than a second, several times. The count of failures does not
-  grow. Each device's file or receiver has new records: Vault does not tell which device wrote, so a human looks.
+  grow. Each device's file or receiver has new records: a device with a full disk is counted too, so a person looks.
 escalate: >-
   Wake whoever owns the disk or the receiver of the audit log (the log shipper, the SIEM). If records were lost, tell
   security: there is a gap in the evidence.
 departs: >-
-  The usual advice is to disable the device, or to restart the server. A device that blocks also blocks the call that
-  would disable it. OpenBao's devices come from its configuration, and a stanza that is taken out is let go only when
+  The usual advice is to disable the device, or to restart the server. Disabling works on HashiCorp's Vault, as long as
+  another device writes and the server got no SIGHUP. OpenBao's devices come from its configuration, and a stanza that is taken out is let go only when
   the device lets go: neither that nor SIGHUP frees a blocked one (tried on OpenBao 2.7.2). A restart comes last: with
   Shamir the node comes back sealed, and a target that is still stuck blocks the next leader too.
 rollback: >-
   An audit device that was disabled is enabled again with the same options. It then has another salt: what it wrote
   before can never again be matched with a token or a secret.
 owner: the maintainers of sealwatch
-reviewed: 2026-11-22
+reviewed: 2026-12-25
 drillEvery: 180d
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -91,16 +91,35 @@ steps:
       ${steps.situation.margin > 0 ? "The cluster can lose " + string(steps.situation.margin) + " more nodes; that alone is no reason to restart one."
       : "The cluster can lose no node: restart nothing."}
       ${steps.problems.critical > 0 ? steps.problems.helps : ""}
+  - id: counted
+    title: Which device stands still? (takes half a minute)
+    when: steps.situation.product == "vault" && steps.answer.outcome == "hung"
+    check: vault.audit-writes
+    onFailure: continue
+    shows: '${result.idle.size() > 0 ? "Stands still: " + result.idle.join(", ") + ". Writes: " + result.writing.join(", ") + "." : "The counters of the devices name none."}'
+  - id: take_away
+    title: Take the blocked device away?
+    when: has(steps.counted) && steps.counted.idle.size() > 0
+    ask: >-
+      Can what reads `${steps.counted.idle[0]}` be brought back at once? Then "repair it". If not, "disable it" ends the
+      waiting about a minute after its approval. What it wrote can then never again be matched with what its clients held,
+      because its salt is gone. Until then: no SIGHUP, no step-down, no restart.
+    answer: { type: enum, options: [disable it, repair it] }
+  - id: unblock
+    title: Disable it while it blocks
+    when: has(steps.take_away) && steps.take_away.answer == "disable it"
+    do: vault.audit-disable
+    with: { device: "${steps.counted.idle[0]}" }
   - id: blocked
     title: Make the blocked device take data again
-    when: steps.answer.hung.size() > 0
+    when: steps.answer.hung.size() > 0 && (!has(steps.unblock) || steps.counted.idle.size() > 1)
     manual: |-
       On ${steps.situation.product == "vault" && steps.leader.node != "" ? "`" + steps.leader.node + "`" : "each of " + steps.answer.hung.join(", ")}: a device is a named pipe or a socket whose reader stands still, or a file on a network disk that hangs.
       1. Find it: in the server's log and configuration, then with the commands below.
       2. Make its *reader* go on: continue or restart the log shipper or the receiver, mount the disk again. Requests that wait are then answered by themselves. For a named pipe any new reader will do.
-      ${steps.situation.product == "vault" ? "Or take the device away, with `vault audit disable -address=" + steps.leader.address + " DEVICE`: while another device writes, that works within a minute. *Send no SIGHUP*, not even to rotate the log: after it the device cannot be taken away any more, and only SIGKILL ends the server."
+      ${steps.situation.product == "vault" ? "Or take the device away, with `vault audit disable -address=" + steps.leader.address + " DEVICE`: while another device writes, that works within a minute. *Send no SIGHUP*, not even to rotate the log: after it the device cannot be taken away any more, and only SIGKILL ends the server. No answer after a minute? Then it got one already: see that the device has a reader on the other nodes, end the leader with SIGKILL, and disable the device on the next leader."
       : "This helps nothing while it blocks: SIGHUP, taking the device away (by the API or in the configuration), ending the reader of a named pipe."}
-      Only if the reader cannot be brought back: give the device another target in the configuration, and restart *one* node. ${steps.situation.margin > 0 ? "The cluster can lose " + string(steps.situation.margin) + " now." : "The cluster can lose none now: wait until it can."} With a Shamir seal the node comes back sealed and needs its key shares; with auto-unseal see first that the key service works.
+      ${steps.situation.product == "vault" ? "A leader that is ended is a node fewer." : "Only if the reader cannot be brought back: give the device another target in the configuration, and restart *one* node."} ${steps.situation.margin > 0 ? "The cluster can lose " + string(steps.situation.margin) + " now." : "The cluster can lose none now: wait until it can."} With a Shamir seal the node comes back sealed and needs its key shares; with auto-unseal see first that the key service works.
     commands:
       - ls -l AUDIT_TARGET
       - fuser -v AUDIT_TARGET
@@ -117,7 +136,7 @@ steps:
       On each of ${steps.answer.failed.join(", ")}: no device can write. One that can is enough for Vault to answer.
       1. Read why in the server's log: ${steps.situation.product == "vault" ? "behind `failed to audit request` the next lines name the device and the error" : "`backend failed to log request` names the device and the error"}.
       2. Disk full: move old audit logs elsewhere (they are evidence: do not delete what was not shipped), or make the disk larger. A file that the server holds open gives no room back before step 3.
-      3. File moved, rotated or with other permissions: send SIGHUP to the server, which opens its files anew. A socket: start its receiver.
+      3. File moved, rotated or with other permissions: send SIGHUP to the server, which opens its files anew, but never while a pipe or a mount under another device hangs. A socket: start its receiver.
       Restart nothing for this: SIGHUP does what a restart would, without the seal.
     commands:
       - df -h AUDIT_DIRECTORY
@@ -155,8 +174,8 @@ steps:
   - id: grows
     title: Does every device write?
     manual: |-
-      Vault answers as soon as one device writes, and does not tell which. Look at each: does its file grow, does its receiver get records of the last minute?
-      A file that was full or rotated and does not grow: send SIGHUP.
+      Vault answers as soon as one device writes. Look at each: does its file grow, does its receiver get records of the last minute?
+      A file that was full or rotated and does not grow: send SIGHUP, unless a pipe has no reader or a mount hangs.
     commands:
       - tail -c 300 AUDIT_FILE
   - id: which
@@ -197,7 +216,8 @@ steps:
     title: What comes next
     say: >-
       `${steps.again.node}` answers audited reads, the slowest of three in ${steps.again.answer_ms} ms, and no node hangs or
-      fails. ${steps.listed.count > 1 ? "" : "There is one audit device only: declare a second on another disk, so that one that
+      fails. ${steps.listed.count > (has(steps.disable) ? 2 : 1) ? "" : "There is one audit device only: declare a second on another disk, so that one that
       fails stops nothing. "}Watch the disk of the audit log, and give a socket or a pipe a receiver that never stops
       reading. ${steps.situation.product == "openbao" ? "To take a device away, take its stanza out of the configuration of *every* node
-      and send each SIGHUP." : ""} Tell security which time the log may lack.
+      and send each SIGHUP." : ""}${has(steps.unblock) ? "The requests that waited keep memory in the leader: restart it on a
+      quiet day." : ""} Tell security which time the log may lack.

@@ -102,7 +102,8 @@ steps:
     otherwise:
       finish: stopped
       say: >-
-        Start the runbook audit-device-failure. ${steps.measure.unanswered > 0 ? "Calls with a token hang, so no API call can mend it: "
+        Start the runbook audit-device-failure. ${steps.measure.unanswered > 0 ? (steps.situation.product == "vault" ? "It can disable the device that blocks. Else "
+        : "Calls with a token hang, so no API call can mend it: ")
         : ""}make room where the audit writes, or repair what it writes to. Do not step down and restart nothing before: the next
         leader may write to the same device, and an unsealed node that cannot write its audit may not come back.
   - id: leases

@@ -1,0 +1,38 @@
+import { expect, it, jest } from "@jest/globals";
+import { describeWith } from "../../support/real.ts";
+import { startApplication } from "../../troubles/application.ts";
+import { blockAudit } from "./audit-faults.ts";
+import { answeredBy, approvedBy, carryOut, doneBy } from "./carry-out.ts";
+import { startDrill } from "./drill-world.ts";
+import { textOf } from "./path-of.ts";
+import { endDrill } from "./record.ts";
+
+jest.setTimeout(400_000);
+
+describeWith(["vault"], "audit-device-failure on HashiCorp Vault", () => {
+  it("names the device that blocks, and disables it through the gate while clients are at work", async () => {
+    await using world = await startDrill({ product: "vault", nodes: 3, tls: false });
+    const { cluster } = world;
+    const active = await cluster.activeNode();
+    using _application = await startApplication(cluster);
+    await using fault = await blockAudit(cluster, active);
+
+    const carried = await carryOut(
+      world,
+      { alert: "VaultAuditBlocked" },
+      { take_away: answeredBy("alice", "disable it"), unblock: approvedBy("bob", "carol"), grows: doneBy("alice") },
+    );
+
+    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+    expect(textOf(carried.ended, "done")).toContain("There is one audit device only");
+    const { body } = await cluster.call(active, "GET", "sys/audit");
+    expect(Object.keys((body as { data: object }).data)).toEqual(["file-a/"]);
+    await endDrill(world, carried, {
+      name: "audit-device-failure-vault-blocked-pipe",
+      fault: fault.fault,
+      cluster: "3 nodes, Shamir 2 of 3",
+      begun: "alert VaultAuditBlocked",
+      verified: "sys/audit lists the other device alone, while the pipe's reader still stands",
+    });
+  });
+});
