@@ -160,7 +160,7 @@ tests:
         ]
       outcome: resolved
       says:
-        - "`bao status -address=KMS_ADDRESS`"
+        - "`vault status -address=KMS_ADDRESS`"
         - "That is no majority: the cluster serves nothing until enough come back."
         - "the other cluster may be sealed or stopped"
 
@@ -256,8 +256,8 @@ tests:
         ]
       outcome: resolved
       says:
-        - "It could not use it for 1 min."
-        - "not usable for 1 min"
+        - "It could not use it for 60 s."
+        - "not usable for 60 s"
         - "The cluster can lose 1 more, and each restart loses one."
 
   - name: "every node is unsealed, and one restarts all the same while people repair"
@@ -448,7 +448,7 @@ tests:
       failures: [{ step: agrees, reason: timeout }]
       outcome: aborted
       says:
-        - "No: it could not use it for 1 min. It tries every minute."
+        - "No: it could not use it for 60 s. It tries every minute."
       saysNot:
         - "this one only"
       cluster: { leader: vault-0, sealed: [vault-2] }

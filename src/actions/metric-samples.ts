@@ -1,7 +1,7 @@
 import { FailureError } from "../lib/failure.ts";
 import { pageLines } from "./page-lines.ts";
 
-/** Which samples of a page of metrics are wanted: a name, and labels that must have these values. */
+/** Which samples of a page of metrics are wanted: a name, and labels that must have these values. As in PromQL, an empty value is a label that is absent. */
 export type MetricSelector = { readonly name: string; readonly labels: Readonly<Record<string, string>> };
 
 const LINE = /^(?<name>[a-zA-Z_:][\w:]*)(?:\{(?<labels>.*)\})?[ \t]+(?<value>\S+)(?:[ \t]+-?\d+)?[ \t]*(?:#.*)?$/u;
@@ -41,7 +41,7 @@ function valueOf(line: string, { name, labels }: MetricSelector, where: string):
   const held = parseLabels(groups["labels"] ?? "");
   const value = toNumber(groups["value"] ?? "");
   if (held === undefined || value === undefined) throw notAPage(where);
-  return Object.entries(labels).every(([key, wanted]) => held[key] === wanted) ? [value] : [];
+  return Object.entries(labels).every(([key, wanted]) => (held[key] ?? "") === wanted) ? [value] : [];
 }
 
 function toNumber(text: string): number | undefined {

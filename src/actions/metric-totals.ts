@@ -25,6 +25,8 @@ function add(totals: Map<string, number>, line: string): void {
   if (!WANTED.test(line)) return;
   const { name, labels = "", value = "" } = LINE.exec(line.replace(/\r$/u, ""))?.groups ?? {};
   if (name === undefined || labels.includes('quantile="')) return;
+  // The series of a single seal goes on telling an outage that is over.
+  if (name === "vault_seal_unreachable_time" && labels.includes("seal_wrapper_name=")) return;
   const number = Number(value);
   if (!Number.isFinite(number) || (!totals.has(name) && totals.size >= MAX_NAMES)) return;
   totals.set(name, (totals.get(name) ?? 0) + number);

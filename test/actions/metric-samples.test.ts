@@ -26,6 +26,8 @@ describe("readMetricSamples", () => {
     { name: "numbers that are none", metric: "vault_core_handle_request", labels: {}, values: [Number.NaN, 12.5] },
     { name: "a name that begins another", metric: "vault_core_handle_request_count", labels: {}, values: [19] },
     { name: "an escaped label", metric: "vault_quota", labels: { path: 'a"b\\c\nd' }, values: [Infinity] },
+    { name: "a series that lacks a label", metric: "vault_core_active", labels: { seal: "" }, values: [1] },
+    { name: "none that has it", metric: "vault_core_active", labels: { cluster: "" }, values: [] },
     { name: "no other label's value", metric: "vault_core_active", labels: { cluster: "dev" }, values: [] },
     { name: "nothing of a metric that is not there", metric: "vault_core", labels: {}, values: [] },
   ])("reads $name", async ({ metric, labels, values }) => {

@@ -19,7 +19,7 @@ departs: >-
   sealed node only when the key service answers: each restart of an unsealed node without it loses that node too. The
   usual advice also reaches for the recovery keys: they cannot unseal. They only authorise operations of a running
   cluster, so nobody is woken for them. And a backup
-  taken now is no safety net: its seal needs the same key, and the server answers 200 with a file that holds nothing.
+  taken now is no safety net: its seal needs the same key, and the server answers 200 with a file that cannot be restored.
 owner: the maintainers of sealwatch
 reviewed: 2026-11-22
 drillEvery: 180d
@@ -55,11 +55,12 @@ steps:
     title: What does the active node say of its key service?
     when: steps.leader.known
     check: vault.metric
-    with: { name: vault_seal_unreachable_time }
+    # On HashiCorp's Vault the series of a single seal goes on telling an outage that is over.
+    with: { name: vault_seal_unreachable_time, labels: 'seal_wrapper_name=""' }
     onFailure: continue
     shows: >-
       ${!result.found ? "It has not looked yet: it does so every 10 minutes, and says nothing before the first time."
-      : result.max > 0.0 ? "It could not use it for " + string(int(result.max) / 60000) + " min."
+      : result.max > 0.0 ? "It could not use it for " + string(int(result.max) / 1000) + " s."
       : "When it looked last, within the last 10 minutes, it could use it."}
   - id: warning
     title: Restart nothing
@@ -78,7 +79,7 @@ steps:
       : steps.seal.type == "awskms" ? "`aws sts get-caller-identity`, `aws kms describe-key --key-id KEY_ID` (KeyState), `aws kms encrypt --key-id KEY_ID --plaintext dGVzdA==`."
       : steps.seal.type == "gcpckms" ? "`gcloud auth list`, `gcloud kms keys versions list --key KEY --keyring RING --location LOCATION` (state)."
       : steps.seal.type == "azurekeyvault" ? "`az account show`, `az keyvault key show --vault-name VAULT --name KEY` (enabled, expires), `az keyvault key list-deleted --vault-name VAULT`."
-      : steps.seal.type == "transit" ? "`bao status -address=KMS_ADDRESS` (sealed?); with the token of the seal stanza `bao token lookup` (expired?) and `bao write transit/encrypt/KEY plaintext=dGVzdA==`."
+      : steps.seal.type == "transit" ? "`vault status -address=KMS_ADDRESS` (sealed?); with the token of the seal stanza `vault token lookup` (expired?) and `vault write transit/encrypt/KEY plaintext=dGVzdA==`. If that server is OpenBao: `bao` for `vault`."
       : "Seal `" + steps.seal.type + "`: the seal stanza of the configuration names the key; encrypt something with it."}
   - id: state
     title: What does the key service say?
@@ -96,7 +97,7 @@ steps:
       3. Liveness probes: one that fails on a sealed or slow node restarts it. If yours does, switch it off now.
       4. Machines: pause the autoscaling group, unattended upgrades and the reboots after them.
       5. Configuration management (Ansible, Puppet, Chef, Salt): stop the agents on these machines.
-      6. Backups: keep the old ones. The job goes on and looks well, but what it stores now holds nothing (OpenBao answers 200 and sends 10 bytes). Stop the rotation that deletes older ones.
+      6. Backups: keep the old ones. The job goes on and looks well, but what it stores now cannot be restored: ${steps.situation.product == "openbao" ? "OpenBao answers 200 and sends 10 bytes" : "a snapshot may have nearly its usual size and lack its end, as `tar -tzf FILE` shows"}. Stop the rotation that deletes older ones.
       7. Tell everybody in the channel: no restart, no upgrade, no seal of any node, until this run says so.
     commands:
       - kubectl get pdb,pods -n NAMESPACE -o wide
@@ -133,9 +134,9 @@ steps:
     title: Does the active node say so too?
     when: has(steps.state) && steps.state.answer == "works" && has(steps.metric) && steps.metric.max > 0.0
     wait: vault.metric
-    with: { name: vault_seal_unreachable_time }
+    with: { name: vault_seal_unreachable_time, labels: 'seal_wrapper_name=""' }
     until: result.found && result.max == 0.0
-    progress: '${result.max > 0.0 ? "No: it could not use it for " + string(int(result.max) / 60000) + " min. It tries every minute" : "Yes"}.'
+    progress: '${result.max > 0.0 ? "No: it could not use it for " + string(int(result.max) / 1000) + " s. It tries every minute" : "Yes"}.'
     every: 10s
     timeout: 2m
   - id: rescue
@@ -172,9 +173,9 @@ steps:
       `${steps.leader.node}` tries it every minute; this step ends by itself when it can use it.
     watch:
       check: vault.metric
-      with: { name: vault_seal_unreachable_time }
+      with: { name: vault_seal_unreachable_time, labels: 'seal_wrapper_name=""' }
       until: result.found && result.max == 0.0
-      progress: '${result.found ? "not usable for " + string(int(result.max) / 60000) + " min" : "not known"}'
+      progress: '${result.found ? "not usable for " + string(int(result.max) / 1000) + " s" : "not known"}'
       every: 15s
   - id: told
     title: Say when it works
