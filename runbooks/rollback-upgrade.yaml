@@ -150,7 +150,7 @@ steps:
     check: backup.snapshot
     with: { name: "${inputs.snapshot}" }
     expect: result.found
-    shows: '${result.found ? "It is there: " + string(result.bytes) + " bytes up to raft index " + string(result.index) + ", every sum in it right, SHA-256 " + result.sha256 : "There is no whole snapshot of this name in " + result.place}.'
+    shows: '${result.found ? "It is there: " + string(result.bytes) + " bytes up to raft index " + string(result.index) + ", every sum in it right, sha256:" + result.sha256 : "There is no whole snapshot of this name in " + result.place}.'
     otherwise:
       finish: stopped
       say: >-

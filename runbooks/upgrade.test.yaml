@@ -214,6 +214,7 @@ tests:
         - unfinished
         - ready
         - ceremonies
+        - audit
         - between
         - notes
         - notes_of_target
@@ -742,3 +743,11 @@ tests:
       path: [situation, problems, versions, needed, ready]
       outcome: stopped
       says: ["No node may be taken away now: no raft here: vault-0 serves alone, so its restart is an outage"]
+
+  - name: an audit file with an executable mode would leave HashiCorp's new version without a leader, so nothing is touched
+    inputs: { version: 1.21.4 }
+    cluster: { product: vault, version: 1.19.5, faults: [{ auditMode: "0755" }] }
+    expect:
+      path: [situation, problems, versions, needed, ready, ceremonies, audit]
+      outcome: stopped
+      says: ["the `mode` of the audit device file-a/, file-b/ has an execute bit"]

@@ -17,6 +17,8 @@ export const auditDevices = defineCheck({
     types: z.array(z.string()),
     /** At most 20 of them; `path` has a slash at its end: `file/`. */
     devices: z.array(z.object({ path: z.string(), type: z.string() })),
+    /** Paths of those whose file has an executable `mode`. */
+    executable: z.array(z.string()),
   }),
   policy: [{ path: "sys/audit", capabilities: ["read", "sudo"] }],
   read: async (context) => {
@@ -26,6 +28,7 @@ export const auditDevices = defineCheck({
       count: devices.length,
       types: [...new Set(devices.map(({ type }) => type))].sort().slice(0, MOST),
       devices: devices.slice(0, MOST).map(({ path, type }) => ({ path, type })),
+      executable: devices.flatMap(({ path, isExecutable }) => (isExecutable ? [path] : [])).slice(0, MOST),
     };
   },
 });

@@ -104,7 +104,7 @@ async function lookForFile(context: ActionContext, name: string): Promise<Probe>
   const { bytes, sha256, index } = found;
   return {
     verdict: "done",
-    evidence: `${name} was read again: ${bytes} bytes, every sum right, up to raft index ${index}, SHA-256 ${sha256}`,
+    evidence: `${name} was read again: ${bytes} bytes, every sum right, up to raft index ${index}, sha256:${sha256}`,
   };
 }
 

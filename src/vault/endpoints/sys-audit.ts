@@ -9,9 +9,15 @@ export type AuditDevice = {
   readonly type: string;
   /** Set when it is meant for some requests only (`filter`, `fallback`; Enterprise): then it may write nothing for long. */
   readonly isPartial?: true;
+  /** Set when the `mode` of its file has an execute bit, with which Vault 1.21 does not open it. */
+  readonly isExecutable?: true;
 };
 
-const Options = z.object({ filter: z.string().optional(), fallback: z.string().optional() });
+const Options = z.object({
+  filter: z.string().optional(),
+  fallback: z.string().optional(),
+  mode: z.string().optional(),
+});
 
 /** `GET sys/audit` (token, `read` and `sudo`): the audit devices; their options, which may hold secrets, are not kept. */
 export const sysAudit: Endpoint<readonly AuditDevice[]> = {
@@ -23,7 +29,8 @@ export const sysAudit: Endpoint<readonly AuditDevice[]> = {
     .transform(({ data }) =>
       Object.entries(data).map(([path, { type, options }]) => {
         const isPartial = (options?.filter ?? "") !== "" || options?.fallback === "true";
-        return { path, type, ...(isPartial ? { isPartial } : {}) };
+        const isExecutable = type === "file" && /[1357]/u.test(options?.mode?.slice(-3) ?? "");
+        return { path, type, ...(isPartial ? { isPartial } : {}), ...(isExecutable ? { isExecutable } : {}) };
       }),
     ),
 };

@@ -71,7 +71,7 @@ describe("vault.snapshot-save", () => {
     expect(await saving().probe(well())).toEqual({ verdict: "not-done", evidence: "there is no whole night.snap" });
     expect(await saving({ find: async () => await Promise.resolve(KEPT) }).probe(well())).toEqual({
       verdict: "done",
-      evidence: "night.snap was read again: 10 bytes, every sum right, up to raft index 41, SHA-256 a1b2",
+      evidence: "night.snap was read again: 10 bytes, every sum right, up to raft index 41, sha256:a1b2",
     });
     const broken = new FailureError({ reason: "denied", retryable: true, message: "cannot read: EACCES; look" });
     expect(await saving({ find: async () => await Promise.reject(broken) }).probe(well())).toEqual({

@@ -114,6 +114,18 @@ steps:
     otherwise:
       finish: stopped
       say: "Not now: ${result.summary}. It is kept in memory, and a restart ends it half done."
+  - id: audit
+    title: Will the new version open every audit device?
+    when: steps.situation.product == "vault"
+    check: vault.audit-devices
+    expect: result.executable.size() == 0
+    shows: '${result.executable.size() == 0 ? "No audit file has an executable mode" : "Executable mode: " + result.executable.join(", ")}.'
+    otherwise:
+      finish: stopped
+      say: >-
+        Not yet: the `mode` of the audit device ${result.executable.join(", ")} has an execute bit, and current versions of Vault
+        refuse to open it. They then leave the device out, and with no other device *no new node can lead*. Enable a device with
+        `mode=0600` beside it, disable this one, and start again. Nothing was changed.
   - id: between
     title: How many releases lie between?
     ask: >-
@@ -143,6 +155,7 @@ steps:
     manual: |-
       Was this upgrade done on a copy of this cluster: a snapshot restored where nothing of the real network can be reached, upgraded, and read from?
       A copy that reaches the real databases revokes their leases, so it must not. Confirm only if it was; otherwise abort, and rehearse it first.
+      HashiCorp's Vault, in the file of every server: from 1.20 on it does not start on raft without `disable_mlock = true` or `false`, and from 1.21 on not with a key that is written twice in one block. Policies with such a key stop working too.
       Vault Enterprise: either its own automated upgrades do all of this, or they are switched off (`disable_upgrade_migration`). Never both.
       Kubernetes: the chart's new values are applied already, the StatefulSet's update strategy is `OnDelete`, and no pod was deleted yet.
   - id: snapshot
@@ -159,7 +172,7 @@ steps:
     title: The way back
     say: >-
       ${has(steps.snapshot) ? "The way back is `" + steps.snapshot.name + "`: " + string(steps.snapshot.bytes) + " bytes up to raft
-      index " + string(steps.snapshot.index) + ", every sum in it right, SHA-256 " + steps.snapshot.sha256 + ". Keep it until nobody
+      index " + string(steps.snapshot.index) + ", every sum in it right, sha256:" + steps.snapshot.sha256 + ". Keep it until nobody
       wants to go back any more." : steps.ready.leader_done ? "No snapshot was taken: `" + steps.ready.leader + "` leads with
       the new version already, and what it wrote no older version promises to read. The way back is the snapshot that was taken
       before." : "*No snapshot was taken: there is no way back.*"} Whoever leads when all others are done is the last.
@@ -221,6 +234,7 @@ steps:
         manual: |-
           All others are at ${inputs.version}. Now shut down *${steps.order.next}*, which leads, with SIGTERM. Not `step-down`: this process must not stand for election again.
           Requests fail until another node leads; a clean shutdown makes that a matter of seconds. SIGKILL makes it longer.
+          No node leads after a minute? Look for `post-unseal setup failed` in the new nodes' logs, and start the runbook no-leader.
           Leave it stopped until this run says who leads. Kubernetes: `kubectl delete pod` of this pod; it comes back with the new version by itself.
         commands:
           - 'systemctl stop ${steps.situation.product == "openbao" ? "openbao" : "vault"}'
