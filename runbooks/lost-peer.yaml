@@ -157,8 +157,8 @@ steps:
       3. Start it. ${steps.seal.auto_unseal ? "It unseals by itself and joins." : "It asks to join, and becomes a member when " + string(steps.seal.threshold) + " holders have entered their key shares *at the new node*: never into Slack, never on the command line."}
       One node at a time. This step ends by itself when raft lists a member that was not there.
     commands:
-      - 'systemctl start ${steps.situation.product == "vault" ? "vault" : "openbao"}'
-      - '${steps.situation.product == "vault" ? "vault" : "bao"} operator unseal -address=NEW_NODE'
+      - 'systemctl start ${steps.situation.product == "openbao" ? "openbao" : "vault"}'
+      - '${steps.situation.product == "openbao" ? "bao" : "vault"} operator unseal -address=NEW_NODE'
     watch:
       check: vault.new-member
       with: { known: '${steps.left.ids.join(",")}' }

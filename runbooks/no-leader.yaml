@@ -139,8 +139,8 @@ steps:
       3. As soon as ${steps.situation.quorum} nodes are unsealed and reach each other on the cluster port, one of them leads, and this step ends by itself.
       If it turns out that the data is gone, skip this step and say so: what can be done with the survivors alone follows.
     commands:
-      - 'systemctl start ${steps.situation.product == "vault" ? "vault" : "openbao"}'
-      - 'journalctl -u ${steps.situation.product == "vault" ? "vault" : "openbao"} -n 100'
+      - 'systemctl start ${steps.situation.product == "openbao" ? "openbao" : "vault"}'
+      - 'journalctl -u ${steps.situation.product == "openbao" ? "openbao" : "vault"} -n 100'
     watch:
       check: vault.stability
       until: result.known
@@ -163,7 +163,7 @@ steps:
       2. Write down its index (`Raft Applied Index`): now the highest is ${steps.alive.newest_index > 0 ? string(steps.alive.newest_index) + " on " + steps.alive.newest_names.join(", ") : "not known, because sealed nodes do not tell it here"}.
       Confirm when each copy is complete. Nothing has been changed yet.
     commands:
-      - '${steps.situation.product == "vault" ? "vault" : "bao"} status -address=NODE_ADDRESS'
+      - '${steps.situation.product == "openbao" ? "bao" : "vault"} status -address=NODE_ADDRESS'
       - tar -C RAFT_PATH -czpf /OTHER_DISK/NODE_NAME-raft.tar.gz .
   - id: stop
     title: Stop every server
@@ -173,7 +173,7 @@ steps:
       2. See to it that ${steps.alive.lost_names.join(", ")} can never start again with old data: two clusters with one identity would be worse than none.
       This step ends by itself when no node answers any more.
     commands:
-      - 'systemctl stop ${steps.situation.product == "vault" ? "vault" : "openbao"}'
+      - 'systemctl stop ${steps.situation.product == "openbao" ? "openbao" : "vault"}'
     watch:
       check: vault.cluster-nodes
       until: result.reachable == 0
@@ -191,8 +191,8 @@ steps:
       3. One of them leads when a majority of those in the file is unsealed. This step ends by itself then. Does the log say "not part of stable configuration"? Then an id or an address was wrong: write the file again and restart once more.
       What was committed last may be lost, and what was never confirmed may appear: tell the users of the cluster.
     commands:
-      - 'systemctl start ${steps.situation.product == "vault" ? "vault" : "openbao"}'
-      - '${steps.situation.product == "vault" ? "vault" : "bao"} operator unseal -address=NODE_ADDRESS'
+      - 'systemctl start ${steps.situation.product == "openbao" ? "openbao" : "vault"}'
+      - '${steps.situation.product == "openbao" ? "bao" : "vault"} operator unseal -address=NODE_ADDRESS'
     watch:
       check: vault.stability
       until: result.known
@@ -317,7 +317,7 @@ steps:
       How often the lead changed lately, Prometheus knows: `increase(sealwatch_cluster_leader_changes_total{vault_cluster="${inputs.cluster}"}[1h])`.
       This step ends by itself when one node has led for half a minute.
     commands:
-      - 'journalctl -u ${steps.situation.product == "vault" ? "vault" : "openbao"} -n 200'
+      - 'journalctl -u ${steps.situation.product == "openbao" ? "openbao" : "vault"} -n 200'
       - chronyc tracking
       - "nc -vz OTHER_NODE 8201"
       - df -h RAFT_PATH
@@ -349,7 +349,7 @@ steps:
     say: >-
       `${steps.final.leader}` leads since ${steps.final.leads_seconds} s without a break. ${steps.after.unsealed} of ${steps.after.expected} nodes are unsealed.
       ${has(steps.members) ? "All " + string(steps.members.voters) + " voters are healthy: the cluster can lose " + string(steps.members.margin) + "." : "Not every voter is known to be
-      healthy: look with `" + (steps.situation.product == "vault" ? "vault" : "bao") + " operator raft autopilot state`."}
+      healthy: look with `" + (steps.situation.product == "openbao" ? "bao" : "vault") + " operator raft autopilot state`."}
       ${steps.after.sealed > 0 ? "Still sealed: " + steps.after.sealed_nodes.join(", ") + " (runbook sealed-node). " : ""}${has(steps.peers) ?
       "Now add nodes one by one, each with the same configuration and an *empty* data directory; wait until each votes and is healthy before the next. Make a backup first. "
       : steps.after.unreachable > 0 ? "Does not answer: " + steps.after.unreachable_nodes.join(", ") + ". Bring it back with its data, or start the runbook lost-peer. " : ""}Write down

@@ -54,6 +54,7 @@ tests:
         - rest[0].its_seal
         - rest[0].open
         - rest[0].caught_up
+        - keys
         - credentials
         - let_in
         - proof
@@ -131,6 +132,7 @@ tests:
         - rotate
         - still
         - rest
+        - keys
         - credentials
         - let_in
         - proof
@@ -200,6 +202,7 @@ tests:
         - rest[0].its_seal
         - rest[0].open
         - rest[0].caught_up
+        - keys
         - credentials
         - let_in
         - proof
@@ -245,6 +248,7 @@ tests:
         - rest[0].its_seal
         - rest[0].open
         - rest[0].caught_up
+        - keys
         - credentials
         - let_in
         - proof
@@ -283,6 +287,7 @@ tests:
           by_hand,
           still,
           rest,
+          keys,
           credentials,
           let_in,
           proof,
@@ -332,6 +337,7 @@ tests:
           "rest[0].its_seal",
           "rest[0].open",
           "rest[0].caught_up",
+          keys,
           credentials,
           let_in,
           proof,
@@ -427,6 +433,7 @@ tests:
           "rest[1].its_seal",
           "rest[1].open",
           "rest[1].caught_up",
+          keys,
           credentials,
           let_in,
           proof,
@@ -464,6 +471,7 @@ tests:
         - by_hand
         - still
         - rest
+        - keys
         - credentials
         - let_in
         - proof

@@ -101,9 +101,9 @@ steps:
           2. Restart this one node, and no other: the next is asked for when this one is open.
           Recovery keys unseal nothing.
         commands:
-          - 'sudo systemctl restart ${steps.now.product == "vault" ? "vault" : "openbao"}'
+          - 'sudo systemctl restart ${steps.now.product == "openbao" ? "openbao" : "vault"}'
           - kubectl delete pod POD
-          - '${steps.now.product == "vault" ? "vault" : "bao"} operator unseal -address=https://NODE:8200'
+          - '${steps.now.product == "openbao" ? "bao" : "vault"} operator unseal -address=https://NODE:8200'
         watch:
           check: vault.seal-status
           with: { node: "${node}" }
@@ -156,10 +156,10 @@ steps:
       Nothing of a token belongs into Slack: not the token, and not its accessor.
       Press Done when nothing is left.
     commands:
-      - '${steps.situation.product == "vault" ? "vault" : "bao"} token revoke -address=${steps.led.address} -accessor ACCESSOR'
-      - '${steps.situation.product == "vault" ? "vault" : "bao"} policy list -address=${steps.led.address}'
-      - '${steps.situation.product == "vault" ? "vault" : "bao"} auth list -address=${steps.led.address}'
-      - '${steps.situation.product == "vault" ? "vault" : "bao"} audit list -address=${steps.led.address}'
+      - '${steps.situation.product == "openbao" ? "bao" : "vault"} token revoke -address=${steps.led.address} -accessor ACCESSOR'
+      - '${steps.situation.product == "openbao" ? "bao" : "vault"} policy list -address=${steps.led.address}'
+      - '${steps.situation.product == "openbao" ? "bao" : "vault"} auth list -address=${steps.led.address}'
+      - '${steps.situation.product == "openbao" ? "bao" : "vault"} audit list -address=${steps.led.address}'
   - id: keyring
     title: Which key encrypts storage?
     when: 'has(steps.storage) && steps.storage.answer == "yes"'
@@ -194,9 +194,9 @@ steps:
           ${has(steps.its_seal) && !steps.its_seal.auto_unseal ? string(steps.its_seal.threshold) + " of the " + string(steps.its_seal.shares) + " holders of key shares each run the last command, against the own address of `" + node + "`. Shares go into the prompt only: never into Slack, never on the command line."
           : "Start `" + node + "`" + (has(steps.its_seal) ? " anew: it unseals itself with `" + steps.its_seal.type + "`." : ": it does not answer, because its process was stopped. With a Shamir seal the holders then run the last command.")}
         commands:
-          - 'sudo systemctl restart ${steps.situation.product == "vault" ? "vault" : "openbao"}'
+          - 'sudo systemctl restart ${steps.situation.product == "openbao" ? "openbao" : "vault"}'
           - kubectl delete pod POD
-          - '${steps.situation.product == "vault" ? "vault" : "bao"} operator unseal -address=${has(steps.its_seal) ? steps.its_seal.address : "https://NODE:8200"}'
+          - '${steps.situation.product == "openbao" ? "bao" : "vault"} operator unseal -address=${has(steps.its_seal) ? steps.its_seal.address : "https://NODE:8200"}'
         watch:
           check: vault.seal-status
           with: { node: "${node}" }
@@ -211,6 +211,11 @@ steps:
         every: 2s
         timeout: 3m
         progress: '${result.caught_up ? "It has caught up" : "It is behind the leader"}${result.healthy ? "" : ", and autopilot does not call it healthy yet"}.'
+  - id: keys
+    title: Which keys do people hold?
+    check: vault.seal-status
+    with: { node: "${steps.led.node}" }
+    shows: '${result.threshold} of ${result.shares} ${result.auto_unseal ? "recovery keys" : "key shares"}.'
   - id: credentials
     title: Change what was known
     manual: |-
@@ -218,14 +223,14 @@ steps:
       1. Secrets that they read: new values where they are used. A version that is only deleted here stays valid there.
       2. Root credentials of the secrets engines: databases (`rotate-root`), cloud accounts, LDAP, PKI roots and their issued certificates.
       3. Users that were lent while it was sealed: their leases ended meanwhile and are revoked now, which takes a while. Look for irrevocable ones.
-      4. Key shares or recovery keys in doubt: new ones, with their holders. The old ones and backups of that time belong together: keep both under lock, or neither.
+      4. Key shares or recovery keys in doubt: new ones, with their holders. From Vault 2.0 on each holder must log in first. The old ones and backups of that time belong together: keep both under lock, or neither.
       5. The audit devices' keys: only a device that is enabled anew has a new one, and hashes of before then match no more. Do it last, when the search is over.
       6. sealwatch's own tokens, and those of your automation.
       ${has(steps.keyring) ? "Storage was in reach: what was written before the rotation is as safe as the root key. If key shares or the KMS were in reach too, every secret in it counts as read." : ""}
     commands:
-      - '${steps.situation.product == "vault" ? "vault" : "bao"} write -address=${steps.led.address} -force database/rotate-root/NAME'
-      - '${steps.situation.product == "vault" ? "vault" : "bao"} operator ${steps.situation.product == "vault" ? "rekey" : "rotate-keys"} -init -address=${steps.led.address}'
-      - '${steps.situation.product == "vault" ? "vault" : "bao"} read -address=${steps.led.address} sys/leases/count type=irrevocable'
+      - '${steps.situation.product == "openbao" ? "bao" : "vault"} write -address=${steps.led.address} -force database/rotate-root/NAME'
+      - '${steps.situation.product == "openbao" ? "bao" : "vault"} operator ${steps.situation.product == "openbao" ? "rotate-keys" : "rekey"} -init -target=${steps.keys.auto_unseal ? "recovery" : "barrier"} -key-shares=${steps.keys.shares} -key-threshold=${steps.keys.threshold} -address=${steps.led.address}'
+      - '${steps.situation.product == "openbao" ? "bao" : "vault"} read -address=${steps.led.address} sys/leases/count type=irrevocable'
   - id: let_in
     title: Let everybody in again
     manual: |-

@@ -196,7 +196,8 @@ steps:
       finish: stopped
       say: >-
         `${inputs.node}` is sealed, but it is no member any more: raft lists ${result.voter_names.join(", ")}. It was removed earlier and came back
-        with its old data. Do not unseal it: it would serve nothing that is current, and OpenBao does not tell it. Stop it and wipe its raft
+        with its old data. Do not unseal it: ${steps.situation.product == "vault" ? "from 1.19 on Vault refuses the
+        shares, and before it would serve nothing that is current" : "it would serve nothing that is current, and OpenBao does not tell it"}. Stop it and wipe its raft
         data before it joins again. Wipe this node's data only.
   - id: migration
     title: Finish the seal migration
@@ -329,4 +330,4 @@ steps:
       raft is not its name. By hand: `" + (steps.situation.product == "openbao" ? "bao" : "vault") + " operator raft autopilot
       state`")}. `${steps.led.node}` leads. ${steps.after.unsealed} of ${steps.after.expected} nodes are unsealed.
       ${steps.after.sealed > 0 ? "Still sealed: " + steps.after.sealed_nodes.join(", ") + ". Start this runbook for one of them. " : ""}Find
-      out why it was sealed before you sleep: its log around the restart, and the audit log of another node for sys/seal.
+      out why it was sealed before you sleep: its log around the restart, and the last lines of its own audit log for sys/seal.
