@@ -14,7 +14,7 @@ type Seen = { readonly name: string; readonly word: "sealed" | "unsealed" | "sil
  * serves others; and an OpenBao standby goes on answering reads without a leader. Whoever looks at the machine can say so, and marks the
  * step as done.
  *
- * HashiCorp's Vault seals leaders only, and its standbys answer nothing without one. There the call is done when no node can lead any more.
+ * HashiCorp's Vault seals leaders only, and its standbys answer nothing without one. There the call is done when the cluster has stopped.
  */
 export async function lookAtEverySeal(context: ActionContext): Promise<Probe> {
   const { cluster } = context;

@@ -32,6 +32,13 @@ describe("the totals of a page of metrics", () => {
     ]);
   });
 
+  it("leave out the series of a single seal, which keeps the length of the last outage", async () => {
+    const name = "vault_seal_unreachable_time";
+    const page = await totals(`${name}{cluster="prod"} 0\n${name}{cluster="prod",seal_wrapper_name="transit"} 18312`);
+
+    expect(page.get(name)).toBe(0);
+  });
+
   it.each([
     { name: "a page of somebody else", text: "<html>\nnot found\n</html>" },
     { name: "an empty page", text: "" },
