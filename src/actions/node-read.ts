@@ -15,8 +15,8 @@ export function nodeRead({ signal }: Pick<ActionContext, "signal">): CallOptions
 /** Beside an audit device that blocks, HashiCorp's Vault answers after 20 s, and drops a change whose caller gave up early. */
 export const AUDITED_CALL_MS = 60_000;
 
-/** Gives the options for a call that must get through while an audit device blocks. OpenBao answers nothing then, so waiting is no use there. */
-export async function auditedCall(context: ActionContext): Promise<CallOptions> {
+/** Gives the options for a call that must get through while an audit device blocks. OpenBao answers nothing then, and gets the usual ones. */
+export async function auditedCall(context: ActionContext, usual = nodeRead(context)): Promise<CallOptions> {
   const { cluster, signal } = context;
-  return (await cluster.product(nodeRead(context))) === "vault" ? { signal, timeoutMs: AUDITED_CALL_MS } : { signal };
+  return (await cluster.product(nodeRead(context))) === "vault" ? { signal, timeoutMs: AUDITED_CALL_MS } : usual;
 }

@@ -75,7 +75,7 @@ async function sealIfOpen(context: ActionContext, reading: NodeReading): Promise
 
 async function sealNow(context: ActionContext, node: VaultNode): Promise<NodeSeal> {
   try {
-    await node.seal(await auditedCall(context));
+    await node.seal(await auditedCall(context, { signal: context.signal }));
     return { node, called: true, result: "sealed", failure: undefined };
   } catch (error) {
     if (context.signal.aborted || !(error instanceof FailureError)) throw error;

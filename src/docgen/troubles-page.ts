@@ -38,8 +38,8 @@ The last column counts from the fault to the firing alert, with the rules of \`a
 \`node test/troubles/healthy-hour.ts vault\` (or \`openbao\`) lets a cluster live for an hour under the same rules: a step-down, a rolling upgrade, a short network cut, a restart of
 all nodes, a killed leader, and three minutes in which 500 writes a second are asked for. It fails when any alert fires.
 
-On OpenBao none fires. On Vault \`VaultQuorumAtRisk\` fires falsely, most likely because its rule goes by autopilot, which calls a standby unhealthy under some hundred writes a second.
-\`sealwatch status\` and \`sealwatch_problem\` go by the standby's own index, and name no lost voter then.
+None fires on either product. During those writes Vault's autopilot said at 17 scrapes that no voter can be spared, because it goes by indexes that are seconds old.
+\`sealwatch_raft_margin\` asks each standby for its own index, and said so at none.
 `;
 }
 

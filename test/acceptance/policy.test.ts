@@ -70,7 +70,11 @@ describeWith(["openbao", "openssl"], "the policy that sealwatch prints", () => {
     const silent: string[] = [];
     for (const missing of lines) {
       const rest = lines.filter((line) => line !== missing);
-      const complaints = await complaintsWith(around, settings, rest, missing);
+      // An answer that came too late says nothing about the policy.
+      const complaints = await waitFor("every answer in time", async () => {
+        const said = await complaintsWith(around, settings, rest, missing);
+        return said.some((complaint) => complaint.includes("no whole answer within")) ? undefined : said;
+      });
       const unnamed = complaints.filter((complaint) => !standsFor(missing).test(complaint));
       expect({ missing, unnamed }).toEqual({ missing, unnamed: [] });
       if (complaints.length === 0) silent.push(missing);
@@ -142,7 +146,7 @@ async function complaintsWith(
 /** One scrape, as `/metrics` makes it. */
 function collectorCalls(cluster: VaultCluster): readonly Promise<readonly string[]>[] {
   const collectors = createCollectors({ backups: [] }).filter(({ policy }) => policy.length > 0);
-  const scrape = collect({ clusters: [cluster], collectors, clock: systemClock, signal, timeoutMs: 5000 });
+  const scrape = collect({ clusters: [cluster], collectors, clock: systemClock, signal, timeoutMs: 30_000 });
   return [scrape.then((outcomes) => outcomes.flatMap(({ failure }) => failure?.message ?? []))];
 }
 

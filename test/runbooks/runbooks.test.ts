@@ -162,11 +162,11 @@ describe("the runbooks", () => {
     expect(order).toEqual(["source", "quota", "revoke", "client", "clear"]);
   });
 
-  it("let nobody take an audit device away before it is repaired", () => {
+  it("take an audit device away at once only when it blocks, and else after it is repaired", () => {
     const order = runbook("audit-device-failure").steps.flatMap((step) =>
       "manual" in step || "do" in step || "wait" in step ? [step.id] : [],
     );
-    expect(order).toEqual(["blocked", "failing", "slow", "steady", "grows", "disable"]);
+    expect(order).toEqual(["unblock", "blocked", "failing", "slow", "steady", "grows", "disable"]);
   });
 
   it("confirm that the machine is gone before they remove it", () => {

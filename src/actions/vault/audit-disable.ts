@@ -46,7 +46,7 @@ export const auditDisable = defineAction({
       throw refusedCall(`cannot disable ${device}: there is no such audit device; list them again`);
     if (devices.length < 2)
       throw refusedCall(`cannot disable ${device}: it is the only audit device; enable another first`);
-    await active.disableAuditDevice(bare(device), await auditedCall(context));
+    await active.disableAuditDevice(bare(device), await auditedCall(context, { signal: context.signal }));
     return { disabled: bare(device) };
   },
   probe: async (context, { device }) => await orUnknown(context, async () => await lookAtDevices(context, device)),

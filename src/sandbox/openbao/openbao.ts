@@ -40,6 +40,11 @@ export type OpenBaoOptions = {
   readonly ports?: PortRange;
   /** Metrics need no token: without it Vault's standbys have none of their own. Default false. */
   readonly openMetrics?: boolean;
+  /**
+   * Raft's `performance_multiplier`. Default 1, for quick elections: a leader then gives up when its heartbeats are half a second late. A
+   * cluster that is overloaded on purpose needs the servers' own 5.
+   */
+  readonly multiplier?: number;
   /** More audit devices than the two files (`AUDIT_DEVICES`) that every cluster has. */
   readonly audit?: readonly AuditDevice[];
   /** HCL at the end of every node's configuration, for instance `raw_storage_endpoint = true`. */

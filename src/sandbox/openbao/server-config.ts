@@ -19,6 +19,7 @@ export type ServerConfig = {
   readonly audit: readonly AuditDevice[];
   readonly product: ServerProduct;
   readonly openMetrics: boolean;
+  readonly multiplier?: number | undefined;
   /** HCL that is added at the end. */
   readonly extraConfig: string;
 };
@@ -78,14 +79,14 @@ ${security}${openMetrics ? "\n  telemetry {\n    unauthenticated_metrics_access 
 }`;
 }
 
-/* Raft's own timings at their shortest; autopilot looks every second instead of every ten. */
-function storage({ name, directory, tls, peers }: ServerConfig): string {
+/* Autopilot looks four times a second instead of every ten. */
+function storage({ name, directory, tls, peers, multiplier = 1 }: ServerConfig): string {
   const authority = tls === undefined ? "" : `\n    leader_ca_cert_file = ${quote(tls.caFile)}`;
   const joins = peers.map((peer) => `  retry_join {\n    leader_api_addr = ${quote(peer)}${authority}\n  }\n`);
   return `storage "raft" {
   path = ${quote(dataDirectory(directory))}
   node_id = ${quote(name)}
-  performance_multiplier = 1
+  performance_multiplier = ${multiplier}
   autopilot_reconcile_interval = "250ms"
   autopilot_update_interval = "250ms"
 ${joins.join("")}}`;

@@ -26,6 +26,7 @@ export type NodesPlan = {
   readonly retryJoin: boolean;
   readonly links: boolean;
   readonly openMetrics: boolean;
+  readonly multiplier?: number | undefined;
   readonly extraConfig: string;
   /** Gives that many ports to try; `findFreePorts`. */
   readonly findPorts: (count: number) => Promise<readonly number[]>;
@@ -106,14 +107,14 @@ async function choosePlaces({ names, directory, authority, findPorts, links }: N
 }
 
 async function writeConfigs(plan: NodesPlan, places: readonly Place[]): Promise<void> {
-  const { clusterName, sealStanza, product, audit, authority, openMetrics, extraConfig } = plan;
+  const { clusterName, sealStanza, product, audit, authority, openMetrics, multiplier, extraConfig } = plan;
   for (const place of places) {
     const { name, directory, port, clusterPort, reachedAt, certificate } = place;
     await mkdir(dataDirectory(directory), { recursive: true });
     const tls =
       authority === undefined || certificate === undefined ? undefined : { caFile: authority.caFile, ...certificate };
     const peers = plan.retryJoin ? places.filter((other) => other !== place).map((other) => other.address) : [];
-    const shared = { clusterName, sealStanza, product, audit, openMetrics, extraConfig };
+    const shared = { clusterName, sealStanza, product, audit, openMetrics, multiplier, extraConfig };
     const config = { ...shared, name, directory, port, clusterPort, reachedAt, tls, peers };
     // It may hold the token of a transit seal.
     await writeFile(configFile(directory), renderServerConfig(config), { mode: 0o600 });

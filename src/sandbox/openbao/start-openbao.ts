@@ -50,6 +50,7 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
     keys,
     links,
     openMetrics,
+    multiplier: options.multiplier,
     extraConfig,
   };
   const { nodes, closeLinks, enableRetryJoin } = await startNodes({

@@ -64,7 +64,17 @@ const CASES: readonly Case[] = [
   {
     name: "vault.audit-devices",
     with: NOTHING,
-    gives: () => ({ count: 2, types: ["file"], devices: expect.arrayContaining([{ path: "file-a/", type: "file" }]) }),
+    gives: () => ({
+      count: 2,
+      types: ["file"],
+      devices: expect.arrayContaining([{ path: "file-a/", type: "file" }]),
+      executable: [],
+    }),
+  },
+  {
+    name: "vault.audit-writes",
+    with: NOTHING,
+    gives: () => ({ writing: expect.arrayContaining(["file-a/", "file-b/"]), idle: [] }),
   },
   {
     name: "vault.auth-method",

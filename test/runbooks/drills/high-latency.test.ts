@@ -14,7 +14,7 @@ const QUOTA = "sys/quotas/rate-limit/high-latency";
 /** A secret that the server has more to do with than the client. */
 const LARGE = 200_000;
 /** TLS costs the machine more than what these drills are about. */
-const THREE = { nodes: 3, tls: false } as const;
+const THREE = { nodes: 3, tls: false, multiplier: 5 } as const;
 
 describeWith(["openbao"], "high-latency on a real cluster", () => {
   it("with nothing wrong: it measures, says healthy and ends", async () => {

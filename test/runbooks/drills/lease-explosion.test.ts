@@ -19,7 +19,7 @@ describeWith(["openbao", "openssl"], "lease-explosion on a real cluster", () => 
   it(
     "with thousands of leases of one role and a client that makes more: the role is found, limited and revoked, and the other role keeps what it has",
     async () => {
-      await using world = await startDrill({ nodes: 3 });
+      await using world = await startDrill({ nodes: 3, multiplier: 5 });
       const { cluster } = world;
       await mountLenders(cluster);
       await makeLeasesAt(cluster, WEB, USED_WELL);

@@ -12,7 +12,7 @@ export const folders = ["../../../runbooks/", "../../fixtures/rehearsal/"].map((
 export const loaded = await loadTests(folders);
 
 /** Some hundred plays; no test of ours waits by the clock, but a machine that does much else is slow. */
-const PATIENCE_MS = 600_000;
+const PATIENCE_MS = 1_200_000;
 
 /** Seals node by node: killed between two of them, the seal is half there, and only people can say what is to become of it. */
 const HALF = "emergency-seal";
