@@ -54,7 +54,8 @@ export const auditDisable = defineAction({
   // The login, the token, the list and the call.
   performWithinMs: 4 * AUDITED_CALL_MS,
   probeTimeoutMs: AUDITED_CALL_MS,
-  verifyWithinMs: 10_000,
+  // As long as a probe: one that began before the call arrived must not have the last word.
+  verifyWithinMs: AUDITED_CALL_MS,
 });
 
 async function readFacts(context: ActionContext, active: VaultNode, device: string): Promise<readonly Precondition[]> {

@@ -431,7 +431,7 @@ const LENIENT = "vault.key-ceremonies";
 const TELLS_REFUSAL = "vault.answer-time";
 
 /** They tell less without their line, and are not denied. */
-const TELL_LESS = [LENIENT, TELLS_REFUSAL, "vault.cluster-ports", "vault.survivors"];
+const TELL_LESS = [LENIENT, TELLS_REFUSAL, "vault.audit-writes", "vault.cluster-ports", "vault.survivors"];
 
 const GUARDED = CASES.filter(({ name }) => !TELL_LESS.includes(name)).flatMap(({ name, ...rest }) => {
   const { policy } = checkNamed(name);
