@@ -98,9 +98,11 @@ function slowCommits({ commits, disk, replication, writes, requests }: Worked, f
   const theirMs = followers.flatMap((each) => (each.disk === undefined ? [] : [averageMs(each.disk)]));
   const slowest = Math.max(0, ...theirMs);
   const took = `a write took ${whole(commitMs)} ms until a majority had it`;
-  if (ownMs >= commitMs / 2)
+  // A write first waits for the batch before it, so a slow disk is only half of its time.
+  const isCause = (diskMs: number): boolean => diskMs >= commitMs / 3;
+  if (isCause(ownMs))
     return [{ cause: "storage", score, reason: `${took}, ${whole(ownMs)} of them on the leader's own disk` }];
-  if (slowest >= commitMs / 2)
+  if (isCause(slowest))
     return [{ cause: "storage", score, reason: `${took}: a follower's disk takes ${whole(slowest)} ms` }];
   const known = theirMs.length === 0 ? "" : ` and the followers' at most ${whole(slowest)}`;
   const reason = `${took}, but the leader's disk only ${whole(ownMs)} ms${known}; the way to the followers and back took ${whole(wayMs)} ms`;

@@ -114,6 +114,17 @@ const CASES: readonly Case[] = [
     local: true,
   },
   {
+    name: "the leader's own disk, for which each write waits twice",
+    facts: measured({
+      requests: times(28, 688),
+      writes: times(28, 680),
+      commits: times(28, 607),
+      disk: times(14, 303),
+    }),
+    cause: "storage",
+    local: true,
+  },
+  {
     name: "the disks of the followers",
     facts: measured(
       { requests: times(20, 320), writes: times(20, 310), commits: times(20, 300) },
