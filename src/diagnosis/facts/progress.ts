@@ -50,7 +50,8 @@ export function progressAt(
   index: number | undefined,
   at: Timestamp,
 ): NodeProgress | undefined {
-  if (index === undefined) return undefined;
+  // A node that stood still is not well because it no longer tells its index.
+  if (index === undefined) return last?.standsSince === undefined ? undefined : last;
   return last?.index === index ? last : { index, standsSince: undefined, movedAt: lastMove(last, index, at) };
 }
 

@@ -39,8 +39,12 @@ describe("vault.raft-peers", () => {
     expect(await raftPeers.read(contextOf(fake), {})).toMatchObject({ margin: 1, unhealthy_names: [] });
   });
 
-  it("does not count a voter that the diagnosis saw stand still", async () => {
+  it.each([
+    { name: "tells the same index", leaderLimited: false },
+    { name: "tells none", leaderLimited: true },
+  ])("does not count a voter that the diagnosis saw stand still, and that $name", async ({ leaderLimited }) => {
     const fake = createFakeCluster(["active", "standby", "standby"]);
+    fake.node("vault-2").leaderLimited = leaderLimited;
     const context = contextOf(fake);
     const stalled = { index: fake.node("vault-2").index, standsSince: context.clock.now() - 60_000 };
     const services = { ...context.services, lastProgress: async () => ({ "vault-2": stalled }) };
