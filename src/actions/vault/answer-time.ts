@@ -1,9 +1,7 @@
 import { z } from "zod";
+import { SLOW_AUDIT_MS } from "../../diagnosis/facts/auditing.ts";
 import { defineCheck } from "../action.ts";
 import { ANSWER_TIME_POLICY, timeAnswers, type AnswerOutcome, type TimedNode } from "../time-answers.ts";
-
-/** A healthy node answers in milliseconds; what waits this long waits for a disk, a socket or a lock. */
-const SLOW_MS = 1000;
 
 const Outcome = z.enum(["answered", "refused", "hung", "failed", "sealed", "silent"]);
 
@@ -56,8 +54,8 @@ export const answerTime = defineCheck({
       outcome,
       health_ms,
       answer_ms,
-      fast: outcome === "answered" && answer_ms < SLOW_MS,
-      suspected: outcome === "hung" || outcome === "failed" || (outcome === "answered" && answer_ms >= SLOW_MS),
+      fast: outcome === "answered" && answer_ms < SLOW_AUDIT_MS,
+      suspected: outcome === "hung" || outcome === "failed" || (outcome === "answered" && answer_ms >= SLOW_AUDIT_MS),
       answered: named("answered", "refused"),
       hung: named("hung"),
       failed: named("failed"),
