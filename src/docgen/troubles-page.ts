@@ -38,7 +38,7 @@ The last column counts from the fault to the firing alert, with the rules of \`a
 \`node test/troubles/healthy-hour.ts vault\` (or \`openbao\`) lets a cluster live for an hour under the same rules: a step-down, a rolling upgrade, a short network cut, a restart of
 all nodes, a killed leader, and three minutes in which 500 writes a second are asked for. It fails when any alert fires.
 
-None fires on either product. During those writes Vault's autopilot said at 17 scrapes that no voter can be spared, because it goes by indexes that are seconds old.
+None fires on either product. In that hour Vault's autopilot said at 17 of 360 scrapes that no voter can be spared: it goes by indexes that are seconds old.
 \`sealwatch_raft_margin\` asks each standby for its own index, and said so at none.
 `;
 }

@@ -21,7 +21,8 @@ const Device = z.string().regex(/^[\w-]+(?:\/[\w-]+)*\/?$/u, "the path of an aud
 
 /**
  * Takes an audit device away. Vault answers a request only when one device at least has written it, and stops wholly when none can; so the
- * last one that writes is never taken. On HashiCorp's Vault it works while the device blocks, with 20 s for each request.
+ * last one whose counter grows is never taken. That of a device with a full disk grows too, so the approvers must look.
+ * On HashiCorp's Vault it works while the device blocks, with 20 s for each request.
  */
 export const auditDisable = defineAction({
   name: NAME,
