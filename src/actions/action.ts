@@ -14,6 +14,8 @@ export type ActionContext = {
   readonly signal: AbortSignal;
   /** What is there besides the cluster; a part that is not configured is absent, and what needs it says so. */
   readonly services: ActionServices;
+  /** Set by `pastSlowAudit`: each request with a token gets a minute. */
+  readonly isAuditSlow?: boolean;
 };
 
 /** Values that a step takes or gives. Only declared outputs are ever stored or shown. */
@@ -48,8 +50,8 @@ export type Precondition = {
   readonly text: string;
 };
 
-/** What a probe saw: whether the effect of an attempt is there. */
-export type Probe = { readonly verdict: "done" | "not-done" | "unknown"; readonly evidence: string };
+/** What a probe saw of the effect of an attempt. With `under-way` the evidence says how far the server is, and the run waits while that changes. */
+export type Probe = { readonly verdict: "done" | "under-way" | "not-done" | "unknown"; readonly evidence: string };
 
 /** An attempt as a probe sees it: what was called, and when it was about to be. */
 export type ProbedAttempt = { readonly at: Timestamp };

@@ -65,7 +65,7 @@ export type RunCommand = { readonly at: Timestamp } & (
   | {
       readonly type: "RecordProbe";
       readonly attempt: string;
-      readonly verdict: "done" | "not-done" | "unknown";
+      readonly verdict: "done" | "under-way" | "not-done" | "unknown";
       readonly evidence: string;
     }
   /** The instance `from` that carried the run is dead; `driver` takes it over, unless another was faster. */

@@ -67,14 +67,18 @@ export function interrupted(phase: Extract<Phase, { name: "attempted" }>, at: nu
   };
 }
 
-/** The effect was looked for. */
+/** The effect was looked for. A server at work is followed for as long as it gets on, and its call is never said to have had no effect. */
 export function recordProbe(command: Command<"RecordProbe">, run: OpenRun, program: Program): Decision {
   const { phase } = run;
   if (phase.name !== "probing" || phase.attempt.id !== command.attempt) return nothing;
   const { at, evidence } = command;
   if (command.verdict === "done") return happened(...provenDone(run, phase, { at, evidence, program }));
-  if (at < phase.deadline) return nothing;
-  if (command.verdict === "unknown") return happened(...outcomeUnknown(run, phase, { at, evidence, program }));
+  if (command.verdict === "under-way" && evidence !== phase.progress)
+    return happened({ type: "Polled", at, step: phase.step, progress: evidence });
+  const { deadline, progressAt, plan } = phase;
+  if (at < deadline || (progressAt !== undefined && at < progressAt + verifyWithin(plan, program))) return nothing;
+  if (command.verdict === "unknown" || progressAt !== undefined)
+    return happened(...outcomeUnknown(run, phase, { at, evidence, program }));
   return happened(...provenNotDone(run, phase, { at, evidence, program }));
 }
 

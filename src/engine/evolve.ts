@@ -125,7 +125,7 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   AskBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "asking" }),
   LoopBegun: (run, { step, items }, own) => blockBegun(run, step, { items }, own),
   IncludeBegun: (run, { step, inputs }, own) => blockBegun(run, step, { inputs }, own),
-  Polled: (run, { progress }) => polled(run, progress),
+  Polled: (run, { progress, at }) => polled(run, progress, at),
   StepSucceeded: (run, { step, result, text, by, at }, own) => {
     const results = ownRecord(run.results, own);
     results[step] = result;
@@ -262,8 +262,9 @@ function cancelBegun(run: OpenRun, event: Extract<RunEvent, { type: "CancelBegun
   return { ...run, steps, cancelling, phase: underWay === undefined ? { name: "between" } : run.phase };
 }
 
-function polled(run: OpenRun, progress: string): OpenRun {
+function polled(run: OpenRun, progress: string, at: number): OpenRun {
   const { phase } = run;
+  if (phase.name === "probing") return inPhase(run, { ...phase, progress, progressAt: at });
   return phase.name === "waiting" || phase.name === "manual" ? inPhase(run, { ...phase, progress }) : run;
 }
 

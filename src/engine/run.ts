@@ -156,6 +156,10 @@ export type Probing = {
   readonly output: Values;
   /** Until then "not done" and "unknown" may still become "done". */
   readonly deadline: Timestamp;
+  /** How far the server has come, where a probe saw it at work. */
+  readonly progress?: string;
+  /** When that last changed. */
+  readonly progressAt?: Timestamp;
 };
 
 /** Nobody can tell whether the call took effect: people decide. */

@@ -79,7 +79,7 @@ export function viewRun(run: OpenRun | FinishedRun): RunView {
     ...common,
     ...standing,
     currentStep: phase.name === "between" ? undefined : phase.step,
-    progress: phase.name === "waiting" || phase.name === "manual" ? phase.progress : undefined,
+    progress: "progress" in phase ? phase.progress : undefined,
     gate: phase.name === "gate" || phase.name === "rechecking" ? viewGate(phase.gate) : undefined,
     question: phase.name === "asking" ? { text: phase.text, answer: phase.answer } : undefined,
     lockHeldBy: phase.name === "locking" ? phase.heldBy : undefined,

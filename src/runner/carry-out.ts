@@ -112,7 +112,7 @@ function withoutCredential({ cluster }: ActionContext): OperatorSession {
 type ProbeAnswer = {
   readonly type: "RecordProbe";
   readonly attempt: string;
-  readonly verdict: "done" | "not-done" | "unknown";
+  readonly verdict: "done" | "under-way" | "not-done" | "unknown";
   readonly evidence: string;
 };
 

@@ -236,6 +236,38 @@ describe("an attempt", () => {
       .thenEvents("StepStuck");
   });
 
+  describe("that the server works off for minutes", () => {
+    const atWork = (left: number, at: number): RunCommand => ({
+      type: "RecordProbe",
+      at,
+      attempt: attemptId,
+      verdict: "under-way",
+      evidence: `${left} left`,
+    });
+    const unanswered = performed({ ok: false, failure: { reason: "timeout", message: "late", retryable: true } });
+    const followed = () => given(...toAttempted, unanswered, atWork(4800, T0 + MINUTE));
+
+    it("is followed past its deadline, with its progress", () => {
+      expect(
+        followed()
+          .when(atWork(3600, T0 + 2 * MINUTE))
+          .thenEvents("Polled"),
+      ).toMatchObject({ phase: { name: "probing", progress: "3600 left" } });
+      followed()
+        .when(atWork(4800, T0 + MINUTE + 9999))
+        .thenNothing();
+    });
+
+    it("goes to people when it stands still, and is not said to have had no effect", () => {
+      followed()
+        .when(atWork(4800, T0 + 2 * MINUTE))
+        .thenEvents("OutcomeUnknown");
+      followed()
+        .when(probe("not-done", T0 + 2 * MINUTE))
+        .thenEvents("OutcomeUnknown");
+    });
+  });
+
   it("is over when the server says clearly that it did nothing", () => {
     given(...toAttempted)
       .when(performed({ ok: false, failure: { reason: "denied", message: "403", retryable: false } }))

@@ -143,6 +143,7 @@ function standing(run: OpenRun | FinishedRun): readonly RunLine[] {
       return [{ key, lines: [`  ! ${stateText}`, ...wayOn(run)] }];
     }
     case "waiting":
+    case "probing":
       return progressLines(phase);
     default:
       return [];
@@ -154,7 +155,7 @@ function manualLines(phase: Extract<OpenRun["phase"], { name: "manual" }>): read
   return [{ key: `manual:${phase.step}`, lines: work }, ...progressLines(phase)];
 }
 
-function progressLines({ step, progress }: { step: string; progress: string | undefined }): readonly RunLine[] {
+function progressLines({ step, progress }: { step: string; progress?: string | undefined }): readonly RunLine[] {
   return progress === undefined ? [] : [{ key: `progress:${step}:${progress}`, lines: [`    … ${progress}`] }];
 }
 
