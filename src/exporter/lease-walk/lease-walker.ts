@@ -1,6 +1,6 @@
 import type { Exporter } from "../../config/sections/exporter.ts";
 import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
-import { toFailure } from "../../lib/failure.ts";
+import { toFailure, type FailureReason } from "../../lib/failure.ts";
 import { silentLogger, type Logger } from "../../lib/logger.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { Background } from "../collector.ts";
@@ -13,6 +13,9 @@ import type { TimedLock } from "../../lib/timed-lock.ts";
 
 /** Before the first walk, and after one that could not begin: nobody leads, or the last one is not long ago. In milliseconds. */
 const PAUSE_MS = 60_000;
+
+/** A walk that a fail-over cut off is tried again soon. One that timed out is not: its leader may be overloaded. */
+const LEADER_GONE: readonly FailureReason[] = ["unreachable", "sealed", "standby", "no-leader"];
 
 /** What the last walk was. */
 export type LastWalk = {
@@ -83,10 +86,10 @@ export function createLeaseWalker(options: WalkerOptions): LeaseWalker {
     const time = { at: clock.now(), ttlMs: settings.interval };
     const turn = await options.lock.acquire(`lease-walk/${cluster.name}/turn`, time);
     if (turn === undefined) return false;
-    const { requests } = await walkOnce(signal);
-    // One that could not begin, because nobody leads, cost nothing and is tried again soon.
-    if (requests === 0) await options.lock.release(turn);
-    return requests > 0;
+    const { requests, shortfall } = await walkOnce(signal);
+    const isRetried = requests === 0 || (typeof shortfall === "object" && LEADER_GONE.includes(shortfall.reason));
+    if (isRetried) await options.lock.release(turn);
+    return !isRetried;
   };
   const walkOnce = async (signal: AbortSignal): Promise<Walk> => {
     const startedAt = clock.now();

@@ -43,6 +43,21 @@ describe("createLeaseWalker", () => {
     expect(time.pending()).toBe(0);
   });
 
+  it.each([
+    { reason: "unreachable", isRetried: true },
+    { reason: "timeout", isRetried: false },
+  ])("walks again within minutes after a list ended as $reason: $isRetried", async ({ reason, isRetried }) => {
+    const { time, lock } = world();
+    const cluster = clusterWith({}, { "sys/leases/lookup/database/?list=true": reason });
+    const walker = walkerOf({ time, lock }, cluster);
+    walker.start();
+
+    await time.advance(3 * MINUTE_MS);
+
+    expect(listed(cluster).filter((prefix) => prefix === "database/").length > 1).toBe(isRetried);
+    await walker.stop();
+  });
+
   it("counts the largest mount last, so that the others are counted when it is stopped there", async () => {
     const { time, lock } = world();
     const cluster = clusterWith({ "database/creds/app/": 50, "auth/token/create/": 3, "auth/userpass/login/bob/": 4 });
