@@ -19,6 +19,11 @@ for (const [signal, number] of Object.entries({ SIGHUP: 1, SIGINT: 2, SIGTERM: 1
     if (signal === "SIGINT" && !interrupted.signal.aborted) interrupted.abort();
     else if (process.listenerCount(signal) === 1) process.exit(128 + number);
   });
+// A reader that has seen enough (`| head`) ends the output, and not the work: a call may be under way.
+for (const output of [process.stdout, process.stderr])
+  output.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code !== "EPIPE") throw error;
+  });
 const code = await main(process.argv.slice(2), { signal: interrupted.signal });
 // Explicitly: socket-mode leaves a 30 s timer behind when a socket breaks while it closes.
 process.exit(code);

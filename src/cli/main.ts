@@ -129,7 +129,10 @@ function addAuthorCommands(program: Command, cli: Cli): void {
     .option("--json", "print JSON", false)
     .action(async (part: string | undefined, { config, json }: { config: string; json: boolean }) => {
       const { printPolicy } = await import("./subcommands/policy.ts");
-      await withRunbooks(cli, config, async (settings) => printPolicy(io, settings, part ?? "all", json));
+      // The token is made after its policy.
+      await withRunbooks(cli, config, async (settings) => printPolicy(io, settings, part ?? "all", json), {
+        needsSecrets: false,
+      });
     });
   program
     .command("docs")

@@ -7,9 +7,19 @@ import { reportFindings } from "./report.ts";
 export type Env = Readonly<Record<string, string | undefined>>;
 
 /** Loads the configuration for a subcommand and prints what is wrong, and what it goes on without; undefined when it cannot. */
-export async function configFor(io: Io, file: string, env: Env): Promise<ConfigSettings | undefined> {
+export async function configFor(
+  io: Io,
+  file: string,
+  env: Env,
+  { needsSecrets = true } = {},
+): Promise<ConfigSettings | undefined> {
   const loading = await loadConfig({ file, env });
-  reportFindings(io, loading.ok ? loading.warnings : loading.findings, false);
+  const findings = loading.ok ? loading.warnings : loading.findings;
+  reportFindings(
+    io,
+    findings.filter(({ rule }) => needsSecrets || rule !== "unreadable-secret"),
+    false,
+  );
   if (loading.ok) return { file, config: loading.config };
   if (loading.rest === undefined) return undefined;
   const { config, leftOut } = loading.rest;
@@ -19,8 +29,13 @@ export async function configFor(io: Io, file: string, env: Env): Promise<ConfigS
 }
 
 /** Loads the configuration and all runbooks for a subcommand. Broken runbooks are printed, and the others given. */
-export async function settingsFor(io: Io, file: string, env: Env): Promise<Settings | undefined> {
-  const settings = await configFor(io, file, env);
+export async function settingsFor(
+  io: Io,
+  file: string,
+  env: Env,
+  { needsSecrets = true } = {},
+): Promise<Settings | undefined> {
+  const settings = await configFor(io, file, env, { needsSecrets });
   if (settings === undefined) return undefined;
   const { loadRunbooks } = await import("../app/load-settings.ts");
   const catalog = await loadRunbooks(settings);

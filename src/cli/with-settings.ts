@@ -11,9 +11,14 @@ export async function withConfig(cli: Cli, file: string, task: Task<ConfigSettin
 }
 
 /** Gives a task the configuration and the runbooks that are good, and takes its exit code; 2 when the configuration is not good. */
-export async function withRunbooks(cli: Cli, file: string, task: Task<Settings>): Promise<void> {
+export async function withRunbooks(
+  cli: Cli,
+  file: string,
+  task: Task<Settings>,
+  { needsSecrets = true } = {},
+): Promise<void> {
   const { settingsFor } = await import("./settings.ts");
-  await run(cli, await settingsFor(cli.io, file, cli.env), task);
+  await run(cli, await settingsFor(cli.io, file, cli.env, { needsSecrets }), task);
 }
 
 async function run<T>({ done }: Cli, settings: T | undefined, task: Task<T>): Promise<void> {

@@ -115,3 +115,15 @@ describeWith(["openbao", "openssl"], "sealwatch demo with a real cluster", () =>
     LONG_MS,
   );
 });
+
+describe("a reader that goes away, as `head` does", () => {
+  it("leaves no stack trace, and the exit code of the work", async () => {
+    const runbook = fileURLToPath(new URL("../../runbooks/diagnose.test.yaml", import.meta.url));
+    const child = spawn(process.execPath, [PROGRAM, "runbook", "test", runbook], { stdio: ["ignore", "pipe", "pipe"] });
+    child.stdout.destroy();
+
+    const [errors, [code]] = await Promise.all([child.stderr.toArray(), once(child, "close")]);
+
+    expect({ code, errors: errors.join("") }).toEqual({ code: 0, errors: "" });
+  });
+});

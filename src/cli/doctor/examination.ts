@@ -28,7 +28,7 @@ export type TokenExam = {
   readonly capabilities: Outcome<Capabilities>;
   readonly raft: Outcome<RaftConfiguration>;
   /** Needs a line that no collector needs, so its absence means nothing. */
-  readonly settings: Outcome<ServerSettings>;
+  readonly settings: Outcome<ServerSettings | undefined>;
 };
 
 /** OperatorTrial is the credential of an action's call, opened and ended again without a call. */

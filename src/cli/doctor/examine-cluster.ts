@@ -9,7 +9,7 @@ import type { Clock, Timers } from "../../lib/clock.ts";
 import type { VaultCluster, VaultNode } from "../../vault/cluster.ts";
 import type { Capabilities } from "../../vault/endpoints/capabilities-self.ts";
 import { ownCapabilities } from "../../vault/endpoints/own-capabilities.ts";
-import { sysConfigState } from "../../vault/endpoints/sys-config-state.ts";
+import { sysConfigState, type ServerSettings } from "../../vault/endpoints/sys-config-state.ts";
 import { tokenLookupSelf } from "../../vault/endpoints/token-lookup-self.ts";
 import { isRootOnly } from "../../vault/request-namespace.ts";
 import type { CallOptions } from "../../vault/transport.ts";
@@ -140,9 +140,16 @@ async function examineToken(
     outcome(node.read(tokenLookupSelf, limits)),
     outcome(readCapabilities(node, collectors, limits)),
     outcome(node.raftConfiguration(limits)),
-    outcome(node.read(sysConfigState, limits)),
+    outcome(readSettings(node, limits)),
   ]);
   return { token, capabilities, raft, settings };
+}
+
+/** No collector needs them, so most tokens may not read them. Asking first keeps a denied request out of the audit log. */
+async function readSettings(node: VaultNode, limits: Limits): Promise<ServerSettings | undefined> {
+  const { path } = sysConfigState;
+  const { [path]: held = [] } = await node.read(ownCapabilities([path], "root"), limits);
+  return held.includes("read") || held.includes("root") ? await node.read(sysConfigState, limits) : undefined;
 }
 
 /** What only the root namespace has is asked for there: in another namespace the same path would be another. */

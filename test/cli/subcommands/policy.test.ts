@@ -32,6 +32,13 @@ describe("sealwatch policy", () => {
     expect((await print("all")).out).toBe(all.out);
   });
 
+  it("does not ask for the token that can only be made with this policy", async () => {
+    await using files = await startClusterFiles({
+      clusters: [{ name: "prod", nodes: NODES, token: { file: "not-yet" } }],
+    });
+    expect(await call(["policy", "--config", files.config])).toMatchObject({ code: 0, err: "" });
+  });
+
   it("gives what the published pages say, for everything that is shipped", async () => {
     await using files = await startClusterFiles();
     for (const part of ["exporter", "runbooks"]) {
