@@ -15,10 +15,12 @@ path "sys/quotas/rate-limit/*" { capabilities = ["update"] }
 EOF
 
 bao policy write sealwatch-vault-revoke-accessor - <<'EOF'
+path "auth/token/renew-accessor" { capabilities = ["update"] }
 path "auth/token/revoke-accessor" { capabilities = ["update"] }
 EOF
 
 bao policy write sealwatch-vault-revoke-list - <<'EOF'
+path "auth/token/renew-accessor" { capabilities = ["update"] }
 path "auth/token/revoke-accessor" { capabilities = ["update"] }
 EOF
 

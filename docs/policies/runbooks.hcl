@@ -1,5 +1,6 @@
 path "auth/token/lookup-accessor" { capabilities = ["update"] }
 path "auth/token/lookup-self" { capabilities = ["read"] }
+path "auth/token/renew-accessor" { capabilities = ["update"] }
 path "auth/token/revoke-accessor" { capabilities = ["update"] }
 path "sys/audit" { capabilities = ["read", "sudo"] }
 path "sys/audit/*" { capabilities = ["delete", "sudo"] }

@@ -1,7 +1,7 @@
 import { FailureError } from "../lib/failure.ts";
 import type { VaultNode } from "../vault/cluster.ts";
 import type { ActionContext, Precondition } from "./action.ts";
-import { nodeRead } from "./node-read.ts";
+import { unauditedRead } from "./node-read.ts";
 import { identityPrecondition } from "./removal-preconditions.ts";
 
 /**
@@ -14,7 +14,7 @@ export async function readActivePreconditions(
   facts: (active: VaultNode) => Promise<readonly Precondition[]>,
 ): Promise<readonly Precondition[]> {
   const [identity, rest] = await Promise.all([
-    context.cluster.identity(nodeRead(context)),
+    context.cluster.identity(unauditedRead(context)),
     readActiveIfLed(context).then(async (active) =>
       active === undefined ? [NO_LEADER] : [leaderFact(active), ...(await facts(active))],
     ),
@@ -25,7 +25,10 @@ export async function readActivePreconditions(
 /** Finds the active node for a call; throws reason `wrong-cluster` where the addresses lead to another cluster, and `no-leader`. */
 export async function readActive(context: ActionContext): Promise<VaultNode> {
   const { cluster } = context;
-  const [active] = await Promise.all([cluster.activeNode(nodeRead(context)), cluster.identity(nodeRead(context))]);
+  const [active] = await Promise.all([
+    cluster.activeNode(unauditedRead(context)),
+    cluster.identity(unauditedRead(context)),
+  ]);
   return active;
 }
 
@@ -42,7 +45,7 @@ function leaderFact({ name }: VaultNode): Precondition {
 
 async function readActiveIfLed(context: ActionContext): Promise<VaultNode | undefined> {
   try {
-    return await context.cluster.activeNode(nodeRead(context));
+    return await context.cluster.activeNode(unauditedRead(context));
   } catch (error) {
     if (error instanceof FailureError && error.reason === "no-leader") return undefined;
     throw error;

@@ -3,10 +3,8 @@ import type { NativeSample } from "../diagnosis/reads.ts";
 import type { PolicyRule } from "../lib/vault-policy.ts";
 import type { VaultNode } from "../vault/cluster.ts";
 import { sysAudit, type AuditDevice } from "../vault/endpoints/sys-audit.ts";
-import { sysMetrics } from "../vault/endpoints/sys-metrics.ts";
-import type { CallOptions } from "../vault/transport.ts";
 import type { ActionContext } from "./action.ts";
-import { readTotals } from "./metric-totals.ts";
+import { readCounters } from "./metric-totals.ts";
 import { auditedCall, AUDITED_CALL_MS } from "./node-read.ts";
 import { pause } from "./pause.ts";
 import { ANSWER_TIME_POLICY, timeAnswers } from "./time-answers.ts";
@@ -21,6 +19,8 @@ export type AuditWrites = {
   readonly idle: readonly string[];
   /** An audited read got no answer in 2 s. */
   readonly isBlocked: boolean;
+  /** A device could not write a record meanwhile. Its counter grows all the same, and Vault does not tell which it is. */
+  readonly isOneFailing?: boolean;
 };
 
 /** What the token for reading must permit to tell it. */
@@ -57,13 +57,13 @@ export async function readAuditWrites(context: ActionContext, active: VaultNode)
   const before = followDevices({ ...look, samples: first });
   const after = followDevices({ ...look, samples: second }, before);
   const grown = after.devices.filter(({ written = 0 }, index) => written > (before.devices[index]?.written ?? 0));
-  return { devices, writing: grown.map(({ path }) => path), idle: idleDevices(after, 1), isBlocked };
-}
-
-async function readCounters(active: VaultNode, call: CallOptions): Promise<readonly NativeSample[]> {
-  const { body } = await active.stream(sysMetrics, call);
-  const totals = await readTotals(body, active.name);
-  return [...totals].map(([name, value]) => ({ name: name.replace(/^vault_/u, ""), labels: {}, value }));
+  return {
+    devices,
+    writing: grown.map(({ path }) => path),
+    idle: idleDevices(after, 1),
+    isBlocked,
+    isOneFailing: after.lost !== undefined,
+  };
 }
 
 /** Gives the devices of an idle cluster something to write, and says whether a read hung. */

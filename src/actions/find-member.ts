@@ -35,3 +35,19 @@ function cannotMatch(cluster: string, node: VaultNode, servers: readonly ListedM
       `raft knows: ${known === "" ? "nobody" : known}; set clusters[].nodes[].raftNodeId`,
   });
 }
+
+/**
+ * Finds a member by the name of a configured node, or else by its raft id. An id is taken only while every configured node is matched to another
+ * member: otherwise it may be one of them, which must be asked before it is removed.
+ */
+export function findMemberNamed<M extends ListedMember>(
+  context: Pick<ActionContext, "cluster">,
+  listing: Listing<M>,
+  name: string,
+): M | undefined {
+  const { cluster } = context;
+  const node = cluster.nodes.find((each) => each.name === name);
+  if (node !== undefined) return findMember(context, listing, node);
+  for (const each of cluster.nodes) findMember(context, listing, each);
+  return matchRaftMembers(cluster.nodes, listing.servers).strangers.find(({ nodeId }) => nodeId === name);
+}

@@ -43,7 +43,8 @@ function isLocal(cause: Diagnosis["cause"], { own, followers, worked }: LatencyF
   if (followers.length === 0) return false;
   if (cause === "storage" && typeof worked !== "string") {
     const ownIsSlow = averageMs(worked.disk) >= SLOW.diskMs;
-    return ownIsSlow && followers.every(({ disk }) => disk !== undefined && averageMs(disk) < SLOW.diskMs);
+    const theirs = followers.map(({ disk, trips }) => disk ?? trips);
+    return ownIsSlow && theirs.every((disk) => disk !== undefined && averageMs(disk) < SLOW.diskMs);
   }
   const fast = (timed: Timed): boolean => timed.unanswered === 0 && (medianMs(timed) ?? Infinity) < SLOW.requestMs;
   return !fast(own.read) && followers.every(({ read }) => fast(read));

@@ -44,7 +44,13 @@ export type Timed = { readonly ms: readonly number[]; readonly unanswered: numbe
 export type Own = { readonly health: Timed; readonly read: Timed };
 
 /** Follower is another unsealed node: our own request to it, and its own writes to its disk; undefined where it does not say. */
-export type Follower = { readonly name: string; readonly read: Timed; readonly disk: Spent | undefined };
+export type Follower = {
+  readonly name: string;
+  readonly read: Timed;
+  readonly disk: Spent | undefined;
+  /** The leader's round trips to it. They include its disk, of which HashiCorp's standbys tell nothing. */
+  readonly trips?: Spent | undefined;
+};
 
 /** Crowd is who was being served at the moments at which we looked. */
 export type Crowd = {

@@ -11,7 +11,7 @@ import { pause } from "./pause.ts";
 import { crowdOf, type Look } from "./latency-crowd.ts";
 import type { Follower, LatencyFacts, NoMetrics, Timed } from "./latency-facts.ts";
 import { hostBetween } from "./host-between.ts";
-import { readTotals, type Totals } from "./metric-totals.ts";
+import { readTotals, replicationTo, type Totals } from "./metric-totals.ts";
 import { requestsOnMount, spentOn, workedBetween } from "./latency-worked.ts";
 
 /** From the first reading of the metrics to the second. Half of a step's time: each of the readings may need 2 s more. */
@@ -50,7 +50,7 @@ export async function measureLatency(context: ActionContext): Promise<Measured> 
       seconds,
       worked: typeof pages === "string" ? pages : workedBetween(pages),
       own: { health: rounds.health, read: rounds.read },
-      followers: rounds.followers.map(({ name, timed }) => followerOf({ name, timed, first, last, seconds })),
+      followers: rounds.followers.map(({ node, timed }) => followerOf({ node, timed, first, last, seconds })),
       crowd: crowdOf(rounds.looks, { paths, perSecond }),
       host: hostBetween(first.host, last.host),
     },
@@ -97,7 +97,7 @@ type Asked = { readonly leader: VaultNode; readonly others: readonly VaultNode[]
 type Rounds = {
   readonly health: Timed;
   readonly read: Timed;
-  readonly followers: readonly { readonly name: string; readonly timed: Timed }[];
+  readonly followers: readonly { readonly node: VaultNode; readonly timed: Timed }[];
   readonly looks: readonly Look[];
 };
 
@@ -127,7 +127,7 @@ async function askInRounds(context: ActionContext, { leader, others, begun }: As
   }
   const followers = theirs
     .filter(({ watch }) => watch.serves)
-    .map(({ node, watch }) => ({ name: node.name, timed: watch.timed() }));
+    .map(({ node, watch }) => ({ node, timed: watch.timed() }));
   return { health: health.timed(), read: read.timed(), followers, looks };
 }
 
@@ -169,18 +169,20 @@ class Watch {
 }
 
 type FollowerPages = {
-  readonly name: string;
+  readonly node: VaultNode;
   readonly timed: Timed;
   readonly first: Picture;
   readonly last: Picture;
   readonly seconds: number;
 };
 
-function followerOf({ name, timed, first, last, seconds }: FollowerPages): Follower {
+function followerOf({ node: { name, raftNodeId }, timed, first, last, seconds }: FollowerPages): Follower {
   const [before, after] = [first.others.get(name), last.others.get(name)];
   const known = before !== undefined && after !== undefined;
   const disk = known ? spentOn({ before, after, seconds }, ["vault_raft_rpc_appendEntries_storeLogs"]) : undefined;
-  return { name, read: timed, disk };
+  const pages = bothOf(first.page, last.page, seconds);
+  const trips = typeof pages === "string" ? undefined : spentOn(pages, [replicationTo(raftNodeId)]);
+  return { name, read: timed, disk, trips: trips?.count === 0 ? undefined : trips };
 }
 
 /** Gives what was read, or why not. A policy that lacks a line is thrown, as it could hide the cause; and so is an ended signal. */

@@ -3,7 +3,7 @@ import { askNode, type NodeProbe, type Question } from "../diagnosis/probe-nodes
 import { FailureError } from "../lib/failure.ts";
 import type { VaultNode } from "../vault/cluster.ts";
 import type { ActionContext } from "./action.ts";
-import { nodeRead } from "./node-read.ts";
+import { unauditedRead } from "./node-read.ts";
 
 /** A node's answers, with what the diagnosis makes of them. */
 export type SeenNode = NodeProbe & { readonly view: NodeView };
@@ -30,7 +30,7 @@ export async function lookAtNode(
 }
 
 async function ask(context: ActionContext, node: VaultNode, only: readonly Question[]): Promise<NodeProbe> {
-  const probe = await askNode(node, { clock: context.clock, call: nodeRead(context), only });
+  const probe = await askNode(node, { clock: context.clock, call: unauditedRead(context), only });
   const [refusal] = probe.refusals;
   if (context.signal.aborted && refusal !== undefined) throw new FailureError(refusal);
   return probe;

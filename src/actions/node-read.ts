@@ -8,8 +8,18 @@ import type { ActionContext } from "./action.ts";
 export const NODE_READ_MS = 2000;
 
 /** Gives the options for one read of one node. */
-export function nodeRead({ signal }: Pick<ActionContext, "signal">): CallOptions {
-  return { signal, timeoutMs: NODE_READ_MS };
+export function nodeRead({ signal, isAuditSlow }: Pick<ActionContext, "signal" | "isAuditSlow">): CallOptions {
+  return { signal, timeoutMs: isAuditSlow === true ? AUDITED_CALL_MS : NODE_READ_MS };
+}
+
+/** Gives the options for a read that no audit device holds up: health, seal status, who leads. */
+export function unauditedRead({ signal }: Pick<ActionContext, "signal">): CallOptions {
+  return nodeRead({ signal });
+}
+
+/** Gives the options for a call that changes something. */
+export function changeCall(context: ActionContext): CallOptions {
+  return context.isAuditSlow === true ? nodeRead(context) : { signal: context.signal };
 }
 
 /** Beside an audit device that blocks, HashiCorp's Vault answers after 20 s, and drops a change whose caller gave up early. */

@@ -122,6 +122,11 @@ function viewWithoutRaft(active: VaultNode, readings: readonly NodeReading[]): R
   return { hasRaft: false, active, members: [alone], readings, unmatched: [], memberOf };
 }
 
+/** The members that surely are no configured node: none while a configured node is matched to no member. */
+export function unconfiguredMembers({ members, unmatched }: RaftView): readonly RaftMember[] {
+  return unmatched.length > 0 ? [] : members.filter(({ state }) => state === undefined);
+}
+
 /** Counts the voters of a view, and the healthy ones among them. */
 export function countVoters({ members }: RaftView): Voters {
   const voters = members.filter(({ voter }) => voter);

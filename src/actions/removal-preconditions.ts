@@ -12,7 +12,8 @@ export type RemovalFacts = {
   readonly view: RaftView;
   /** Undefined when it surely is no member. */
   readonly member: RaftMember | undefined;
-  readonly state: NodeState;
+  /** Undefined for a member that is no configured node. */
+  readonly state: NodeState | undefined;
   /** Why a node that is unreachable is not lost for all that we know; undefined when it may be. */
   readonly refusing: string | undefined;
 };
@@ -103,6 +104,13 @@ function unheardFact({ node, member }: RemovalFacts): Precondition {
 }
 
 function silentFact({ node, state, refusing }: RemovalFacts): Precondition {
+  if (state === undefined)
+    return {
+      name: "silent",
+      ok: true,
+      value: null,
+      text: `${node} is no configured node, so it was not asked whether it lives`,
+    };
   if (refusing !== undefined) return { name: "silent", ok: false, value: "unknown", text: refusing };
   const words: Record<NodeState, string> = {
     unreachable: `${node} does not answer`,

@@ -1,4 +1,4 @@
-import type { LastProgress } from "../diagnosis/diagnosis.ts";
+import type { Diagnosis, LastProgress } from "../diagnosis/diagnosis.ts";
 import type { Judgement } from "../diagnosis/judge.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -193,6 +193,7 @@ export type LookAtCluster = (cluster: VaultCluster, options: { readonly signal: 
 export type ActionServices = {
   readonly diagnose?: LookAtCluster;
   readonly lastProgress?: LastProgress;
+  readonly lastProduct?: Diagnosis["lastProduct"];
   readonly exec?: ExecCommands;
   readonly prometheus?: PrometheusApi;
   readonly httpProbes?: HttpProbes;

@@ -1,4 +1,3 @@
-import type { Clock } from "../lib/clock.ts";
 import { FailureError, type FailureReason } from "../lib/failure.ts";
 import type { VaultNode } from "../vault/cluster.ts";
 import { tokenLookupSelf } from "../vault/endpoints/token-lookup-self.ts";
@@ -19,6 +18,8 @@ export type AnswerOutcome = "answered" | "refused" | "hung" | "failed" | "sealed
 export type TimedNode = {
   readonly node: string;
   readonly active: boolean;
+  /** It passes reads on to the leader, as HashiCorp's standbys do: its answer says nothing of its own devices. */
+  readonly forwards?: boolean;
   readonly health_ms: number;
   readonly outcome: AnswerOutcome;
   /** The slowest of the reads; of one that hung, how long we waited. */
@@ -44,11 +45,12 @@ export async function timeAnswers(context: ActionContext, node: VaultNode, reads
   const { state, health } = await readNodeState(context, node);
   const seen = { node: node.name, active: health?.standby === false && state === "unsealed" };
   if (health === undefined) return { ...seen, health_ms: 0, outcome: "silent", answer_ms: 0 };
-  const timed = { ...seen, health_ms: clock.now() - healthAt };
+  const forwards = health.hasVaultOnlyKeys && health.standby && health.performanceStandby !== true;
+  const timed = { ...seen, forwards, health_ms: clock.now() - healthAt };
   if (state !== "unsealed") return { ...timed, outcome: "sealed", answer_ms: 0 };
   let slowest = 0;
   for (let read = 0; read < reads; read++) {
-    const { outcome, tookMs } = await timeRead(context, node, clock);
+    const { outcome, tookMs } = await timeRead(context, node);
     slowest = Math.max(slowest, tookMs);
     if (outcome !== "answered") return { ...timed, outcome, answer_ms: slowest };
   }
@@ -57,7 +59,9 @@ export async function timeAnswers(context: ActionContext, node: VaultNode, reads
 
 type TimedRead = { readonly outcome: AnswerOutcome; readonly tookMs: number };
 
-async function timeRead(context: ActionContext, node: VaultNode, clock: Clock): Promise<TimedRead> {
+/** Times one audited read. */
+export async function timeRead(context: ActionContext, node: VaultNode): Promise<TimedRead> {
+  const { clock } = context;
   const askedAt = clock.now();
   try {
     await node.read(tokenLookupSelf, nodeRead(context));

@@ -78,7 +78,7 @@ export async function openCore(options: CoreOptions): Promise<Core> {
 function withDiagnosis(services: ActionServices, diagnosis: Diagnosis = createDiagnosis()): ActionServices {
   const diagnose = createLookAtCluster(diagnosis, systemClock);
   return Object.defineProperties(
-    { diagnose, lastProgress: diagnosis.lastProgress },
+    { diagnose, lastProgress: diagnosis.lastProgress, lastProduct: diagnosis.lastProduct },
     Object.getOwnPropertyDescriptors(services),
   );
 }

@@ -2,6 +2,7 @@ import type { Timestamp } from "../lib/clock.ts";
 import { toFailure, type Failure } from "../lib/failure.ts";
 import { quorum } from "../lib/quorum.ts";
 import type { PolicyRule } from "../lib/vault-policy.ts";
+import type { Product } from "../vault/cluster.ts";
 import { callBudget } from "./call-budget.ts";
 import type { Dated, Fact, FactReads, Told } from "./fact.ts";
 import { FACTS, type FactName } from "./facts/index.ts";
@@ -25,6 +26,8 @@ export type Diagnosis = {
   /** Looks once. Never throws: what cannot be read is unknown. */
   readonly look: (reads: Reads) => Promise<Judgement>;
   readonly lastProgress: LastProgress;
+  /** Tells whose server a cluster ran when a node last answered. It asks no node. */
+  readonly lastProduct: (cluster: string) => Promise<Product>;
 };
 
 /** Tells how far each node of a cluster had come at the last look, by name. It asks no node. */
@@ -69,6 +72,7 @@ export function createDiagnosis(
   const slowReads = createSlowReads();
   return {
     lastProgress: async (cluster) => (await memory.load(cluster))?.last.progress?.value.nodes ?? {},
+    lastProduct: async (cluster) => (await memory.load(cluster))?.last.product?.value ?? "unknown",
     look: async (reads) => {
       const { cluster, clock } = reads;
       const at = clock.now();

@@ -22,9 +22,10 @@ export type Resolved = {
   readonly tokens: number;
 };
 
-/** What the token of an investigator must permit: to hash as audit devices do, and to see the accessor of every living token. */
+/** What the token of an investigator must permit: to hash as audit devices do, and to list and look up every living token. */
 export const INVESTIGATION_POLICY = [
   { path: "auth/token/accessors/", capabilities: ["list", "sudo"] },
+  { path: "auth/token/lookup-accessor", capabilities: ["update"] },
   { path: "auth/token/lookup-self", capabilities: ["read"] },
   { path: "sys/audit-hash/*", capabilities: ["update"] },
 ] as const satisfies readonly PolicyRule[];

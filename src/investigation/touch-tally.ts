@@ -15,6 +15,8 @@ export type Actor = NamedToken & {
   readonly paths: Readonly<Record<string, number>>;
   /** Where and when the log saw it made. */
   readonly issued: { readonly at: Timestamp; readonly path: string; readonly by: string } | undefined;
+  /** The accessor of the token that made it at `auth/token/create`: its parent, unless it is an orphan. */
+  readonly madeBy?: string;
   /** It is one of those that were looked for, or was made by one; and not only somebody who mentions one. */
   readonly wanted: boolean;
 };
@@ -60,6 +62,7 @@ type Held = {
   readonly operations: Map<string, number>;
   readonly paths: Map<string, number>;
   issued: Actor["issued"];
+  madeBy?: string;
   wanted: boolean;
 };
 
@@ -95,12 +98,16 @@ export function createTouchTally(options: { readonly paths: boolean; readonly li
       }
       if (issued === undefined || issued.accessor === actor.accessor) return;
       const child = actors.meet(issued, at);
-      if (child === undefined) return;
-      child.issued ??= { at, path: record.path, by: actor.displayName };
-      if (match !== "mention") child.wanted = true;
+      if (child !== undefined) noteOrigin(child, record, match);
     },
     result: () => ({ actors: actors.all().map(shown).sort(wantedFirst), ...totals }),
   };
+}
+
+function noteOrigin(child: Held, { at, path, actor }: AuditRecord, match: Match): void {
+  child.issued ??= { at, path, by: actor.displayName };
+  if (path.startsWith("auth/token/create")) child.madeBy = actor.accessor;
+  if (match !== "mention") child.wanted = true;
 }
 
 type Actors = {

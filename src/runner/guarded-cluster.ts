@@ -9,6 +9,7 @@ export const MUTATIONS = [
   "stepDown",
   "seal",
   "rotateKeyring",
+  "expireAccessor",
   "revokeAccessor",
   "revokePrefix",
   "setRateLimitQuota",

@@ -66,6 +66,13 @@ function explainRefusal(call: Call, response: VaultResponse): Explanation {
       };
     case 429:
       return explainLimit(response, words);
+    case 431:
+      return {
+        reason: "refused",
+        retryable: false,
+        why: "the headers are too long (431)",
+        advice: "see that the token's file or variable holds the token and nothing else",
+      };
     default:
       return words === NO_TELEMETRY ? explainNoTelemetry(said) : explainBadRequest(response, said);
   }

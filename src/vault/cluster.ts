@@ -40,6 +40,8 @@ export type VaultNode = {
   readonly stepDown: (options?: CallOptions) => Promise<void>;
   readonly seal: (options?: CallOptions) => Promise<void>;
   readonly rotateKeyring: (options?: CallOptions) => Promise<void>;
+  /** Lets a token expire in two seconds; false when it keeps its time. */
+  readonly expireAccessor: (accessor: string, options?: CallOptions) => Promise<boolean>;
   readonly revokeAccessor: (accessor: string, options?: CallOptions) => Promise<void>;
   readonly revokePrefix: (prefix: string, options?: CallOptions) => Promise<void>;
   readonly setRateLimitQuota: (name: string, quota: RateLimitQuota, options?: CallOptions) => Promise<void>;

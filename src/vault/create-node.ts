@@ -14,6 +14,7 @@ import { rotateKeyring } from "./endpoints/sys-rotate.ts";
 import { sealNode } from "./endpoints/sys-seal.ts";
 import { readSysSealStatus } from "./endpoints/sys-seal-status.ts";
 import { stepDown } from "./endpoints/sys-step-down.ts";
+import { expireAccessor } from "./endpoints/token-expire-accessor.ts";
 import { revokeAccessor } from "./endpoints/token-revoke-accessor.ts";
 import { readEndpoint } from "./endpoint.ts";
 import type { VaultTransport } from "./transport.ts";
@@ -47,6 +48,7 @@ export function createVaultNode(transport: VaultTransport, raftNodeId: string): 
     rotateKeyring: async (options) => {
       await rotateKeyring(transport, options);
     },
+    expireAccessor: async (accessor, options) => await expireAccessor(transport, accessor, options),
     revokeAccessor: async (accessor, options) => {
       await revokeAccessor(transport, accessor, options);
     },

@@ -18,6 +18,7 @@ export const CHANGE_CALLS = {
   stepDown: { path: "sys/step-down", capabilities: ["update", "sudo"] },
   seal: { path: "sys/seal", capabilities: ["update", "sudo"] },
   rotateKeyring: { path: "sys/rotate", capabilities: ["update", "sudo"] },
+  expireAccessor: { path: "auth/token/renew-accessor", capabilities: ["update"] },
   revokeAccessor: { path: "auth/token/revoke-accessor", capabilities: ["update"] },
   streamRaftSnapshot: { path: "sys/storage/raft/snapshot", capabilities: ["read"] },
 } as const satisfies Partial<Record<Change, PolicyRule>>;
@@ -72,6 +73,8 @@ export function createFakeChanges(held: FakeNode, world: World, call: Call): Pic
       const term = (before?.data.term ?? 3) + 1;
       answers.set("sys/key-status", { data: { term, install_time: fake.takeOverTime } });
     },
+    // Its tokens are periodic, so this changes nothing.
+    expireAccessor: async (_, options) => await call("expireAccessor", options).then(() => false),
     revokeAccessor: async (accessor, options) => {
       if (await ask("revokeAccessor", options, accessor)) answers.set("auth/token/lookup-accessor", undefined);
     },

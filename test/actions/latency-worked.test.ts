@@ -28,6 +28,8 @@ describe("the totals of a page of metrics", () => {
 
     expect([...page]).toEqual([
       ["vault_raft_replication_appendEntries_rpc_sum", 35],
+      ["vault_raft_replication_appendEntries_rpc{a}_sum", 10],
+      ["vault_raft_replication_appendEntries_rpc{b}_sum", 25],
       ["process_resident_memory_bytes", 1e8],
     ]);
   });

@@ -134,7 +134,9 @@ function contract(subject: Check | Action, asks: readonly Ask[]): void {
   it("refuses a node that is not configured", async () => {
     if (!("node" in subject.input.shape)) return;
     const context = contextOf(createFakeCluster(["active"]));
-    for (const { ask } of asks) expect(await settle(ask(context))).toMatchObject({ reason: "not-found" });
+    // After the removal of a member that was no configured node, its name is rightly nowhere.
+    const refusing = asks.filter(({ name }) => subject.name !== "vault.raft-remove-peer" || name !== "probe");
+    for (const { ask } of refusing) expect(await settle(ask(context))).toMatchObject({ reason: "not-found" });
   });
 
   it("refuses an input that it does not declare", async () => {

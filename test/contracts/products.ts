@@ -16,6 +16,9 @@ import { licenseStatus } from "../../src/vault/endpoints/sys-license.ts";
 import { replicationStatus } from "../../src/vault/endpoints/sys-replication-status.ts";
 import { sealBackendStatus } from "../../src/vault/endpoints/sys-seal-backend-status.ts";
 
+/** A product, and for HashiCorp's Vault whether it is 1.x or 2.x. */
+export type ServerLine = ServerProduct | "vault-2";
+
 /** What a ceremony says that was not begun, with a threshold of two. */
 export const IDLE: CeremonyStatus = { started: false, progress: 0, required: 2 };
 
@@ -31,13 +34,16 @@ export async function outcomeOf(call: Promise<unknown>): Promise<unknown> {
 }
 
 /** What one product has and the other lacks, and what comes of asking each for it. */
-export const PATHS_APART: readonly ({ readonly endpoint: Endpoint<unknown> } & Record<ServerProduct, Outcome>)[] = [
+export const PATHS_APART: readonly ({ readonly endpoint: Endpoint<unknown>; readonly "vault-2"?: Outcome } & Record<
+  ServerProduct,
+  Outcome
+>)[] = [
   { endpoint: generateRootToken, openbao: IDLE, vault: "not-found" },
-  { endpoint: generateRoot, openbao: "refused", vault: IDLE },
+  { endpoint: generateRoot, openbao: "refused", vault: IDLE, "vault-2": "denied" },
   { endpoint: rotateRoot, openbao: IDLE, vault: "not-found" },
-  { endpoint: rekey, openbao: "refused", vault: IDLE },
+  { endpoint: rekey, openbao: "refused", vault: IDLE, "vault-2": "denied" },
   { endpoint: rotateRecovery, openbao: "refused", vault: "not-found" },
-  { endpoint: rekeyRecoveryKey, openbao: "not-found", vault: "refused" },
+  { endpoint: rekeyRecoveryKey, openbao: "not-found", vault: "refused", "vault-2": "denied" },
   {
     endpoint: sealBackendStatus,
     openbao: "denied",
@@ -70,8 +76,23 @@ export type ProductFacts = {
   readonly leaderless: Partial<SysHealth>;
 };
 
-/** The facts of both. */
-export const PRODUCTS: Readonly<Record<ServerProduct, ProductFacts>> = {
+const VAULT: ProductFacts = {
+  rootToken: generateRoot,
+  newShares: rekey,
+  guardedCeremonies: [],
+  newSharesOnStandby: true,
+  hostInfoOnStandby: "standby",
+  declaredAudit: [],
+  disablingAudit: "done",
+  sealingStandby: "server-error",
+  removed: { statusCode: 530, sealed: true, removedFromCluster: true },
+  leaderless: { statusCode: 474, haConnectionHealthy: false },
+};
+
+const withToken = <T>(endpoint: Endpoint<T>): Endpoint<T> => ({ ...endpoint, token: "read" });
+
+/** The facts of each. */
+export const PRODUCTS: Readonly<Record<ServerLine, ProductFacts>> = {
   openbao: {
     rootToken: generateRootToken,
     newShares: rotateRoot,
@@ -87,17 +108,15 @@ export const PRODUCTS: Readonly<Record<ServerProduct, ProductFacts>> = {
     removed: { statusCode: 429, sealed: false, removedFromCluster: undefined },
     leaderless: { statusCode: 429, haConnectionHealthy: undefined },
   },
-  vault: {
-    rootToken: generateRoot,
-    newShares: rekey,
-    guardedCeremonies: [],
-    newSharesOnStandby: true,
-    hostInfoOnStandby: "standby",
-    declaredAudit: [],
-    disablingAudit: "done",
-    sealingStandby: "server-error",
-    removed: { statusCode: 530, sealed: true, removedFromCluster: true },
-    leaderless: { statusCode: 474, haConnectionHealthy: false },
+  vault: VAULT,
+  "vault-2": {
+    ...VAULT,
+    rootToken: withToken(generateRoot),
+    newShares: withToken(rekey),
+    guardedCeremonies: [generateRoot, rekey].map((endpoint) => ({
+      endpoint: withToken(endpoint),
+      line: `path "${endpoint.path}" { capabilities = ["read"] }`,
+    })),
   },
 };
 

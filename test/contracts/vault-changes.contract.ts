@@ -48,6 +48,13 @@ export function changesContract({ product, server, open }: SystemContractOptions
       });
     });
 
+    it("cannot shorten the life of a periodic token, nor of a root token", async () => {
+      const node = await active();
+      const periodic = await open({ token: await server().createToken(LOOKS_AT_ITSELF) }).activeNode();
+      expect(await node.expireAccessor((await periodic.read(ownOrigin)).accessor)).toBe(false);
+      expect(await outcomeOf(node.expireAccessor((await node.read(ownOrigin)).accessor))).toBe("refused");
+    });
+
     it("end a token by its accessor; one that nobody has is answered well too", async () => {
       const node = await active();
       const other = await open({ token: await server().createToken(LOOKS_AT_ITSELF) }).activeNode();

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Json } from "../../src/lib/json.ts";
-import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import type { Endpoint } from "../../src/vault/endpoint.ts";
@@ -14,12 +13,12 @@ import { tokenLookupSelf } from "../../src/vault/endpoints/token-lookup-self.ts"
 import { createVaultTransport } from "../../src/vault/http-transport.ts";
 import type { VaultRequest } from "../../src/vault/transport.ts";
 import { IDLE, PATHS_APART, PRODUCTS, nonceOf, outcomeOf } from "./products.ts";
-import type { Guarded } from "./products.ts";
+import type { Guarded, ServerLine } from "./products.ts";
 import type { ContractCluster } from "./vault.contract.ts";
 
 /** The cluster under contract, and our view of it with another token than root's. */
 export type SystemContractOptions = {
-  readonly product: ServerProduct;
+  readonly product: ServerLine;
   readonly server: () => ContractCluster;
   readonly open: (options?: { readonly token: string }) => VaultCluster;
 };
@@ -118,7 +117,7 @@ export function systemContract({ product, server, open }: SystemContractOptions)
       expect(await read(facts.newShares)).toEqual(IDLE);
     });
 
-    it.each(PATHS_APART.map((row) => ({ endpoint: row.endpoint, outcome: row[product] })))(
+    it.each(PATHS_APART.map((row) => ({ endpoint: row.endpoint, outcome: row[product] ?? row.vault })))(
       "answer at $endpoint.path what this product does: $outcome",
       async ({ endpoint, outcome }) => {
         expect(await outcomeOf(read(endpoint))).toEqual(outcome);

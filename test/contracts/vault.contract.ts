@@ -2,7 +2,6 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "@jest/glob
 import type { Agent, Dispatcher } from "undici";
 import { Secret } from "../../src/lib/secret.ts";
 import type { PolicyRule } from "../../src/lib/vault-policy.ts";
-import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import type { ClusterAddress, ClusterDependencies } from "../../src/vault/create-cluster.ts";
@@ -11,7 +10,7 @@ import { createDispatcher } from "../../src/vault/dispatcher.ts";
 import { readNodeTls } from "../../src/vault/node-tls.ts";
 import { sysMetrics } from "../../src/vault/endpoints/sys-metrics.ts";
 import { createVaultTransport } from "../../src/vault/http-transport.ts";
-import { PRODUCTS } from "./products.ts";
+import { PRODUCTS, type ServerLine } from "./products.ts";
 import { changesContract } from "./vault-changes.contract.ts";
 import { leasesContract } from "./vault-leases.contract.ts";
 import { systemContract } from "./vault-system.contract.ts";
@@ -32,7 +31,7 @@ export type ContractCluster = AsyncDisposable & {
 };
 
 /** What `createVaultCluster` must do with any cluster that speaks Vault's API. Runs against the simulation and the real one. */
-export function vaultContract(product: ServerProduct, start: () => Promise<ContractCluster>): void {
+export function vaultContract(product: ServerLine, start: () => Promise<ContractCluster>): void {
   const facts = PRODUCTS[product];
   let server: ContractCluster;
   const opened: VaultCluster[] = [];
@@ -115,7 +114,7 @@ export function vaultContract(product: ServerProduct, start: () => Promise<Contr
     });
 
     it("names the product without being told", async () => {
-      expect(await open().product()).toBe(product);
+      expect(await open().product()).toBe(product === "vault-2" ? "vault" : product);
     });
   });
 

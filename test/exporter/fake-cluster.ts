@@ -162,6 +162,7 @@ const CHANGES = {
   stepDown: refuse,
   seal: refuse,
   rotateKeyring: refuse,
+  expireAccessor: refuse,
   revokeAccessor: refuse,
   revokePrefix: refuse,
   setRateLimitQuota: refuse,

@@ -218,6 +218,7 @@ export function clusterOf(name: string, nodes: readonly string[]): VaultCluster 
     stepDown: unasked,
     seal: unasked,
     rotateKeyring: unasked,
+    expireAccessor: unasked,
     revokeAccessor: unasked,
     revokePrefix: unasked,
     setRateLimitQuota: unasked,

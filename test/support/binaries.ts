@@ -57,6 +57,13 @@ export const TOOLS = {
     versionArgs: ["version"],
     get: "test/support/vault/build 1.20.4 (it needs Go), or set VAULT_PREVIOUS_BIN",
   },
+  "vault-2": {
+    variable: "VAULT_2_BIN",
+    paths: [".cache/vault/2.0.1/vault"],
+    names: [],
+    versionArgs: ["version"],
+    get: "test/support/vault/fetch 2.0.1 (it needs micromamba), or set VAULT_2_BIN",
+  },
   prometheus: { paths: [], names: ["prometheus"], versionArgs: ["--version"], get: "apt-get install prometheus" },
   promtool: { paths: [], names: ["promtool"], versionArgs: ["--version"], get: "apt-get install prometheus" },
   alertmanager: {

@@ -16,7 +16,7 @@ export async function openBaoForTest(options: TestClusterOptions): Promise<OpenB
   const directory = await temporaryDirectory();
   try {
     const cluster = await startOpenBao({
-      binary: requireBinary(options.product ?? "openbao"),
+      binary: options.binary ?? requireBinary(options.product ?? "openbao"),
       ports: portsOfWorker(),
       ...options,
       directory: directory.path,

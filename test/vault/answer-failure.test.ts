@@ -81,6 +81,13 @@ describe("answerFailure", () => {
       why: "there is nothing (404); check that the path exists on this product, version and edition",
     },
     {
+      name: "a token of many kilobytes",
+      code: 431,
+      errors: [],
+      expected: { reason: "refused", retryable: false },
+      why: "the headers are too long (431); see that the token's file or variable holds the token and nothing else",
+    },
+    {
       name: "a node that lags",
       code: 412,
       errors: [],

@@ -13,3 +13,9 @@ describeWith(["vault", "openssl"], "a real cluster of HashiCorp Vault", () => {
 describeWith(["vault"], "a real HashiCorp Vault that keeps its data in memory (server -dev)", () => {
   singleServerContract(async () => await startSingleServer("vault", "inmem"));
 });
+
+describeWith(["vault-2", "openssl"], "a real cluster of HashiCorp Vault 2", () => {
+  vaultContract("vault-2", async () => {
+    return await realContractCluster("vault-2", async (cluster, name) => await cluster.node(name).seal());
+  });
+});

@@ -21,6 +21,7 @@ const FOLDER = join(packageRoot, "src", "vault", "endpoints");
 const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
   readOperateCapabilities: [["sys/health"]],
   removeRaftPeer: ["vault-2"],
+  expireAccessor: ["accessor"],
   revokeAccessor: ["accessor"],
   revokePrefix: ["database/creds/app/"],
   setRateLimitQuota: ["global", { rate: 1, intervalSeconds: 1, path: "" }],
@@ -62,7 +63,7 @@ export async function everyEndpoint(): Promise<readonly EndpointCall[]> {
 
 function toCall(file: string, name: string, value: unknown): readonly EndpointCall[] {
   if (typeof value !== "function") return fromData(file, name, value);
-  if (name.startsWith("read") || CHANGES.has(name)) {
+  if (name.startsWith("read") || name === "expireAccessor" || CHANGES.has(name)) {
     const given = ARGUMENTS[name] ?? [];
     const call: EndpointCall["call"] = async (transport, options) =>
       await readOut(await (value as Reader)(transport, ...given, options));

@@ -23,6 +23,7 @@ export function fakeNode(name: string, calls: Partial<VaultNode> = {}): VaultNod
     stepDown: unknown,
     seal: unknown,
     rotateKeyring: unknown,
+    expireAccessor: unknown,
     revokeAccessor: unknown,
     revokePrefix: unknown,
     setRateLimitQuota: unknown,

@@ -1,14 +1,16 @@
 import { renderPolicy } from "../../src/lib/vault-policy.ts";
-import type { OpenBaoCluster, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import type { ServerLine } from "../contracts/products.ts";
 import type { ContractCluster } from "../contracts/vault.contract.ts";
+import { requireBinary } from "../support/binaries.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 
 /** Starts a real cluster of three for the contract; `seal` must bear a node that is sealed already. */
 export async function realContractCluster(
-  product: ServerProduct,
+  line: ServerLine,
   seal: (cluster: OpenBaoCluster, name: string) => Promise<void>,
 ): Promise<ContractCluster> {
-  const cluster = await openBaoForTest({ product, nodes: 3, clusterName: "contract" });
+  const cluster = await openBaoForTest({ binary: requireBinary(line), nodes: 3, clusterName: "contract" });
   return {
     name: cluster.name,
     nodes: cluster.nodes.map(({ name, address }) => ({ name, address, raftNodeId: name })),

@@ -3,10 +3,20 @@ import { startSimulatedCluster } from "../../src/sandbox/vault/start-simulated-c
 import { singleServerContract } from "../contracts/single-server.contract.ts";
 import { vaultContract } from "../contracts/vault.contract.ts";
 
-describe.each(["openbao", "vault"] as const)("a simulated cluster that speaks as %s", (product) => {
-  vaultContract(product, async () => {
+describe.each([
+  { line: "openbao", product: "openbao", version: "2.7.2" },
+  { line: "vault", product: "vault", version: "1.21.4" },
+  { line: "vault-2", product: "vault", version: "2.2.2" },
+] as const)("a simulated cluster that speaks as $product $version", ({ line, product, version }) => {
+  vaultContract(line, async () => {
     const clock = { now: () => Date.now() };
-    const cluster = await startSimulatedCluster({ clock, product, clusterName: "simulated", heartbeatMs: 100 });
+    const cluster = await startSimulatedCluster({
+      clock,
+      product,
+      version,
+      clusterName: "simulated",
+      heartbeatMs: 100,
+    });
     let tokens = 0;
     return {
       ...cluster,

@@ -28,7 +28,7 @@ export const answerTime = defineCheck({
     fast: z.boolean(),
     /** Its health answers, and its read hung, failed, or took a second. */
     suspected: z.boolean(),
-    /** Names of the nodes that answered or refused, in time or not; that hung; and that failed. */
+    /** Names of the nodes that answered or refused, in time or not; that hung; and that failed, without standbys that only pass the read on. */
     answered: z.array(z.string()),
     hung: z.array(z.string()),
     failed: z.array(z.string()),
@@ -46,8 +46,7 @@ export const answerTime = defineCheck({
   read: async (context, { reads }) => {
     const nodes = await Promise.all(context.cluster.nodes.map(async (node) => await timeAnswers(context, node, reads)));
     const active = nodes.find((each) => each.active) ?? NOBODY;
-    const named = (...outcomes: readonly AnswerOutcome[]): string[] =>
-      nodes.filter(({ outcome }) => outcomes.includes(outcome)).map(({ node }) => node);
+    const own = nodes.filter(({ forwards }) => forwards !== true);
     const { node, outcome, health_ms, answer_ms } = active;
     return {
       node,
@@ -56,12 +55,16 @@ export const answerTime = defineCheck({
       answer_ms,
       fast: outcome === "answered" && answer_ms < SLOW_AUDIT_MS,
       suspected: outcome === "hung" || outcome === "failed" || (outcome === "answered" && answer_ms >= SLOW_AUDIT_MS),
-      answered: named("answered", "refused"),
-      hung: named("hung"),
-      failed: named("failed"),
+      answered: named(nodes, "answered", "refused"),
+      hung: named(own, "hung"),
+      failed: named(own, "failed"),
       nodes,
     };
   },
 });
+
+function named(nodes: readonly TimedNode[], ...outcomes: readonly AnswerOutcome[]): string[] {
+  return nodes.filter(({ outcome }) => outcomes.includes(outcome)).map(({ node }) => node);
+}
 
 const NOBODY: TimedNode = { node: "", active: false, health_ms: 0, outcome: "silent", answer_ms: 0 };

@@ -90,10 +90,15 @@ function deviceFact(device: string, found: AuditDevice | undefined): Preconditio
 }
 
 /** Beside a device that blocks, another must be seen writing: with the blocked one left alone, Vault refuses every request, the cure included. */
-function anotherFact(device: string, { devices, writing, idle, isBlocked }: AuditWrites): Precondition {
+function anotherFact(device: string, { devices, writing, idle, isBlocked, isOneFailing }: AuditWrites): Precondition {
   const others = devices.filter((each) => !isCalled(device)(each)).map(({ path }) => path);
   const names = others.filter((path) => (isBlocked ? writing.includes(path) : !idle.includes(path))).sort();
   const fact = { name: "another", ok: names.length > 0, value: names };
+  if (fact.ok && isOneFailing === true && !isBlocked)
+    return {
+      ...fact,
+      text: `A DEVICE FAILS TO WRITE, and only the leader's log says which. Unless ${names.join(" or ")} really grows, Vault refuses EVERY request without ${device}`,
+    };
   if (fact.ok)
     return {
       ...fact,

@@ -8,6 +8,7 @@ import type { NodeReading, NodeState } from "../node-state.ts";
 import { readNodeStates } from "../node-state.ts";
 import { describeRefusing } from "../signs-of-life.ts";
 import { margin, quorum } from "../../lib/quorum.ts";
+import { unlessFailed } from "../unless-failed.ts";
 
 const Names = z.array(z.string());
 
@@ -89,10 +90,8 @@ function namesOf(readings: readonly NodeReading[], state: NodeState): string[] {
 }
 
 async function readProduct(context: ActionContext): Promise<Product> {
-  try {
-    return await context.cluster.product(nodeRead(context));
-  } catch (error) {
-    if (context.signal.aborted || !(error instanceof FailureError)) throw error;
-    return "unknown";
-  }
+  const { cluster, services } = context;
+  const told = await unlessFailed(context, async () => await cluster.product(nodeRead(context)));
+  if (told !== undefined && told !== "unknown") return told;
+  return (await services.lastProduct?.(cluster.name)) ?? "unknown";
 }

@@ -4,7 +4,7 @@ import { defineCheck } from "../action.ts";
 import { margin, quorum, without } from "../../lib/quorum.ts";
 import type { RaftMember, RaftView } from "../raft-view.ts";
 import { nodeRead } from "../node-read.ts";
-import { countVoters, RAFT_VIEW_POLICY, readRaftView } from "../raft-view.ts";
+import { countVoters, RAFT_VIEW_POLICY, readRaftView, unconfiguredMembers } from "../raft-view.ts";
 
 const Names = z.array(z.string());
 
@@ -30,6 +30,8 @@ export const raftPeers = defineCheck({
     missing_names: Names,
     /** Configured nodes that may be members under an id that is not configured. Asked for one of them, the check fails. */
     unmatched_names: Names,
+    /** Members that are no configured node, and that the leader neither hears nor calls healthy. */
+    lost_members: z.array(z.object({ id: z.string(), address: z.string() })),
     /** Whether `node` is a member; the `peer_` values are false and empty when it surely is not, or when no node was given. */
     peer_known: z.boolean(),
     peer_id: z.string(),
@@ -70,6 +72,9 @@ function describeCluster(view: RaftView) {
     unhealthy_names: voters.filter(({ healthy }) => !healthy).map(({ name }) => name),
     missing_names: known.filter((node) => view.memberOf(node) === undefined).map(({ name }) => name),
     unmatched_names: view.unmatched.map(({ name }) => name),
+    lost_members: unconfiguredMembers(view)
+      .filter(({ autopilotHealthy, heardLately }) => autopilotHealthy !== true && !heardLately)
+      .map(({ id, address }) => ({ id, address })),
   };
 }
 

@@ -6,14 +6,19 @@ import type { VaultNode } from "../../vault/cluster.ts";
 import type { RaftServer } from "../../vault/endpoints/raft-configuration.ts";
 import type { ActionContext, Precondition, Probe } from "../action.ts";
 import { defineAction } from "../action.ts";
-import { findMember } from "../find-member.ts";
+import { findMemberNamed } from "../find-member.ts";
 import { nodeRead } from "../node-read.ts";
 import { readNodeState } from "../node-state.ts";
 import { readPermittedPrecondition } from "../permitted-precondition.ts";
-import { RAFT_VIEW_POLICY, readRaftView } from "../raft-view.ts";
+import { RAFT_VIEW_POLICY, readRaftView, unconfiguredMembers, type RaftView } from "../raft-view.ts";
 import { remedyPrecondition } from "../remedy-precondition.ts";
 import { describeRefusing } from "../signs-of-life.ts";
-import { identityPrecondition, noLeaderPrecondition, removalPreconditions } from "../removal-preconditions.ts";
+import {
+  identityPrecondition,
+  noLeaderPrecondition,
+  removalPreconditions,
+  type RemovalFacts,
+} from "../removal-preconditions.ts";
 
 const CALL = { path: "sys/storage/raft/remove-peer", capabilities: ["update"] } as const;
 
@@ -26,7 +31,10 @@ export const raftRemovePeer = defineAction({
   summary: "Remove a dead member from raft",
   danger: "destructive",
   effect: "once",
-  input: z.strictObject({ node: z.string() }),
+  input: z.strictObject({
+    /** A configured node, or the raft id of a member that is none. */
+    node: z.string(),
+  }),
   output: z.object({ removed_id: z.string() }),
   policy: mergePolicy([...RAFT_VIEW_POLICY, ...DIAGNOSIS_POLICY]),
   grants: [CALL],
@@ -37,11 +45,10 @@ export const raftRemovePeer = defineAction({
   }),
   preconditions: readPreconditions,
   perform: async (context, { node: name }) => {
-    const target = context.cluster.node(name);
     const listing = await readListing(context);
-    const member = findMember(context, listing, target);
-    if (member === undefined) throw notAMember(target, listing.active);
-    if (member.leader || listing.active.name === target.name) throw isTheLeader(target);
+    const member = findMemberNamed(context, listing, name);
+    if (member === undefined) throw notAMember(name, listing.active);
+    if (member.leader || listing.active.name === name) throw isTheLeader(name);
     await listing.active.removeRaftPeer(member.nodeId, { signal: context.signal });
     return { removed_id: member.nodeId };
   },
@@ -51,16 +58,14 @@ export const raftRemovePeer = defineAction({
 
 /** The identity is read beside the rest, so that a node which hangs costs its time once. */
 async function readPreconditions(context: ActionContext, { node: name }: { node: string }): Promise<Precondition[]> {
-  const target = context.cluster.node(name);
   const [identity, facts] = await Promise.all([
     context.cluster.identity(nodeRead(context)),
-    readRemovalFacts(context, target),
+    readRemovalFacts(context, name),
   ]);
   return [identityPrecondition(identity), ...facts];
 }
 
-async function readRemovalFacts(context: ActionContext, target: VaultNode): Promise<readonly Precondition[]> {
-  const { name } = target;
+async function readRemovalFacts(context: ActionContext, name: string): Promise<readonly Precondition[]> {
   const active = await readActiveIfLed(context);
   if (active === undefined) return [noLeaderPrecondition()];
   const [view, permitted, diagnosis] = await Promise.all([
@@ -68,11 +73,18 @@ async function readRemovalFacts(context: ActionContext, target: VaultNode): Prom
     readPermittedPrecondition(context, active, [CALL], "vault.raft-remove-peer"),
     remedyPrecondition(context, "remove", name),
   ]);
+  return [...removalPreconditions(await readTarget(context, view, name)), permitted, diagnosis];
+}
+
+async function readTarget(context: ActionContext, view: RaftView, name: string): Promise<RemovalFacts> {
+  const stranger = unconfiguredMembers(view).find(({ id }) => id === name);
+  if (stranger !== undefined && context.cluster.nodes.every((node) => node.name !== name))
+    return { node: name, view, member: stranger, state: undefined, refusing: undefined };
+  const target = context.cluster.node(name);
   const reading = view.readings.find(({ node }) => node.name === name) ?? (await readNodeState(context, target));
   const { state } = reading;
   const refusing = state === "unreachable" ? describeRefusing([reading]) : undefined;
-  const facts = removalPreconditions({ node: name, view, member: view.memberOf(target), state, refusing });
-  return [...facts, permitted, diagnosis];
+  return { node: name, view, member: view.memberOf(target), state, refusing };
 }
 
 async function readActiveIfLed(context: ActionContext): Promise<VaultNode | undefined> {
@@ -95,10 +107,9 @@ async function readListing(
 }
 
 async function readEffect(context: ActionContext, { node: name }: { node: string }): Promise<Probe> {
-  const target = context.cluster.node(name);
   try {
     const listing = await readListing(context);
-    const member = findMember(context, listing, target);
+    const member = findMemberNamed(context, listing, name);
     const where = `raft's configuration on ${listing.active.name}`;
     if (member !== undefined) return { verdict: "not-done", evidence: `${where} still lists "${member.nodeId}"` };
     return { verdict: "done", evidence: `${where} does not list ${name}: ${describe(listing.servers)}` };
@@ -112,18 +123,18 @@ function describe(servers: readonly RaftServer[]): string {
   return `only ${servers.map(({ nodeId }) => `"${nodeId}"`).join(", ")}`;
 }
 
-function notAMember(target: VaultNode, active: VaultNode): FailureError {
+function notAMember(name: string, active: VaultNode): FailureError {
   return new FailureError({
     reason: "not-found",
     retryable: false,
-    message: `cannot remove ${target.name} on ${active.name}: every member that raft lists is another configured node; somebody else removed it, so start again`,
+    message: `cannot remove ${name} on ${active.name}: every member that raft lists is another configured node; somebody else removed it, so start again`,
   });
 }
 
-function isTheLeader(target: VaultNode): FailureError {
+function isTheLeader(name: string): FailureError {
   return new FailureError({
     reason: "refused",
     retryable: false,
-    message: `cannot remove ${target.name}: it leads; a leader is alive, so look again at which node is lost`,
+    message: `cannot remove ${name}: it leads; a leader is alive, so look again at which node is lost`,
   });
 }

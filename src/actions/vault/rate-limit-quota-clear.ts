@@ -5,14 +5,15 @@ import type { RateLimitQuota } from "../../vault/endpoints/sys-quotas.ts";
 import { readActive, readActivePreconditions } from "../active-preconditions.ts";
 import type { ActionContext, Precondition } from "../action.ts";
 import { defineAction } from "../action.ts";
+import { changeCall } from "../node-read.ts";
 import { orUnknown } from "../or-unknown.ts";
+import { pastSlowAudit } from "../past-slow-audit.ts";
 import { readPermittedPrecondition } from "../permitted-precondition.ts";
 import { describeQuota, QUOTA_POLICY, QuotaName, quotaValue, readQuota } from "../quota-input.ts";
 
 const NAME = "vault.rate-limit-quota-clear";
 
-/** Takes a rate-limit quota away. Vault answers 204 for a name that no quota has, too. */
-export const rateLimitQuotaClear = defineAction({
+const action = defineAction({
   name: NAME,
   summary: "Take a rate-limit quota away",
   danger: "reversible",
@@ -30,7 +31,7 @@ export const rateLimitQuotaClear = defineAction({
     await readActivePreconditions(context, async (active) => await readFacts(context, active, name)),
   perform: async (context, { name }) => {
     const active = await readActive(context);
-    await active.deleteRateLimitQuota(name, { signal: context.signal });
+    await active.deleteRateLimitQuota(name, changeCall(context));
     return { name };
   },
   probe: async (context, { name }) =>
@@ -42,6 +43,9 @@ export const rateLimitQuotaClear = defineAction({
     }),
   verifyWithinMs: 10_000,
 });
+
+/** Takes a rate-limit quota away. Vault answers 204 for a name that no quota has, too. */
+export const rateLimitQuotaClear = pastSlowAudit(action);
 
 async function readFacts(context: ActionContext, active: VaultNode, name: string): Promise<readonly Precondition[]> {
   const call: PolicyRule = { path: `sys/quotas/rate-limit/${name}`, capabilities: ["delete"] };

@@ -5,7 +5,9 @@ import type { RateLimitQuota } from "../../vault/endpoints/sys-quotas.ts";
 import { readActive, readActivePreconditions } from "../active-preconditions.ts";
 import type { ActionContext, Precondition, Probe } from "../action.ts";
 import { defineAction } from "../action.ts";
+import { changeCall } from "../node-read.ts";
 import { orUnknown } from "../or-unknown.ts";
+import { pastSlowAudit } from "../past-slow-audit.ts";
 import { readPermittedPrecondition } from "../permitted-precondition.ts";
 import { describeQuota, isSameQuota, QUOTA_POLICY, QuotaName, quotaValue, readQuota } from "../quota-input.ts";
 import { refusedCall } from "../refused-call.ts";
@@ -24,8 +26,7 @@ const Input = z.strictObject({
 });
 type Input = z.infer<typeof Input>;
 
-/** Limits how many requests are let through on one path; the quota is there until it is cleared. */
-export const rateLimitQuotaSet = defineAction({
+const action = defineAction({
   name: NAME,
   summary: "Limit the rate of requests on one path",
   danger: "reversible",
@@ -45,13 +46,16 @@ export const rateLimitQuotaSet = defineAction({
     const scope = scopeFact(input);
     if (!scope.ok) throw refusedCall(`cannot set the quota ${input.name}: ${scope.text}; correct the step's \`with\``);
     const active = await readActive(context);
-    await active.setRateLimitQuota(input.name, quotaOf(input), { signal: context.signal });
+    await active.setRateLimitQuota(input.name, quotaOf(input), changeCall(context));
     const { name, path, rate, interval_seconds } = input;
     return { name, path, rate, interval_seconds };
   },
   probe: async (context, input) => await orUnknown(context, async () => await lookAtQuota(context, input)),
   verifyWithinMs: 10_000,
 });
+
+/** Limits how many requests are let through on one path; the quota is there until it is cleared. */
+export const rateLimitQuotaSet = pastSlowAudit(action);
 
 function quotaOf({ path, rate, interval_seconds: intervalSeconds }: Input): RateLimitQuota {
   return { path, rate, intervalSeconds };

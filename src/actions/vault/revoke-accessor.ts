@@ -1,5 +1,4 @@
 import { z } from "zod";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/cluster.ts";
 import { ownOrigin } from "../../vault/endpoints/own-origin.ts";
 import { tokenByAccessor, type FoundToken } from "../../vault/endpoints/token-by-accessor.ts";
@@ -9,10 +8,11 @@ import { defineAction } from "../action.ts";
 import { ifThere } from "../if-there.ts";
 import { nodeRead } from "../node-read.ts";
 import { orUnknown } from "../or-unknown.ts";
+import { pastSlowAudit } from "../past-slow-audit.ts";
 import { readPermittedPrecondition } from "../permitted-precondition.ts";
 import { refusedCall } from "../refused-call.ts";
+import { followRevocation, REVOKE, revokeToken, TOKEN_REVOCATION } from "../token-revocation.ts";
 
-const CALL = { path: "auth/token/revoke-accessor", capabilities: ["update"] } as const satisfies PolicyRule;
 const NAME = "vault.revoke-accessor";
 
 /** So much of an accessor tells people which one it is, and is of no use to others. */
@@ -27,25 +27,17 @@ const Input = z.strictObject({
 });
 type Input = z.infer<typeof Input>;
 
-/**
- * Ends a token by its accessor, with the tokens that it made and all their leases. Vault answers well for an accessor that nobody has, so
- * that only looking it up again proves anything.
- */
-export const revokeAccessor = defineAction({
+const action = defineAction({
   name: NAME,
   summary: "Revoke a token by its accessor",
   danger: "disruptive",
   effect: "once",
   input: Input,
   output: z.object({ display_name: z.string(), path: z.string() }),
-  policy: [
-    { path: "auth/token/lookup-accessor", capabilities: ["update"] },
-    { path: "auth/token/lookup-self", capabilities: ["read"] },
-  ],
-  grants: [CALL],
+  ...TOKEN_REVOCATION,
   explain: ({ accessor }) => ({
-    call: `PUT auth/token/revoke-accessor on the active node, for ${shown(accessor)}`,
-    cost: `Whoever holds the token of ${shown(accessor)} is logged out at once, with every token that it made, and every secret that these were lent is revoked.`,
+    call: `PUT auth/token/renew-accessor for two seconds, then PUT auth/token/revoke-accessor on the active node, for ${shown(accessor)}`,
+    cost: `Whoever holds the token of ${shown(accessor)} is logged out, with every token that it made (thousands take minutes), and every secret that these were lent is revoked.`,
     proof: `Vault knows no token of ${shown(accessor)} any more when it is looked up again.`,
   }),
   preconditions: async (context, input) =>
@@ -55,19 +47,26 @@ export const revokeAccessor = defineAction({
     const found = await active.read(tokenByAccessor(accessor), nodeRead(context));
     if (isRoot(found) && !root)
       throw refusedCall(`cannot revoke ${shown(accessor)}: it is a root token; say so with \`root: true\``);
-    await active.revokeAccessor(accessor, { signal: context.signal });
+    await revokeToken(context, active, accessor);
     return { display_name: found.displayName, path: found.path };
   },
-  probe: async (context, { accessor }) =>
+  probe: async (context, { accessor }, { at }) =>
     await orUnknown(context, async () => {
       const active = await readActive(context);
       const found = await ifThere(active.read(tokenByAccessor(accessor), nodeRead(context)));
       if (found === undefined)
         return { verdict: "done", evidence: `${active.name} knows no token of ${shown(accessor)}` };
-      return { verdict: "not-done", evidence: `${active.name} still knows the token of ${shown(accessor)}` };
+      const evidence = `${active.name} still knows the token of ${shown(accessor)}`;
+      return await followRevocation(context, active, { tokens: [found], evidence, at });
     }),
   verifyWithinMs: 20_000,
 });
+
+/**
+ * Ends a token by its accessor, with the tokens that it made and all their leases. Vault answers well for an accessor that nobody has, so
+ * that only looking it up again proves anything.
+ */
+export const revokeAccessor = pastSlowAudit(action);
 
 async function readFacts(
   context: ActionContext,
@@ -77,7 +76,7 @@ async function readFacts(
   const [found, own, permitted] = await Promise.all([
     ifThere(active.read(tokenByAccessor(accessor), nodeRead(context))),
     active.read(ownOrigin, nodeRead(context)),
-    readPermittedPrecondition(context, active, [CALL], NAME),
+    readPermittedPrecondition(context, active, [REVOKE], NAME),
   ]);
   return [tokenFact(accessor, found), rootFact(found, root), ownFact(own.accessor === accessor), permitted];
 }

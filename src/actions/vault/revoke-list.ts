@@ -1,7 +1,6 @@
 import { z } from "zod";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { MOST_REVOKED } from "../../lib/revocation-list.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/cluster.ts";
 import { ownOrigin } from "../../vault/endpoints/own-origin.ts";
 import { tokenByAccessor, type FoundToken } from "../../vault/endpoints/token-by-accessor.ts";
@@ -12,20 +11,17 @@ import { ifThere } from "../if-there.ts";
 import { findRevocationList, ListInput } from "../investigations-service.ts";
 import { nodeRead } from "../node-read.ts";
 import { orUnknown } from "../or-unknown.ts";
+import { pastSlowAudit } from "../past-slow-audit.ts";
 import { readPermittedPrecondition } from "../permitted-precondition.ts";
 import { refusedCall } from "../refused-call.ts";
 import type { ListedToken, RevocationList } from "../services.ts";
+import { followRevocation, REVOKE, revokeToken, TOKEN_REVOCATION } from "../token-revocation.ts";
 
-const CALL = { path: "auth/token/revoke-accessor", capabilities: ["update"] } as const satisfies PolicyRule;
 const NAME = "vault.revoke-list";
 
 const SHOWN = 10;
 
-/**
- * Ends every token of a list that an investigation made, one call each. People approve the list by the digest of its file. One that ended
- * meanwhile is no failure, and a call that fails does not keep the others from being made; only looking each up again proves anything.
- */
-export const revokeList = defineAction({
+const action = defineAction({
   name: NAME,
   summary: "Revoke every token of an investigation's list",
   danger: "destructive",
@@ -39,14 +35,10 @@ export const revokeList = defineAction({
     /** Calls that failed. */
     failed: z.int(),
   }),
-  policy: [
-    { path: "auth/token/lookup-accessor", capabilities: ["update"] },
-    { path: "auth/token/lookup-self", capabilities: ["read"] },
-  ],
-  grants: [CALL],
+  ...TOKEN_REVOCATION,
   explain: ({ list }) => ({
-    call: `PUT auth/token/revoke-accessor on the active node, once for each token of the list ${list}`,
-    cost: `Whoever holds a token of the list ${list} is logged out at once, with every token that these made, and every secret that they were lent is revoked. It cannot be undone.`,
+    call: `PUT auth/token/renew-accessor for two seconds, then PUT auth/token/revoke-accessor on the active node, once for each token of the list ${list}`,
+    cost: `Whoever holds a token of the list ${list} is logged out, with every token that these made (thousands take minutes), and every secret that they were lent is revoked. It cannot be undone.`,
     proof: `Vault knows no token of the list ${list} any more when each is looked up again.`,
   }),
   preconditions: async (context, { list }) =>
@@ -60,7 +52,7 @@ export const revokeList = defineAction({
     const { length: listed } = list.items;
     return { listed, answered: listed - failures.length, failed: failures.length };
   },
-  probe: async (context, { list: name }) =>
+  probe: async (context, { list: name }, { at }) =>
     await orUnknown(context, async () => {
       const { items } = await requireList(context, name);
       const active = await readActive(context);
@@ -69,11 +61,16 @@ export const revokeList = defineAction({
         return { verdict: "done", evidence: `${active.name} knows none of the ${items.length} tokens of ${name}` };
       const left = named(living.map(({ item }) => item));
       const evidence = `${active.name} still knows ${living.length} of the ${items.length} tokens of ${name}: ${left}`;
-      return { verdict: "not-done", evidence };
+      return await followRevocation(context, active, { tokens: living.map(({ token }) => token), evidence, at });
     }),
   verifyWithinMs: 60_000,
-  performWithinMs: 120_000,
 });
+
+/**
+ * Ends every token of a list that an investigation made. People approve the list by the digest of its file. One that ended
+ * meanwhile is no failure, and a call that fails does not keep the others from being made; only looking each up again proves anything.
+ */
+export const revokeList = pastSlowAudit(action);
 
 async function readFacts(context: ActionContext, active: VaultNode, name: string): Promise<readonly Precondition[]> {
   const list = await findRevocationList(context, name);
@@ -81,7 +78,7 @@ async function readFacts(context: ActionContext, active: VaultNode, name: string
   const [living, own, permitted] = await Promise.all([
     readLiving(context, active, list.items),
     active.read(ownOrigin, nodeRead(context)),
-    readPermittedPrecondition(context, active, [CALL], NAME),
+    readPermittedPrecondition(context, active, [REVOKE], NAME),
   ]);
   const ours = list.items.filter(({ accessor }) => accessor === own.accessor);
   return [listFact(name, list), livingFact(list, living), rootFact(living), ownFact(ours), permitted];
@@ -126,35 +123,44 @@ function ownFact(ours: readonly ListedToken[]): Precondition {
 
 type Living = { readonly item: ListedToken; readonly token: FoundToken };
 
-/** One after the other: a hundred look-ups at once are a load, and a node that hangs ends it at the first. */
 async function readLiving(
   context: ActionContext,
   active: VaultNode,
   items: readonly ListedToken[],
 ): Promise<readonly Living[]> {
-  const living: Living[] = [];
-  for (const item of items) {
+  return await inBatches(context, items, async (item) => {
     const token = await ifThere(active.read(tokenByAccessor(item.accessor), nodeRead(context)));
-    if (token !== undefined) living.push({ item, token });
-  }
-  return living;
+    return token === undefined ? [] : [{ item, token }];
+  });
 }
 
 async function revokeEach(
-  { signal }: ActionContext,
+  context: ActionContext,
   active: VaultNode,
   items: readonly ListedToken[],
 ): Promise<readonly FailureError[]> {
-  const failures: FailureError[] = [];
-  for (const { accessor } of items) {
+  return await inBatches(context, items, async ({ accessor }) => {
     try {
-      await active.revokeAccessor(accessor, { signal });
+      await revokeToken(context, active, accessor);
+      return [];
     } catch (error) {
-      if (signal.aborted || !(error instanceof FailureError)) throw error;
-      if (error.reason !== "not-found") failures.push(error);
+      if (context.signal.aborted || !(error instanceof FailureError)) throw error;
+      return error.reason === "not-found" ? [] : [error];
     }
-  }
-  return failures;
+  });
+}
+
+/** One token after the other, which loads the leader least. With 20 s for each request that would take an hour, so then many go at once. */
+async function inBatches<T>(
+  { isAuditSlow }: ActionContext,
+  items: readonly ListedToken[],
+  task: (item: ListedToken) => Promise<readonly T[]>,
+): Promise<readonly T[]> {
+  const size = isAuditSlow === true ? MOST_REVOKED / 2 : 1;
+  const results: T[] = [];
+  for (let from = 0; from < items.length; from += size)
+    results.push(...(await Promise.all(items.slice(from, from + size).map(task))).flat());
+  return results;
 }
 
 /** By these a server says clearly that it revoked nothing. */

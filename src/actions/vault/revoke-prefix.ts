@@ -9,8 +9,9 @@ import type { ActionContext, Precondition, Probe } from "../action.ts";
 import { defineAction } from "../action.ts";
 import { describeCount, LEASES_BELOW_POLICY, readLeasesBelow, shortened, type LeasesBelow } from "../leases-below.ts";
 import { LEASES_SINCE_POLICY, readLeasesSince } from "../leases-since.ts";
-import { nodeRead } from "../node-read.ts";
+import { changeCall, nodeRead } from "../node-read.ts";
 import { orUnknown } from "../or-unknown.ts";
+import { pastSlowAudit } from "../past-slow-audit.ts";
 import { readPermittedPrecondition } from "../permitted-precondition.ts";
 import { canonicalPrefix, readPrefixScope, SCOPE_POLICY, type PrefixScope } from "../prefix-scope.ts";
 import { refusedCall } from "../refused-call.ts";
@@ -31,11 +32,7 @@ const Input = z.strictObject({
 });
 type Input = z.infer<typeof Input>;
 
-/**
- * Revokes every lease below an exact prefix, in the background. The number of leases moves all the time, so that people approve the prefix
- * and a class (none, some, many) and only read the number.
- */
-export const revokePrefix = defineAction({
+const action = defineAction({
   name: NAME,
   summary: "Revoke every lease below an exact prefix",
   danger: "destructive",
@@ -62,7 +59,7 @@ export const revokePrefix = defineAction({
     const scope = await readPrefixScope(context, active, prefix);
     if (scope.mount === undefined)
       throw refusedCall(`cannot revoke below ${prefix}: ${scope.why}; correct the step's \`with\``);
-    await active.revokePrefix(canonicalPrefix(prefix), { signal: context.signal });
+    await active.revokePrefix(canonicalPrefix(prefix), changeCall(context));
     return { prefix: canonicalPrefix(prefix) };
   },
   probe: async (context, { prefix }, { at }) =>
@@ -70,8 +67,13 @@ export const revokePrefix = defineAction({
   // OpenBao revokes some hundred leases a second, and a slow backend far fewer.
   probeEveryMs: 10_000,
   verifyWithinMs: 600_000,
-  performWithinMs: 120_000,
 });
+
+/**
+ * Revokes every lease below an exact prefix, in the background. The number of leases moves all the time, so that people approve the prefix
+ * and a class (none, some, many) and only read the number.
+ */
+export const revokePrefix = pastSlowAudit(action);
 
 async function readFacts(context: ActionContext, active: VaultNode, prefix: string): Promise<readonly Precondition[]> {
   const scope = await readPrefixScope(context, active, prefix);
@@ -129,7 +131,7 @@ async function lookForLeases(context: ActionContext, prefix: string, since: Time
   if (isNone(second)) return { verdict: "done", evidence: `${active.name} lists no lease below ${prefix}` };
   const left = `${describeCount(second)} left below ${prefix} on ${active.name}${irrevocable}`;
   if (second.more) return { verdict: "unknown", evidence: `${left}; too many to see whether they grow fewer` };
-  if (second.count < first.count) return { verdict: "unknown", evidence: `${left}, and falling` };
+  if (second.count < first.count) return { verdict: "under-way", evidence: `${left}, and falling` };
   const { older, newer } = await readLeasesSince(context, active, { ids: second.sampleIds, since });
   const young = older === 0 && irrevocable === "";
   if (young && newer === second.count)

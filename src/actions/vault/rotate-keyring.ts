@@ -7,20 +7,16 @@ import { readActive, readActivePreconditions } from "../active-preconditions.ts"
 import type { ActionContext, Precondition, Probe } from "../action.ts";
 import { defineAction } from "../action.ts";
 import { CEREMONY_POLICY, readCeremonyPrecondition } from "../ceremony-precondition.ts";
-import { nodeRead } from "../node-read.ts";
+import { changeCall, nodeRead } from "../node-read.ts";
 import { orUnknown } from "../or-unknown.ts";
+import { pastSlowAudit } from "../past-slow-audit.ts";
 import { readPermittedPrecondition } from "../permitted-precondition.ts";
 import { refusedCall } from "../refused-call.ts";
 
 const CALL = { path: "sys/rotate", capabilities: ["update", "sudo"] } as const satisfies PolicyRule;
 const NAME = "vault.rotate-keyring";
 
-/**
- * Gives storage a new encryption key. The step names the term of the key that is to be replaced (`vault.key-status` reads it), so that what
- * people approve says which rotation it is, and so that the proof compares two numbers and no clocks: the term counts up by one at each
- * rotation and never down. A rotation by somebody else or by Vault itself meanwhile changes the term, and with it voids the approval.
- */
-export const rotateKeyring = defineAction({
+const action = defineAction({
   name: NAME,
   summary: "Rotate the key that encrypts storage",
   danger: "disruptive",
@@ -40,12 +36,19 @@ export const rotateKeyring = defineAction({
     const active = await readActive(context);
     const { term: now } = await active.read(sysKeyStatus, nodeRead(context));
     if (now !== term) throw rotatedMeanwhile(term, now);
-    await active.rotateKeyring({ signal: context.signal });
+    await active.rotateKeyring(changeCall(context));
     return { replaced_term: term };
   },
   probe: async (context, { term }) => await orUnknown(context, async () => await lookAtTerm(context, term)),
   verifyWithinMs: 10_000,
 });
+
+/**
+ * Gives storage a new encryption key. The step names the term of the key that is to be replaced (`vault.key-status` reads it), so that what
+ * people approve says which rotation it is, and so that the proof compares two numbers and no clocks: the term counts up by one at each
+ * rotation and never down. A rotation by somebody else or by Vault itself meanwhile changes the term, and with it voids the approval.
+ */
+export const rotateKeyring = pastSlowAudit(action);
 
 async function readFacts(context: ActionContext, active: VaultNode, term: number): Promise<readonly Precondition[]> {
   const [keys, ceremony, permitted] = await Promise.all([

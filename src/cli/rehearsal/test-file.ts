@@ -67,6 +67,7 @@ export const ClusterSetting = z.strictObject({
     .array(Words)
     .optional()
     .describe("Nodes whose id in raft the configuration does not know: they are found by their address."),
+  unconfigured: z.array(Words).optional().describe("Members of raft that the configuration does not name at all."),
   leases: z.array(Words).optional().describe("Leases that there are, by their ids; default: none."),
   snapshots: z
     .array(Words)

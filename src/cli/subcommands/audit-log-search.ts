@@ -1,6 +1,7 @@
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock } from "../../app/system.ts";
 import { createDirectoryLists } from "../../investigation/directory-lists.ts";
+import { findChildren } from "../../investigation/find-children.ts";
 import { hashValue, hashValues } from "../../investigation/hash-values.ts";
 import { makeRevocationList } from "../../investigation/make-list.ts";
 import { openLog } from "../../investigation/open-log.ts";
@@ -102,25 +103,21 @@ async function writeList(world: SearchWorld, listing: Listing): Promise<number> 
   const { device = "" } = flags;
   const wanted = found.actors.flatMap((actor) => (actor.wanted && actor.accessor !== "" ? [actor.accessor] : []));
   const { signal, io } = world;
-  const resolved = await withActiveNode(
-    cluster,
-    signal,
-    async (node) =>
-      await resolveAccessors({
-        node,
-        device,
-        signal,
-        wanted,
-        mostTokens: search.mostTokens,
-        onProgress: progress.hashing,
-      }),
-  );
+  const { resolved, children } = await withActiveNode(cluster, signal, async (node) => {
+    const asked = { node, device, signal, wanted, mostTokens: search.mostTokens, onProgress: progress.hashing };
+    const told = await resolveAccessors(asked);
+    // A list that is short enough names every token, so that the end of each is proven.
+    const isLong = told.living.size > MOST_REVOKED;
+    return { resolved: told, children: isLong ? await findChildren(asked, found.actors, told) : new Set<string>() };
+  });
+  const actors = found.actors.filter(({ accessor }) => !children.has(accessor));
   const { from, to } = search.filter;
-  const parts = { cluster: cluster.config.name, name, madeAt: systemClock.now(), device, from, to, found, resolved };
-  const list = makeRevocationList(parts);
+  const parts = { cluster: cluster.config.name, name, madeAt: systemClock.now(), device, from, to, resolved };
+  const list = makeRevocationList({ ...parts, found: { ...found, actors } });
   const { file, digest } = await createDirectoryLists(investigations.directory).save(list);
   const living = list.items.length;
   io.err(`${file}: ${living} living tokens to revoke, ${list.unresolved.length} actors without one; ${digest}`);
+  if (children.size > 0) io.err(`${children.size} more are children of these and end with them`);
   if ([...resolved.living.values()].includes(resolved.own))
     io.err("the token that asked is one of them and was left out");
   if (living > MOST_REVOKED)

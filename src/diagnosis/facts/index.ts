@@ -10,6 +10,7 @@ import { keyService } from "./key-service.ts";
 import { leaderless } from "./leaderless.ts";
 import { limits } from "./limits.ts";
 import { members } from "./members.ts";
+import { product } from "./product.ts";
 import { progress } from "./progress.ts";
 import { revocations } from "./revocations.ts";
 import { shares } from "./shares.ts";
@@ -28,6 +29,7 @@ export const FACTS = {
   leaderless,
   limits,
   members,
+  product,
   progress,
   revocations,
   shares,

@@ -32,15 +32,20 @@ export const revocations = defineFact<Revocations>({
   native: [ENDED, ...ALONE, LEASES],
   read: async ({ active, native, look }, before) => {
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
-    const children = sumOf(samples, [ENDED]) - sumOf(samples, ALONE);
+    const { children, leases } = countRevocations(samples);
     const last = before?.value.leader === leader ? before.value : undefined;
     const more = last === undefined ? 0 : children - last.children;
     const lately = followSurge(last?.lately, more, { at: look.at, gapMs: SAME_MS });
-    const leases = samples.find(({ name }) => name === LEASES)?.value;
     return { leader, children, lately, leases, ...(last === undefined ? { isFirst: true } : {}) };
   },
   isFirst: ({ isFirst = false, children }) => isFirst && children >= MANY_TOKENS,
 });
+
+/** Reads the children that have ended, and the leases that are left, from the leader's metrics. */
+export function countRevocations(samples: readonly NativeSample[]): Pick<Revocations, "children" | "leases"> {
+  const leases = samples.find(({ name }) => name === LEASES)?.value;
+  return { children: sumOf(samples, [ENDED]) - sumOf(samples, ALONE), leases };
+}
 
 /** A counter that is missing was never moved. */
 function sumOf(samples: readonly NativeSample[], names: readonly string[]): number {

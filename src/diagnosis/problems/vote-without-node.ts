@@ -6,7 +6,8 @@ export const voteWithoutNode = defineProblem({
   severity: "warning",
   says: "Raft of {cluster} counts the vote of a member that does not answer and is no configured node.",
   helps:
-    "Is its machine gone for good? Remove the member from raft: `vault operator raft remove-peer ID`, on OpenBao `bao …`. If not, bring it back, and name it in clusters[].nodes.",
+    "Is its machine gone for good? The runbook lost-member removes it from raft. If not, bring it back, and name it in clusters[].nodes.",
+  runbook: "lost-member",
   alert: "VaultVoteWithoutNode",
   settlesMs: 300_000,
   needs: ["members"],

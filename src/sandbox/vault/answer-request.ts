@@ -12,8 +12,7 @@ export function answerRequest(method: string, requested: string, asked: RouteCon
   const { state, node } = context;
   const verb = method === "POST" ? "PUT" : method;
   const hasPath = state.settings.storage === "raft" || !path.startsWith("sys/storage/raft/");
-  const { product } = state.settings;
-  const routes = ROUTES.filter((each) => fits(each, path) && (each.product ?? product) === product);
+  const routes = ROUTES.filter((each) => fits(each, path) && isOfServer(each, context));
   const route = hasPath ? routes.find((each) => each.method === verb) : undefined;
   if (route === undefined && routes.some((each) => each.needs === undefined)) return { statusCode: 405 };
   if (route !== undefined && route.onStandby === undefined) return route.answer(context);
@@ -21,6 +20,11 @@ export function answerRequest(method: string, requested: string, asked: RouteCon
   if (refusal !== undefined) return refusal;
   if (route === undefined) return path.startsWith("sys/") ? ANSWERS.unsupported : noHandler(path);
   return state.leader === node.name ? route.answer(context) : answerOnStandby(route, context);
+}
+
+function isOfServer({ product, major }: Route, { state, node }: RouteContext): boolean {
+  if (product !== undefined && product !== state.settings.product) return false;
+  return major === undefined || node.version.startsWith("1.") === (major === 1);
 }
 
 function fits(route: Route, path: string): boolean {

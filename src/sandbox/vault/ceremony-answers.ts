@@ -3,13 +3,13 @@ import { NO_CONTENT, enveloped, errors, raw } from "./answers.ts";
 import type { SimulatedAnswer } from "./answers.ts";
 import type { Route, RouteContext } from "./route.ts";
 import { unsealsItself } from "./sealing.ts";
-import { vaultOnly } from "./vault-only.ts";
+import { vaultOnly, type VaultOnly } from "./vault-only.ts";
 
 const OTP_LENGTH = 26;
 
 type Kind = "rootGeneration" | "rekey";
 
-/** The key ceremonies: OpenBao has them behind a token and in an envelope, Vault at other paths, without either. */
+/** The key ceremonies: OpenBao has them behind a token and in an envelope, Vault at other paths, and before 2.0 without either. */
 export const CEREMONY_ROUTES: readonly Route[] = [
   ...openBaoCeremony("sys/generate-root-token/attempt", "rootGeneration"),
   ...openBaoCeremony("sys/rotate/root/init", "rekey"),
@@ -26,7 +26,7 @@ export const CEREMONY_ROUTES: readonly Route[] = [
   },
   ...vaultCeremony("sys/generate-root/attempt", "rootGeneration"),
   ...vaultCeremony("sys/rekey/init", "rekey"),
-  ...vaultOnly({
+  ...guardedFrom2({
     method: "GET",
     path: "sys/rekey-recovery-key/init",
     onStandby: "forwarded",
@@ -35,6 +35,15 @@ export const CEREMONY_ROUTES: readonly Route[] = [
       unsealsItself(context.state) ? raw(rekey(context)) : errors(400, "recovery rekeying not supported"),
   }),
 ];
+
+function guardedFrom2(open: VaultOnly): readonly Route[] {
+  const { method, path, answer } = open;
+  const needs = [({ GET: "read", PUT: "update", DELETE: "delete" } as const)[method]];
+  return [
+    ...vaultOnly({ ...open, major: 1 }),
+    { product: "vault", major: 2, method, path, needs, onStandby: "forwarded", answer },
+  ];
+}
 
 function openBaoCeremony(path: string, kind: Kind): readonly Route[] {
   const read: Route["answer"] = (context) => enveloped(statusOf(kind, context));
@@ -63,9 +72,9 @@ function openBaoCeremony(path: string, kind: Kind): readonly Route[] {
 function vaultCeremony(path: string, kind: Kind): readonly Route[] {
   const shared = { path, onStandby: "forwarded", openbao: errors(405, "unsupported operation") } as const;
   return [
-    ...vaultOnly({ ...shared, method: "GET", answer: (context) => raw(statusOf(kind, context)) }),
-    ...vaultOnly({ ...shared, method: "PUT", answer: (context) => raw(begin(kind, context)) }),
-    ...vaultOnly({ ...shared, method: "DELETE", answer: (context) => cancelByNonce(kind, context) }),
+    ...guardedFrom2({ ...shared, method: "GET", answer: (context) => raw(statusOf(kind, context)) }),
+    ...guardedFrom2({ ...shared, method: "PUT", answer: (context) => raw(begin(kind, context)) }),
+    ...guardedFrom2({ ...shared, method: "DELETE", answer: (context) => cancelByNonce(kind, context) }),
   ];
 }
 

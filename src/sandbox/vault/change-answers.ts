@@ -9,6 +9,13 @@ const REVOKE_PREFIX = "sys/leases/revoke-prefix/";
 export const CHANGE_ROUTES: readonly Route[] = [
   {
     method: "PUT",
+    path: "auth/token/renew-accessor",
+    needs: ["update"],
+    onStandby: "forwarded",
+    answer: renewAccessorAnswer,
+  },
+  {
+    method: "PUT",
     path: "auth/token/revoke-accessor",
     needs: ["update"],
     onStandby: "forwarded",
@@ -48,6 +55,14 @@ export const CHANGE_ROUTES: readonly Route[] = [
     }),
   },
 ];
+
+/** Every simulated token but the root token is periodic: it gets a day, whatever is asked. */
+function renewAccessorAnswer({ access, body }: RouteContext): SimulatedAnswer {
+  const token = access.tokenOf(String(body["accessor"]));
+  if (token === undefined) return errors(400, "1 error occurred:\n\t* invalid accessor\n\n");
+  if (access.capabilities(token, "sys/health")?.[0] === "root") return errors(400, "lease is not renewable");
+  return raw({ auth: { client_token: "", lease_duration: 86_400, renewable: true } });
+}
 
 /** An accessor that nobody has is answered well, with a warning. */
 function revokeAccessorAnswer({ access, body }: RouteContext): SimulatedAnswer {

@@ -63,13 +63,13 @@ function requestSummaries(busy: readonly Summary[]): string[][] {
 }
 
 /** Quantiles are NaN when nothing happened within ten seconds, as in the real ones. */
-function summary({ name, count, sum }: Summary): string[] {
+function summary({ name, count, sum, peers }: Summary): string[] {
+  const series = peers?.map((peer) => `{peer_id="${peer}"}`) ?? [""];
   return [
     `# HELP ${name} ${name}`,
     `# TYPE ${name} summary`,
     ...["0.5", "0.9", "0.99"].map((quantile) => `${name}{quantile="${quantile}"} NaN`),
-    `${name}_sum ${sum}`,
-    `${name}_count ${count}`,
+    ...series.flatMap((labels) => [`${name}_sum${labels} ${sum}`, `${name}_count${labels} ${count}`]),
   ];
 }
 

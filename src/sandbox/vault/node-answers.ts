@@ -3,6 +3,7 @@ import { ANSWERS, raw } from "./answers.ts";
 import type { SimulatedAnswer } from "./answers.ts";
 import type { ClusterState, NodeState } from "./cluster-state.ts";
 import { leaderSeenBy, takesPart } from "./cluster-state.ts";
+import { isEnterprise } from "./enterprise.ts";
 import { unsealsItself } from "./sealing.ts";
 
 const PERFORMANCE_MODE = { openbao: "primary", vault: "disabled" } as const;
@@ -46,7 +47,7 @@ function vaultHealth(state: ClusterState, node: NodeState, now: Timestamp): Reco
   const silenceMs = silenceOf(node, now);
   return {
     performance_standby: false,
-    enterprise: false,
+    enterprise: isEnterprise(node),
     clock_skew_ms: 0,
     echo_duration_ms: 0,
     replication_primary_canary_age_ms: 0,

@@ -23,6 +23,8 @@ export type RouteContext = {
 export type Route = {
   /** Whose path it is; default: both products'. */
   readonly product?: ClusterSettings["product"];
+  /** Which major version of HashiCorp's Vault has it in this form; default: all. */
+  readonly major?: 1 | 2;
   readonly method: "GET" | "PUT" | "DELETE";
   /** `+` is any one segment, `*` at the end any rest; a slash at the end is a list (`?list=true`). */
   readonly path: string;

@@ -26,7 +26,7 @@ const SLOW: Readonly<Record<Exclude<Slowness, "none">, Work>> = {
     vault_audit_file_a__log_request: [40, 479],
   },
   disk: diskOf(300),
-  disks: diskOf(300),
+  disks: { ...diskOf(300), vault_raft_replication_appendEntries_rpc: [40, 283] },
   network: {
     ...diskOf(300),
     vault_raft_leader_dispatchLog: [20, 2],
@@ -53,15 +53,22 @@ export function busySummaries(state: ClusterState, node: NodeState, now: Timesta
   const { slowness, startedAt } = state.system;
   if (slowness === "none") return [];
   const seconds = (now - startedAt) / 1000;
+  const peers = state.nodes.filter((each) => each !== node).map(({ raftNodeId }) => raftNodeId);
   return Object.entries(workOf(slowness, state.leader === node.name)).map(([name, [perSecond, milliseconds]]) => ({
     name,
     count: perSecond * seconds,
     sum: perSecond * seconds * milliseconds,
+    ...(name.startsWith("vault_raft_replication_") && { peers }),
   }));
 }
 
-/** How often something was timed, and how many milliseconds that took together. */
-export type Summary = { readonly name: string; readonly count: number; readonly sum: number };
+/** How often something was timed, and how many milliseconds that took together; with `peers`, for each of these followers. */
+export type Summary = {
+  readonly name: string;
+  readonly count: number;
+  readonly sum: number;
+  readonly peers?: readonly string[];
+};
 
 function workOf(slowness: Exclude<Slowness, "none">, leads: boolean): Work {
   if (leads) return { ...USUAL, ...SLOW[slowness] };

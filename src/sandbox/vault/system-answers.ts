@@ -1,5 +1,6 @@
 import { ANSWERS, NO_CONTENT, enveloped, errors, raw } from "./answers.ts";
 import type { SimulatedAnswer } from "./answers.ts";
+import { licenseAnswer, replicationAnswer } from "./enterprise.ts";
 import type { Route, RouteContext } from "./route.ts";
 import { isMounted } from "./lease-answers.ts";
 import { vaultOnly } from "./vault-only.ts";
@@ -29,8 +30,16 @@ export const SYSTEM_ROUTES: readonly Route[] = [
     path: "sys/replication/status",
     onStandby: "local",
     openbao: errors(404, "unsupported path"),
-    answer: () => enveloped({ mode: "disabled" }),
+    answer: replicationAnswer,
   }),
+  {
+    product: "vault",
+    method: "GET",
+    path: "sys/license/status",
+    needs: ["read"],
+    onStandby: "forwarded",
+    answer: licenseAnswer,
+  },
 ];
 
 function auditAnswer({ state }: RouteContext): SimulatedAnswer {

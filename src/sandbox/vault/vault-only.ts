@@ -2,7 +2,9 @@ import type { SimulatedAnswer } from "./answers.ts";
 import type { Route } from "./route.ts";
 
 /** A path that only Vault has and for which it wants no token; `openbao` is what OpenBao says there. */
-export type VaultOnly = Pick<Route, "method" | "path" | "onStandby" | "answer"> & { readonly openbao: SimulatedAnswer };
+export type VaultOnly = Pick<Route, "major" | "method" | "path" | "onStandby" | "answer"> & {
+  readonly openbao: SimulatedAnswer;
+};
 
 /** Makes the routes of a path that only Vault has, one for each product. */
 export function vaultOnly({ openbao, ...route }: VaultOnly): readonly Route[] {

@@ -24,6 +24,16 @@ describe("vault.audit-disable", () => {
     expect(facts.find(({ name }) => name === "another")?.text).toContain("look that each of them grows");
   });
 
+  it("warns the approvers while a device fails to write, because it may be the one that is left", async () => {
+    const fake = well();
+    const pause = async (): Promise<void> => {
+      await new Promise(setImmediate);
+      fake.streams.set("sys/metrics", "vault_audit_sink_failure 3\n");
+    };
+    const { text } = await askAction("vault.audit-disable", { device: "file" }, { pause }).fact(fake, "another");
+    expect(text).toContain("Unless socket/ really grows, Vault refuses EVERY request");
+  });
+
   const refusals: readonly { name: string; fake: () => FakeCluster; breaks: string[] }[] = [
     { name: "it is the only device", fake: () => withDevices("file/"), breaks: ["another"] },
     { name: "there is no such device", fake: () => withDevices("socket/", "syslog/"), breaks: ["device"] },

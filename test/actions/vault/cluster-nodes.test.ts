@@ -1,5 +1,10 @@
 import { describe, expect, it } from "@jest/globals";
+import type { ActionContext } from "../../../src/actions/action.ts";
 import { clusterNodes } from "../../../src/actions/vault/cluster-nodes.ts";
+import { createLookAtCluster } from "../../../src/app/look-at-cluster.ts";
+import { createDiagnosis, createDiagnosisMemory, type DiagnosisMemory } from "../../../src/diagnosis/diagnosis.ts";
+import type { Memory } from "../../../src/diagnosis/judge.ts";
+import { readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
 import { createFakeCluster, FAKE_STATES, type FakeState } from "../fake-cluster.ts";
 
@@ -31,6 +36,23 @@ describe("vault.cluster-nodes", () => {
       unknown_nodes: ["vault-7", "vault-8"],
     });
     expect(CLASSES.reduce((sum, name) => sum + Number(answer[name]), 0)).toBe(10);
+  });
+
+  it("knows the product from before a restart of sealwatch when every node is stopped", async () => {
+    const [before, after] = [createDiagnosisMemory(), createDiagnosisMemory()];
+    const look = async (memory: DiagnosisMemory, { cluster, clock, signal }: ActionContext) =>
+      await createLookAtCluster(createDiagnosis(memory), clock)(cluster, { signal });
+    const stopped = contextOf(Object.assign(createFakeCluster(["unreachable"]), { product: "unknown" as const }));
+    const save: DiagnosisMemory["save"] = (name, memory) =>
+      after.save(name, readMemory(writeMemory(memory, "1"), "1") as Memory);
+    await look({ ...before, save }, contextOf(createFakeCluster(["active"])));
+    await look(after, stopped);
+
+    const { lastProduct } = createDiagnosis(after);
+
+    expect(await clusterNodes.read({ ...stopped, services: { lastProduct } }, {})).toMatchObject({
+      product: "openbao",
+    });
   });
 
   it.each([

@@ -19,6 +19,7 @@ describe("vault.raft-peers", () => {
       unhealthy_names: ["vault-2"],
       missing_names: [],
       unmatched_names: [],
+      lost_members: [],
       peer_known: true,
       peer_id: "raft-2",
       peer_address: "vault-2.example:8201",

@@ -229,7 +229,7 @@ describe("probing vault.revoke-prefix", () => {
     if (active === undefined) throw new Error("there is no node");
     const falling = { ...fake, cluster: { ...cluster, nodes, activeNode: async () => await Promise.resolve(active) } };
     expect(await prefix.probe(falling)).toEqual({
-      verdict: "unknown",
+      verdict: "under-way",
       evidence: expect.stringMatching(/^1 lease left .*, and falling$/u),
     });
   });

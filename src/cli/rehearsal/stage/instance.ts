@@ -102,9 +102,13 @@ export function createInstance({ stage, rehearsed, number }: InstanceOptions): I
 }
 
 /** The simulated clusters have no backups. */
-function diagnosisAt(clock: Clock): Pick<ActionServices, "diagnose" | "lastProgress"> {
+function diagnosisAt(clock: Clock): Pick<ActionServices, "diagnose" | "lastProgress" | "lastProduct"> {
   const diagnosis = withBackups(createDiagnosis(), () => []);
-  return { diagnose: createLookAtCluster(diagnosis, clock), lastProgress: diagnosis.lastProgress };
+  return {
+    diagnose: createLookAtCluster(diagnosis, clock),
+    lastProgress: diagnosis.lastProgress,
+    lastProduct: diagnosis.lastProduct,
+  };
 }
 
 const HEALTH = {

@@ -46,11 +46,13 @@ export function createStagedCluster(setting: ClusterSetting, clock: Clock): Stag
     for (const [name, index] of odd.lagging) nodeOf(state, name).appliedIndex = index;
   };
   return {
-    nodes: state.nodes.map(({ name, address, raftNodeId }) => ({
-      name,
-      address,
-      raftNodeId: isStrange(setting, name) ? `${name}-of-old` : raftNodeId,
-    })),
+    nodes: state.nodes
+      .filter(({ name }) => setting.unconfigured?.includes(name) !== true)
+      .map(({ name, address, raftNodeId }) => ({
+        name,
+        address,
+        raftNodeId: isStrange(setting, name) ? `${name}-of-old` : raftNodeId,
+      })),
     ask: (name, request) =>
       odd.isolated.has(name)
         ? { kind: "refused" }

@@ -248,7 +248,7 @@ function momentsOf(event: RunEvent, all: readonly RunEvent[]): readonly Moment[]
   }
 }
 
-/** The token for actions goes with nothing but calls, and with the question what it may do. */
+/** The token for actions goes with nothing but calls, with the question what it may do, and with the renewal that belongs to a revocation. */
 function changes({ token, path }: SimulatedRequest): boolean {
-  return token === TOKENS.actions && path !== "sys/capabilities-self";
+  return token === TOKENS.actions && path !== "sys/capabilities-self" && path !== "auth/token/renew-accessor";
 }
