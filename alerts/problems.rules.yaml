@@ -460,8 +460,8 @@ groups:
         for: 5m
         labels:
           severity: warning
-          runbook: diagnose
+          runbook: lost-member
         annotations:
           summary: "Raft of {{ $labels.vault_cluster }} counts the vote of a member that does not answer and is no configured node."
-          description: "Next: Is its machine gone for good? Remove the member from raft: `vault operator raft remove-peer ID`, on OpenBao `bao …`. If not, bring it back, and name it in clusters[].nodes."
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+          description: "Next: Is its machine gone for good? The runbook lost-member removes it from raft. If not, bring it back, and name it in clusters[].nodes."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-member?cluster={{ $labels.vault_cluster | urlquery }}"

@@ -158,7 +158,7 @@ tests:
         [
           management,
           or its log after the last start.,
-          No node answers audited reads.,
+          so only the leader's devices count.,
           EVIDENCE IS LOST,
           There is one audit device only,
         ]

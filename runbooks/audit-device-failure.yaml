@@ -77,13 +77,14 @@ steps:
   - id: finding
     title: What this means
     say: >-
-      ${steps.situation.product == "vault" && steps.problems.count > 0 ? steps.problems.says + " A standby passes requests on to the leader, so only the leader's devices count."
-      : steps.answer.hung.size() > 0 ? "On " + steps.answer.hung.join(", ") + " health answers and an audited read hangs: ONE device
-      BLOCKS. Vault waits for it, whatever the other devices do."
+      ${steps.answer.hung.size() > 0 ? "On " + steps.answer.hung.join(", ") + " health answers and an audited read hangs: ONE device
+      BLOCKS. " + (steps.situation.product == "vault" ? "Each request waits 20 s for it, and is then answered if another device writes."
+      : "Vault waits for it, whatever the other devices do.")
       : steps.answer.failed.size() > 0 ? "On " + steps.answer.failed.join(", ") + " an audited read is answered with an error: NO device
       can write. Usually the disk of all of them is full."
       : "`" + steps.answer.node + "` took " + string(steps.answer.answer_ms) + " ms for an audited read, and " +
-      string(steps.answer.health_ms) + " ms for its health: a device is SLOW."} ${steps.answer.answered.size() > 0
+      string(steps.answer.health_ms) + " ms for its health: a device is SLOW."} ${steps.situation.product == "vault"
+      ? "A standby passes requests on to the leader, so only the leader's devices count." : steps.answer.answered.size() > 0
       ? "Still answered by " + steps.answer.answered.join(", ") + "." : "No node answers audited reads."}
       ${has(steps.devices) ? "Devices: " + string(steps.devices.count) + " (" + steps.devices.types.join(", ") + ")."
       : "The list of devices is audited as well, and could not be read: look into the server's configuration" +

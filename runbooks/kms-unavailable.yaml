@@ -59,7 +59,7 @@ steps:
     with: { name: vault_seal_unreachable_time, labels: 'seal_wrapper_name=""' }
     onFailure: continue
     shows: >-
-      ${!result.found ? "It has not looked yet: it does so every 10 minutes, and says nothing before the first time."
+      ${!result.found ? "It has not looked yet: it does so every 10 minutes, and says nothing before the first time." + (steps.situation.product == "vault" ? " A new leader looks at once." : "")
       : result.max > 0.0 ? "It could not use it for " + string(int(result.max) / 1000) + " s."
       : "When it looked last, within the last 10 minutes, it could use it."}
   - id: warning
@@ -171,6 +171,7 @@ steps:
     manual: |-
       Repair the key service. Every node is unsealed, so nobody need notice.
       `${steps.leader.node}` tries it every minute; this step ends by itself when it can use it.
+      Has the token or the credential in the seal stanza ended? A server reads it only at its start, so that is the one reason to restart: prove that the new one encrypts and decrypts, write it into the file of every node, then restart one standby at a time, and the leader last. Stop if one does not unseal itself.
     watch:
       check: vault.metric
       with: { name: vault_seal_unreachable_time, labels: 'seal_wrapper_name=""' }

@@ -152,7 +152,7 @@ steps:
     title: Revoke the rest by hand
     manual: |-
       ${has(steps.revoke_list) || has(steps.revoke_prefix) ? "What was named is revoked." : "NOTHING WAS REVOKED BY THIS RUN."} Now what no list names, before clients come back:
-      tokens whose accessors the log could not resolve, root tokens, logins of a role or a user that was taken over (its prefix below auth/), policies, roles, users and entities that the intruder wrote, wrapped tokens and secret ids of AppRole roles.
+      tokens whose accessors the log could not resolve, root tokens, logins of a role or a user that was taken over (its prefix below auth/), policies, roles, users and entities that the intruder wrote, wrapped tokens and secret ids of AppRole roles. ${steps.situation.product == "vault" ? "Vault Enterprise 2 can take outside JWTs instead of tokens, and no revocation ends those: set `enabled=false` on the issuer's profile in `sys/config/oauth-resource-server`." : ""}
       Nothing of a token belongs into Slack: not the token, and not its accessor.
       Press Done when nothing is left.
     commands:

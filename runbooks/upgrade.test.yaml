@@ -49,7 +49,9 @@ tests:
         - "rolling[1].steady"
         - "rolling[1].order"
         - "rolling[1].seal"
+        - "rolling[1].can_lead"
         - "rolling[1].stop_leader"
+        - "rolling[1].elected"
         - "rolling[1].took_over"
         - "rolling[1].new_leads"
         - "rolling[1].swap_leader"
@@ -69,7 +71,7 @@ tests:
         - "The order: vault-2, vault-0."
         - "The way back is `before-2.7.2.snap`"
         - "On *vault-2* only, a standby."
-        - "Now shut down *vault-0*, which leads, with SIGTERM."
+        - "Then shut down *vault-0*, which leads, with SIGTERM."
         - "`vault-1` leads with 2.7.2."
         - "All 3 nodes are at 2.7.2, healthy and caught up; `vault-1` leads."
       commands: [systemctl stop openbao]
@@ -173,7 +175,9 @@ tests:
         - "rolling[0].steady"
         - "rolling[0].order"
         - "rolling[0].seal"
+        - "rolling[0].can_lead"
         - "rolling[0].stop_leader"
+        - "rolling[0].elected"
         - "rolling[0].took_over"
         - "rolling[0].new_leads"
         - "rolling[0].swap_leader"
@@ -218,6 +222,7 @@ tests:
         - between
         - notes
         - notes_of_target
+        - pitfalls
         - rehearsed
         - plan
         - kept
@@ -532,7 +537,9 @@ tests:
         - "rolling[0].steady"
         - "rolling[0].order"
         - "rolling[0].seal"
+        - "rolling[0].can_lead"
         - "rolling[0].stop_leader"
+        - "rolling[0].elected"
         - "rolling[0].took_over"
         - "rolling[0].new_leads"
         - "rolling[0].swap_leader"
@@ -575,7 +582,9 @@ tests:
         - "rolling[0].steady"
         - "rolling[0].order"
         - "rolling[0].seal"
+        - "rolling[0].can_lead"
         - "rolling[0].stop_leader"
+        - "rolling[0].elected"
         - "rolling[0].took_over"
         - "rolling[0].new_leads"
         - "rolling[0].swap_leader"
@@ -751,3 +760,166 @@ tests:
       path: [situation, problems, versions, needed, ready, ceremonies, audit]
       outcome: stopped
       says: ["the `mode` of the audit device file-a/, file-b/ has an execute bit"]
+
+  - name: the old leader stays while a problem forbids a change of the leader
+    cluster: *leaderIsLeft
+    changes: [{ when: "rolling[0].can_lead", do: [{ audit: fails }] }]
+    people: *nothingBetween
+    expect:
+      path:
+        [
+          situation,
+          problems,
+          versions,
+          needed,
+          unfinished,
+          ready,
+          ceremonies,
+          between,
+          notes,
+          notes_of_target,
+          rehearsed,
+          snapshot,
+          plan,
+          kept,
+          rolling,
+          "rolling[0].steady",
+          "rolling[0].order",
+          "rolling[0].seal",
+          "rolling[0].can_lead",
+        ]
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: stopped
+      says: ["*Leave `vault-0` running.*"]
+
+  - name: no new node leads, and one that was recovered goes on alone
+    cluster: *leaderIsLeft
+    changes:
+      - &noneLeads { when: "rolling[0].stop_leader", after: 4s, do: [{ stop: vault-2 }, { stop: vault-0 }] }
+      - { when: "rolling[0].rescue", after: 4s, do: [{ recover: vault-1 }] }
+    people: *nothingBetween
+    expect:
+      path:
+        [
+          situation,
+          problems,
+          versions,
+          needed,
+          unfinished,
+          ready,
+          ceremonies,
+          between,
+          notes,
+          notes_of_target,
+          rehearsed,
+          snapshot,
+          plan,
+          kept,
+          rolling,
+          "rolling[0].steady",
+          "rolling[0].order",
+          "rolling[0].seal",
+          "rolling[0].can_lead",
+          "rolling[0].stop_leader",
+          "rolling[0].elected",
+          "rolling[0].rescue",
+          "rolling[0].rescued",
+        ]
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      failures: &late [{ step: "rolling[0].elected", reason: timeout }]
+      outcome: stopped
+      says: ["*The cluster serves nothing.*", "`vault-1` serves again, as the only member"]
+
+  - name: a new node leads late, and the upgrade goes on
+    cluster: *leaderIsLeft
+    changes:
+      - *noneLeads
+      - { when: "rolling[0].rescue", after: 4s, do: [{ start: vault-2 }] }
+    people:
+      - { at: between, answer: 0 }
+      - { at: notes_of_target, confirm: true }
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].swap_leader", abort: enough for tonight }
+    expect:
+      path:
+        [
+          situation,
+          problems,
+          versions,
+          needed,
+          unfinished,
+          ready,
+          ceremonies,
+          between,
+          notes,
+          notes_of_target,
+          rehearsed,
+          snapshot,
+          plan,
+          kept,
+          rolling,
+          "rolling[0].steady",
+          "rolling[0].order",
+          "rolling[0].seal",
+          "rolling[0].can_lead",
+          "rolling[0].stop_leader",
+          "rolling[0].elected",
+          "rolling[0].rescue",
+          "rolling[0].rescued",
+          "rolling[0].took_over",
+          "rolling[0].new_leads",
+          "rolling[0].swap_leader",
+          $cancel.left,
+          $cancel.undo,
+        ]
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      failures: *late
+      outcome: aborted
+
+  - name: people leave the rescue out, and the run stops for the node that is lost
+    cluster: *leaderIsLeft
+    changes: [*noneLeads]
+    people:
+      - { at: between, answer: 0 }
+      - { at: notes_of_target, confirm: true }
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].rescue", skip: later }
+    expect:
+      path:
+        [
+          situation,
+          problems,
+          versions,
+          needed,
+          unfinished,
+          ready,
+          ceremonies,
+          between,
+          notes,
+          notes_of_target,
+          rehearsed,
+          snapshot,
+          plan,
+          kept,
+          rolling,
+          "rolling[0].steady",
+          "rolling[0].order",
+          "rolling[0].seal",
+          "rolling[0].can_lead",
+          "rolling[0].stop_leader",
+          "rolling[0].elected",
+          "rolling[0].rescue",
+          "rolling[0].took_over",
+          "rolling[0].new_leads",
+          "rolling[0].swap_leader",
+          "rolling[0].others",
+        ]
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      failures: *late
+      outcome: stopped

@@ -17,6 +17,8 @@ import { tellAlert } from "../support/tell-alert.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
 export const CHANNEL = "C0VAULT";
+/** How many nodes the configuration names, however many members raft has. */
+const CONFIGURED = 3;
 const BOT_TOKEN = "xoxb-canary-bot-token-0001";
 const APP_TOKEN = "xapp-canary-app-token-0001";
 const SIGNING_SECRET = "canary-signing-secret-0001";
@@ -40,6 +42,7 @@ export type PlaysWorld = AsyncDisposable & {
 export async function startPlays(
   mode: "socket" | "http",
   sealType: "shamir" | "awskms" = "shamir",
+  members = CONFIGURED,
 ): Promise<PlaysWorld> {
   const cleanup = createCleanup();
   try {
@@ -47,7 +50,7 @@ export async function startPlays(
     cleanup.add(async () => await directory[Symbol.asyncDispose]());
     const cluster = await startSimulatedCluster({
       clock: systemClock,
-      nodes: 3,
+      nodes: members,
       clusterName: "prod",
       shares: 3,
       threshold: 2,
@@ -123,7 +126,7 @@ async function writeConfig({ directory, cluster, slack, mode }: Written): Promis
     clusters: [
       {
         name: "prod",
-        nodes: cluster.nodes.map(({ name, address }) => ({ name, address })),
+        nodes: cluster.nodes.slice(0, CONFIGURED).map(({ name, address }) => ({ name, address })),
         token: { env: "VAULT" },
         backups: [{ name: "nightly", directory: backups }],
       },

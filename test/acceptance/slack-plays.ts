@@ -24,6 +24,7 @@ type Play = {
   readonly runbook: string;
   readonly begin: Beginning;
   readonly seal?: "awskms";
+  readonly members?: number;
   readonly breakIt?: (world: PlaysWorld) => Promise<void> | void;
   /** What somebody does outside Slack at a manual step that watches for it, by the step's path without rounds; others are confirmed in Slack. */
   readonly mend?: Readonly<Record<string, (world: PlaysWorld) => Promise<void> | void>>;
@@ -78,6 +79,17 @@ export const PLAYS: readonly Play[] = [
     answers: { which: "this one", limit: "limit it", next: "revoke" },
   },
   {
+    runbook: "lost-member",
+    begin: { alert: { alertname: "VaultVoteWithoutNode", severity: "warning", vault_cluster: "prod" } },
+    members: 4,
+    breakIt: async ({ cluster, app }) => {
+      await cluster.stop("vault-3");
+      const silence = /^sealwatch_raft_peer_last_contact_seconds\S+"vault-3"\S+ \d\d/mu;
+      const scrape = async (): Promise<string> => await (await fetch(`${app.address}/metrics`)).text();
+      await waitFor("ten seconds of silence", async () => silence.test(await scrape()) || undefined, { everyMs: 1000 });
+    },
+  },
+  {
     runbook: "lost-peer",
     begin: { command: "runbook lost-peer prod vault-2" },
     breakIt: async ({ cluster }) => {
@@ -129,7 +141,7 @@ export function describePlays(mode: "socket" | "http"): void {
   it.concurrent.each(PLAYS)(
     "$runbook is carried out to its end by people who have nothing but Slack, and leaves no button, nothing refused, no secret",
     async (play) => {
-      await using world = await startPlays(mode, play.seal);
+      await using world = await startPlays(mode, play.seal, play.members);
       await play.breakIt?.(world);
       const runId = await begin(world, play);
       const ended = await playOut(world, runId, play);

@@ -61,6 +61,7 @@ describe("the runbooks", () => {
       "VaultNodeSealed",
       "VaultNodeUnreachable",
       "VaultQuorumAtRisk",
+      "VaultVoteWithoutNode",
     ]);
   });
 
@@ -80,6 +81,7 @@ describe("the runbooks", () => {
       ],
       ["high-latency", "vault.rate-limit-quota-clear", "vault.rate-limit-quota-set", "vault.step-down"],
       ["lease-explosion", "vault.rate-limit-quota-clear", "vault.rate-limit-quota-set", "vault.revoke-prefix"],
+      ["lost-member", "vault.raft-remove-peer"],
       ["lost-peer", "vault.raft-remove-peer"],
       ["no-leader", "vault.step-down"],
       ["reopen-after-seal", "vault.revoke-list", "vault.revoke-prefix", "vault.rotate-keyring"],

@@ -45,7 +45,7 @@ describe("sealwatch doctor", () => {
       expect.stringMatching(/^ {2}ok {7}reachable {7}vault-0 {2}active, \S+, answers in \d+ ms$/u),
     );
     expect(lines).toContainEqual(expect.stringMatching(/^ {2}ok {7}permissions +all that 2 collectors need$/u));
-    expect(lines).toContainEqual(expect.stringMatching(/^ {2}ok {2}runbooks +13 loaded: /u));
+    expect(lines).toContainEqual(expect.stringMatching(/^ {2}ok {2}runbooks +14 loaded: /u));
     // The simulation speaks plain HTTP, and its tokens live for a day.
     expect(lines.at(-1)).toBe("0 problems, 4 warnings");
     const fixes = lines.filter((line) => line.includes("→"));
@@ -53,6 +53,13 @@ describe("sealwatch doctor", () => {
       Array.from({ length: 3 }, () => `${" ".repeat(36)}→ use https:// and tls.caFile`),
     );
     expect(fixes.at(-1)).toMatch(/^ {36}→ let sealwatch log in by itself/u);
+  });
+
+  it.each([true, false])("reads the server's settings only when its token may: %s", async (may) => {
+    const path = "sys/config/state/sanitized";
+    await using world = await startWorld(may ? [...LINES, { path, capabilities: ["read"] }] : LINES);
+    await world.doctor();
+    expect(world.cluster.calls.some((each) => each.path === path)).toBe(may);
   });
 
   it("changes nothing: it reads, asks what the token may do, and no more", async () => {

@@ -86,6 +86,7 @@ steps:
       You have the token itself: the first and the third. It is typed at a prompt, and revokes itself.
       An accessor from an audit log is a hash and revokes nothing, though Vault may answer well: `sealwatch audit-log search` finds whose it is.
       Is it the last token of an administrator? Make a second one and try it first: from Vault 2.0 on, key shares alone make no root token.
+      Its children end first, and with thousands of them the token works for minutes. `token renew -increment=1s -accessor ACCESSOR` in place of the second command ends it at once and its children after it, unless it is periodic or not renewable.
       A root token and its children go too. Then try the token: it must be refused with 403. Only then press Done.
     commands:
       - 'read -rs ${steps.situation.product == "openbao" ? "BAO_TOKEN" : "VAULT_TOKEN"} && export ${steps.situation.product == "openbao" ? "BAO_TOKEN" : "VAULT_TOKEN"}'
@@ -160,7 +161,7 @@ steps:
     when: 'has(steps.measure) && steps.measure.answer != "seal everything"'
     ask: >-
       Look at the audit log of the last minute and at who was misusing it: does anything still go through? "it is over" ends
-      this run. "seal everything" goes on to the seal.
+      this run. "seal everything" goes on to the seal. ${steps.situation.product == "vault" ? "Vault Enterprise 2 can take outside JWTs instead of tokens, and no revocation ends those: set `enabled=false` on the issuer's profile in `sys/config/oauth-resource-server`." : ""}
     answer: { type: enum, options: [it is over, seal everything] }
   - id: over
     title: Does the cluster go on?

@@ -31,7 +31,7 @@ inputs:
   node:
     type: node
     label: vault_node
-    description: The node that is lost. When the alert names none, choose the one that does not answer.
+    description: The node that is lost. When the alert names none, choose the one that does not answer. If all answer, start lost-member.
 steps:
   - id: situation
     title: Look at all nodes

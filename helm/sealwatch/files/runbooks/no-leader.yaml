@@ -59,8 +59,8 @@ steps:
         Every node that answers is empty (${result.uninitialized_nodes.join(", ")}): they started without their data.
         ${result.unreachable > 0 ? "Do not answer, and may still hold it: " + result.unreachable_nodes.join(", ") + ". Save those first. " : ""}Initialise
         nothing yet. Usually the wrong volumes are mounted: stop the nodes, mount the right ones, start them again. If every data
-        directory is truly gone, wake the owner of the cluster: what is left is a backup. One new node with the same product and the
-        same seal, initialised with throw-away keys, takes the newest whole snapshot by force, and is unsealed with the *old* cluster's
+        directory is truly gone, wake the owner of the cluster: what is left is a backup. One new node with the same product, the
+        same seal and the files of all external plugins, initialised with throw-away keys, takes the newest whole snapshot by force, and is unsealed with the *old* cluster's
         shares or key; then the others join it empty. What was written since that snapshot is lost, and credentials that were issued
         since then are revoked by nobody.
   - id: sealed
@@ -235,7 +235,7 @@ steps:
     when: "!has(steps.alive)"
     check: vault.host
     onFailure: continue
-    shows: '${result.words.join("; ")}${result.untold_names.size() > 0 ? "; does not tell: " + result.untold_names.join(", ") : ""}.'
+    shows: '${result.words.size() == 0 ? "No node tells of its machine" : result.words.join("; ") + (result.untold_names.size() > 0 ? "; does not tell: " + result.untold_names.join(", ") : "")}.'
   - id: numbers
     title: What the numbers say
     when: "!has(steps.alive)"
@@ -313,7 +313,7 @@ steps:
       2. Network: does every node reach every other on its cluster port? A firewall, a certificate, a changed address, packets lost?
       3. Disk: room and speed under the raft path of every node.
       4. CPU: a neighbour that takes it all, a virtual machine that is paused for backups or migration?
-      5. The servers' logs: "heartbeat timeout reached", "failed to make requestVote RPC", "failed to contact quorum" each name the peer. "post-unseal setup failed" says that a node won and gave up, and the line before it says why.
+      5. The servers' logs: "heartbeat timeout reached", "failed to make requestVote RPC", "failed to contact quorum" each name the peer. "post-unseal setup failed" says that a node won and gave up, and the line before it says why: often an audit file. "POTENTIAL DEADLOCK" on Vault Enterprise before 1.21.8 or 2.0.3 is a known fault under load: upgrade, and make no leader step down.
       How often the lead changed lately, Prometheus knows: `increase(sealwatch_cluster_leader_changes_total{vault_cluster="${inputs.cluster}"}[1h])`.
       This step ends by itself when one node has led for half a minute.
     commands:

@@ -190,6 +190,7 @@ steps:
     manual: |-
       On *every* node: move the raft data aside, make an empty directory with the same owner, and put the program of ${inputs.version} back.
       Move, do not delete: this is the only copy of what was written since the snapshot, and the only way back to the new version. Start nothing yet.
+      A snapshot holds no plugin files. Put every external plugin back into `plugin_directory`, in the version of the snapshot's time: a node that lacks one may never become active.
     commands:
       - "mv RAFT_PATH RAFT_PATH.after-upgrade"
       - 'install -m 0755 ./${steps.situation.product == "openbao" ? "bao" : "vault"} /usr/bin/'

@@ -150,13 +150,22 @@ steps:
     manual: |-
       Read the release notes and the upgrade guide of *${inputs.version}* in the same way. ${has(steps.between) ? "Releases between: " + string(steps.between.answer) + "." : "*The releases between were left out.*"}
       Confirm when nothing in them speaks against this upgrade.
+  - id: pitfalls
+    title: What keeps a newer Vault from starting
+    when: steps.situation.product == "vault"
+    say: |-
+      Look at the file of *every* server before the first one is stopped:
+      1. From 1.20 on, raft needs `disable_mlock = true` or `false` written out. The official image needs `true` from 2.0.2 on.
+      2. From 1.21 on, a key that is written twice in one block is an error, in policies too. Search the logs for "duplicate". From 2.1 on, `VAULT_ALLOW_PENDING_REMOVAL_DUPLICATE_HCL_ATTRIBUTES` no longer helps.
+      3. From 2.0 on, key shares alone make no root token: keep an administrator's token that works. From 2.0.1 on, `*` or `+` in what an identity template fills in is denied.
+      4. Enterprise: either its automated upgrades do all of this, or they are switched off (`disable_upgrade_migration`). A licence from IBM needs `license_entitlement`.
+      Of 2.x only the newest minor version gets fixes. The official chart may install an older one: set `server.image.tag`.
   - id: rehearsed
     title: Was it rehearsed?
     manual: |-
       Was this upgrade done on a copy of this cluster: a snapshot restored where nothing of the real network can be reached, upgraded, and read from?
       A copy that reaches the real databases revokes their leases, so it must not. Confirm only if it was; otherwise abort, and rehearse it first.
-      HashiCorp's Vault, in the file of every server: from 1.20 on it does not start on raft without `disable_mlock = true` or `false`, and from 1.21 on not with a key that is written twice in one block. Policies with such a key stop working too.
-      Vault Enterprise: either its own automated upgrades do all of this, or they are switched off (`disable_upgrade_migration`). Never both.
+      Does autopilot have `cleanup_dead_servers` on? Then it removes a node that is away for longer than `dead_server_last_contact_threshold`: switch it off until the end.
       Kubernetes: the chart's new values are applied already, the StatefulSet's update strategy is `OnDelete`, and no pod was deleted yet.
   - id: snapshot
     title: Take a snapshot
@@ -217,6 +226,7 @@ steps:
           1. Stop the process with SIGTERM. 2. Put the program of ${inputs.version} in place. 3. With mlock, give it the capability again: a new file has none. 4. Start it.
           Kubernetes: `kubectl delete pod` of this one pod does all of it; its StatefulSet has the new image and the strategy `OnDelete`.
           ${steps.seal.auto_unseal ? "It unseals itself." : "It comes back sealed: have " + string(steps.seal.threshold) + " holders of key shares ready."}
+          It does not answer a minute after its start? The end of its log says why: mostly the new version refuses a key of its file.
         commands:
           - 'systemctl stop ${steps.situation.product == "openbao" ? "openbao" : "vault"}'
           - 'install -m 0755 ./${steps.situation.product == "openbao" ? "bao" : "vault"} /usr/bin/'
@@ -228,22 +238,73 @@ steps:
           every: 2s
           until: steps.order.next in result.done_names || result.lost_names.size() > 0
           progress: '${steps.order.next in result.done_names ? "it says the new version" : result.waits_for == "" ? "it still runs the old version" : result.waits_for}'
+      - id: can_lead
+        title: Does anything keep a new node from leading?
+        when: steps.order.next_is_leader
+        check: cluster.problems
+        expect: result.forbids.step_down == ""
+        shows: '${result.forbids.step_down == "" ? "No known problem does." : result.forbids.step_down}'
+        otherwise:
+          finish: stopped
+          say: >-
+            *Leave `${steps.order.next}` running.* ${result.forbids.step_down} ${result.helps} Then start this runbook again: it goes on here.
       - id: stop_leader
         title: Shut the leader down
         when: steps.order.next_is_leader
         manual: |-
-          All others are at ${inputs.version}. Now shut down *${steps.order.next}*, which leads, with SIGTERM. Not `step-down`: this process must not stand for election again.
+          All others are at ${inputs.version}. Look at each of them first: may the server's user write every audit file, has every audit pipe a reader, are the files of external plugins there? A node that lacks one may be unable to lead.
+          Then shut down *${steps.order.next}*, which leads, with SIGTERM. Not `step-down`: this process must not stand for election again.
           Requests fail until another node leads; a clean shutdown makes that a matter of seconds. SIGKILL makes it longer.
-          No node leads after a minute? Look for `post-unseal setup failed` in the new nodes' logs, and start the runbook no-leader.
           Leave it stopped until this run says who leads. Kubernetes: `kubectl delete pod` of this pod; it comes back with the new version by itself.
         commands:
           - 'systemctl stop ${steps.situation.product == "openbao" ? "openbao" : "vault"}'
         watch:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${steps.order.next}" }
-          until: (result.leader != "" && result.leader != steps.order.next) || result.lost_names.size() > 0
+          until: result.leader != steps.order.next || result.lost_names.size() > 0
           every: 1s
           progress: '${result.leader == "" ? "no node leads" : result.leader == steps.order.next ? "it still leads, with the old version" : result.leader + " leads"}'
+      - id: elected
+        title: Wait for the next leader
+        when: steps.order.next_is_leader
+        wait: vault.upgrade-order
+        with: { target: "${inputs.version}", node: "${steps.order.next}" }
+        until: result.leader != ""
+        every: 1s
+        progress: '${result.leader == "" ? "No node leads yet" : "`" + result.leader + "` leads"}.'
+        timeout: 45s
+        onFailure: continue
+      - id: rescue
+        title: No new node leads
+        when: steps.order.next_is_leader && !has(steps.elected)
+        manual: |-
+          *The cluster serves nothing.* Is a new node stopped or sealed? Bring it back. Otherwise read their logs:
+          1. `acquired lock` and no error after it: that node is still taking over. With many leases it takes minutes: wait.
+          2. `post-unseal setup failed`: each winner gives up, and the line before says why. If it is a file or a plugin, repair that on one new node, and restart only this one.
+          3. If the cause is in the storage, as an audit device's `mode` is: wake the owner of the cluster, stop all nodes and copy their data directories. Start one new node that had caught up in recovery mode (first command). The key holders make a recovery token (second to fourth). With it, read the entry, correct it and write it back (the last two, for audit devices). Then start this node as usual and unseal it: it leads alone. *Leave the others stopped.*
+          This step ends by itself when a node leads.
+        commands:
+          - '${steps.situation.product == "openbao" ? "bao" : "vault"} server -recovery -config=SERVER_FILE'
+          - '${steps.situation.product == "openbao" ? "bao" : "vault"} operator generate-root -recovery-token -init'
+          - '${steps.situation.product == "openbao" ? "bao" : "vault"} operator generate-root -recovery-token'
+          - '${steps.situation.product == "openbao" ? "bao" : "vault"} operator generate-root -recovery-token -decode=ENCODED -otp=OTP'
+          - '${steps.situation.product == "openbao" ? "bao" : "vault"} read -field=value sys/raw/core/audit > audit.json'
+          - '${steps.situation.product == "openbao" ? "bao" : "vault"} write sys/raw/core/audit value=@audit.json'
+        watch:
+          check: vault.stability
+          until: result.known && result.stable
+          progress: '${result.known ? result.leader + " leads" : "no node leads"}'
+      - id: rescued
+        title: Are the others still members?
+        when: has(steps.rescue)
+        check: vault.raft-configuration
+        expect: result.members > 1
+        shows: 'Members: ${result.ids.join(", ")}.'
+        otherwise:
+          finish: stopped
+          say: >-
+            `${result.leader}` serves again, as the only member: its loss stops the cluster. Take a snapshot. Then let the other nodes join one by one,
+            each with the program of ${inputs.version} and an *empty* data directory. Never start one with its old data: then no node leads.
       - id: took_over
         title: Who took over?
         when: steps.order.next_is_leader

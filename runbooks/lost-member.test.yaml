@@ -1,0 +1,85 @@
+# yaml-language-server: $schema=../docs/runbook-test.schema.json
+runbook: lost-member
+inputs: { cluster: prod }
+cluster: { nodes: 4, unconfigured: [vault-3], faults: [{ stop: vault-3 }] }
+tests:
+  - name: two people remove the member of a machine that was replaced
+    people: &removing
+      - { at: gone, confirm: true }
+      - { at: remove, by: [approver, second], approve: prod }
+    expect:
+      path: &whole [situation, problems, leader, members, gone, remove, whole, next]
+      calls: [vault.raft-remove-peer on vault-0]
+      gates: [{ step: remove, outcome: agreed }]
+      outcome: resolved
+      says:
+        - vault-3 is no configured node, so it was not asked whether it lives
+        - The cluster can lose 1 of its 3 voters.
+      cluster: { members: [vault-0, vault-1, vault-2] }
+
+  - name: of two lost members it removes one, and names the other
+    cluster: { nodes: 5, unconfigured: [vault-3, vault-4], faults: [{ stop: vault-3 }, { stop: vault-4 }] }
+    people: *removing
+    expect:
+      path: *whole
+      calls: [vault.raft-remove-peer on vault-0]
+      gates: [{ step: remove, outcome: agreed }]
+      outcome: resolved
+      says: ["Still lost: vault-4."]
+
+  - name: a gate that is rejected or expires removes nothing
+    people:
+      - { at: gone, confirm: true }
+      - { at: remove, by: approver, reject: ask its owner first }
+      - { at: remove, retry: true }
+      - { at: remove, expire: true }
+      - { at: remove, abort: tomorrow }
+    expect:
+      path: [situation, problems, leader, members, gone, remove]
+      gates: [{ step: remove, outcome: rejected }, { step: remove, outcome: expired }]
+      failures: [{ step: remove, reason: refused }, { step: remove, reason: refused }]
+      outcome: aborted
+      cluster: { members: [vault-0, vault-1, vault-2, vault-3] }
+
+  - name: a member that comes back while people decide stays
+    changes: [{ when: remove, is: agreed, do: [{ start: vault-3 }, { unseal: vault-3 }] }]
+    people:
+      - { at: gone, skip: no time }
+      - { at: remove, by: [approver, second], approve: prod }
+      - { at: remove, retry: true }
+      - { at: remove, abort: it is back }
+    expect:
+      path: [situation, problems, leader, members, gone, remove]
+      gates: [{ step: remove, outcome: voided }]
+      failures: [{ step: remove, reason: refused }, { step: remove, reason: refused }]
+      outcome: aborted
+      says: [the leader heard of vault-3 in the last 10 s]
+
+  - name: a member that lives is not offered
+    cluster: { faults: [] }
+    expect: &none
+      path: [situation, problems, leader, members]
+      outcome: stopped
+      says: ["Every member is a configured node, or was heard"]
+
+  - name: a configured node is left to lost-peer
+    cluster: { unconfigured: [] }
+    expect: *none
+
+  - name: a server without raft has no members
+    cluster: { storage: file, nodes: 1, unconfigured: [], faults: [] }
+    expect: *none
+
+  - name: a member that may be a configured node under another id is not offered
+    cluster: { unconfigured: [], unmatched: [vault-3] }
+    expect:
+      path: [situation, problems, leader, members]
+      outcome: stopped
+      says: [It is not known which member of raft vault-3 is]
+
+  - name: without a leader nothing can be removed
+    cluster: { faults: [{ stop: vault-3 }, { stop: vault-0 }] }
+    expect:
+      path: [situation, problems, leader]
+      outcome: stopped
+      says: [Start the runbook no-leader.]
