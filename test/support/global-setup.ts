@@ -27,9 +27,7 @@ export default async function globalSetup(
   const rows = await Promise.all(tools.map((tool) => examine(tool, suites)));
   if (rows.length > 0) console.log(`\n${renderTable(rows)}`);
   if (!config.testPathPatterns.isSet() && chosen.length < files.length)
-    console.log(
-      `\n${files.length - chosen.length} test files with real servers are left out: npm run test:all has them`,
-    );
+    console.log(`\n${files.length - chosen.length} slow test files are left out: npm run test:all has them`);
   const missing = rows.filter(({ version }) => version === undefined).map(({ tool }) => tool);
   if (required && missing.length > 0) throw new Error(describeMissing(missing));
 }

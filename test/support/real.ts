@@ -1,4 +1,5 @@
 import { describe, jest } from "@jest/globals";
+import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import { findBinary } from "./binaries.ts";
 import type { Tool } from "./binaries.ts";
 
@@ -11,4 +12,11 @@ export function describeWith(needs: readonly Tool[], title: string, suite: () =>
   const [register, why] =
     missing.length === 0 ? [describe, ""] : [describe.skip, ` (left out: no ${missing.join(", ")})`];
   register(title + why, suite);
+}
+
+/** The same suite once for each product. `needs` lists the programs of both, and neither suite waits for those of the other. */
+export function describeOnBoth(needs: readonly Tool[], title: string, suite: (product: ServerProduct) => void): void {
+  const without = (other: ServerProduct): Tool[] => needs.filter((tool) => !tool.startsWith(other));
+  describeWith(without("openbao"), `Vault: ${title}`, () => suite("vault"));
+  describeWith(without("vault"), `OpenBao: ${title}`, () => suite("openbao"));
 }

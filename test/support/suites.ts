@@ -5,7 +5,7 @@ import type { Config } from "@jest/types";
 import type { Tool } from "./binaries.ts";
 
 const TESTS = fileURLToPath(new URL("../", import.meta.url));
-const NEEDS = /describeWith\(\s*\[(?<tools>[^\]]*)\]/gu;
+const NEEDS = /describe(?:With|OnBoth)\(\s*\[(?<tools>[^\]]*)\]/gu;
 
 /** `npm run test:all`: every test file, and every random life, crash and death that `npm test` only samples. */
 export const THOROUGH = process.env["SEALWATCH_TESTS"] === "all";
@@ -16,10 +16,18 @@ const QUICK: readonly Tool[] = ["promtool", "amtool", "openssl", "helm", "kubect
 /** The real servers of `npm test`: what they say is what the simulations are held to. */
 const CONTRACTS = new Set(["vault/openbao.contract.test.ts", "store/postgres/contract.test.ts"]);
 
-/** Of the same plays over two transports `npm test` has those over Socket Mode, which most people use. */
-const ONLY_IN_ALL = new Set(["acceptance/slack-plays-http.test.ts"]);
+/** Without real servers too, these take half a minute or more each: they play the whole program by the real clock, or every rehearsal twice more. */
+const ONLY_IN_ALL = new Set([
+  "acceptance/slack-plays-http.test.ts",
+  "acceptance/slack-plays-socket.test.ts",
+  "app/reload.test.ts",
+  "cli/subcommands/demo.test.ts",
+  "diagnosis/one-story.test.ts",
+  "exporter/faults.test.ts",
+  "runbooks/rehearsals/on-vault.test.ts",
+]);
 
-/** The programs that the suites of a test file need, read from their `describeWith([...]` lines. */
+/** The programs that the suites of a test file need, read from their `describeWith([...]` and `describeOnBoth([...]` lines. */
 export function needsOf(file: string): ReadonlySet<Tool> {
   const lists = [...readFileSync(file, "utf8").matchAll(NEEDS)].map(({ groups }) => groups?.["tools"] ?? "");
   return new Set([...lists.join(",").matchAll(/"(?<tool>[^"]+)"/gu)].map(([, tool]) => tool as Tool));

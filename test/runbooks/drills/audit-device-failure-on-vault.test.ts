@@ -28,7 +28,7 @@ describeWith(["vault"], "audit-device-failure on HashiCorp Vault", () => {
     const { body } = await cluster.call(active, "GET", "sys/audit");
     expect(Object.keys((body as { data: object }).data)).toEqual(["file-a/"]);
     await endDrill(world, carried, {
-      name: "audit-device-failure-vault-blocked-pipe",
+      name: "audit-device-failure-disabled-while-it-blocks",
       fault: fault.fault,
       cluster: "3 nodes, Shamir 2 of 3",
       begun: "alert VaultAuditBlocked",

@@ -1,17 +1,19 @@
-import { expect, it } from "@jest/globals";
+import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { blockAudit, fillAuditDisk } from "./audit-faults.ts";
-import { carryOut, doneBy, mended, triedAgainBy, type Scene } from "./carry-out.ts";
+import { answeredBy, carryOut, doneBy, mended, triedAgainBy, type Scene } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { pathOf, textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 
+jest.setTimeout(240_000);
+
 const COMMAND = { command: "runbook audit-device-failure" };
 
-describeWith(["openbao", "openssl"], "audit-device-failure on a real cluster", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real cluster", (product) => {
   it("with one device that blocks: every read of the active node hangs beside a second device that works, until the pipe's reader goes on", async () => {
-    await using world = await startDrill({ nodes: 3 });
+    await using world = await startDrill({ product, nodes: 3 });
     const { cluster } = world;
     const active = await cluster.activeNode();
     const standbys = cluster.nodes.filter((node) => node !== active);
@@ -19,6 +21,8 @@ describeWith(["openbao", "openssl"], "audit-device-failure on a real cluster", (
     const shippedBefore = await fault.shipped();
 
     const carried = await carryOut(world, COMMAND, {
+      take_away: answeredBy("alice", "repair it"),
+      which: answeredBy("alice", "none"),
       blocked: mended(async () => await fault.mend()),
       grows: doneBy("alice"),
     });
@@ -27,7 +31,11 @@ describeWith(["openbao", "openssl"], "audit-device-failure on a real cluster", (
     const finding = textOf(carried.ended, "finding");
     expect(pathOf(carried.ended)).not.toContain("failing");
     expect(finding).toContain(`On ${active.name} health answers and an audited read hangs: ONE device BLOCKS.`);
-    expect(finding).toContain(`Still answered by ${standbys.map(({ name }) => name).join(", ")}.`);
+    expect(finding).toContain(
+      product === "vault"
+        ? "only the leader's devices count"
+        : `Still answered by ${standbys.map(({ name }) => name).join(", ")}.`,
+    );
     expect(finding).toContain("The list of devices is audited as well, and could not be read");
     expect((await cluster.activeNode()).name).toBe(active.name);
     expect(await cluster.call(active, "GET", "auth/token/lookup-self")).toMatchObject({ statusCode: 200 });
@@ -42,7 +50,7 @@ describeWith(["openbao", "openssl"], "audit-device-failure on a real cluster", (
   });
 
   it("with the disk of all devices full: every read is answered with 500; it fills once more in the middle, and the count of failures tells", async () => {
-    await using world = await startDrill({ nodes: 3 });
+    await using world = await startDrill({ product, nodes: 3 });
     const { cluster } = world;
     const active = await cluster.activeNode();
     await using fault = await fillAuditDisk(active);
@@ -67,6 +75,7 @@ describeWith(["openbao", "openssl"], "audit-device-failure on a real cluster", (
       {
         failing: mended(async () => await fault.mend()),
         grows: itFillsAgain,
+        which: answeredBy("alice", "none"),
         flat: madeRoom,
       },
     );

@@ -13,7 +13,7 @@ const run = promisify(execFile);
 const HANGS_MS = 2000;
 /** A pipe holds 64 KiB, and a read writes two records of about a kilobyte. */
 const MOST_READS = 500;
-const SMALL_DISK = "256k";
+const SMALL_DISK = "4m";
 const FULL = "/dev/full";
 
 /** What was made of a node's audit devices, and how it is undone. */

@@ -1,19 +1,19 @@
 import { expect } from "@jest/globals";
-import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
-import { openBaoForTest } from "../../support/openbao.ts";
+import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
+import { openBaoForTest, type TestClusterOptions } from "../../support/openbao.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
 
 /** What the clusters of these drills are, for their records. */
-export const AUTO_UNSEALED = "3 nodes, auto-unseal with a transit key of another OpenBao";
+export const AUTO_UNSEALED = "3 nodes, auto-unseal with a transit key of another cluster";
 
 /** The other cluster, whose transit key unseals ours. */
-export async function startKms(): Promise<OpenBaoCluster> {
-  return await openBaoForTest({ nodes: 1, namePrefix: "kms", clusterName: "kms" });
+export async function startKms(product: ServerProduct): Promise<OpenBaoCluster> {
+  return await openBaoForTest({ product, nodes: 1, namePrefix: "kms", clusterName: "kms" });
 }
 
 /** A drill on three nodes that unseal themselves with that key. */
 export async function startAutoUnsealed(kms: OpenBaoCluster): Promise<DrillWorld> {
-  return await startDrill({ nodes: 3, seal: { type: "transit", from: kms } });
+  return await startDrill({ product: kms.product, nodes: 3, seal: { type: "transit", from: kms } });
 }
 
 /** Whether a node says of itself that it is sealed. */
@@ -27,4 +27,9 @@ export async function restartSealed(world: DrillWorld, node: OpenBaoNode): Promi
   await node.kill();
   await node.start();
   expect(await isSealed(world, node)).toBe(true);
+}
+
+/** The plainest seal of the product that unseals by itself: Vault has no static key. */
+export function autoUnsealOf(kms: OpenBaoCluster): NonNullable<TestClusterOptions["seal"]> {
+  return kms.product === "vault" ? { type: "transit", from: kms } : { type: "static" };
 }

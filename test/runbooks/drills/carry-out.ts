@@ -17,7 +17,7 @@ export type Script = Readonly<Record<string, Scene>>;
 export type CarriedOut = { readonly ended: LoadedRun; readonly seconds: number };
 
 /** Long enough for what a real cluster needs between two questions; what is recorded is larger. */
-const PATIENCE_MS = process.env["SEALWATCH_RECORD"] === undefined ? 150_000 : 600_000;
+const PATIENCE_MS = process.env["SEALWATCH_RECORD"] === undefined ? 240_000 : 900_000;
 
 /** Begins a run and plays it to its end; a question for which there is no scene fails the drill with the run's own words. */
 export async function carryOut(world: DrillWorld, beginning: Beginning, script: Script): Promise<CarriedOut> {
@@ -150,6 +150,9 @@ function sceneFor(loaded: LoadedRun, script: Script): Scene {
 
 function standing({ run }: LoadedRun): string {
   const where = run.status === "open" ? JSON.stringify(run.phase) : `finished: ${run.result}`;
-  const said = run.notes.map(({ text }) => text).slice(-3);
+  const said = [
+    ...run.steps.flatMap(({ id, text }) => (text === undefined ? [] : `${id}: ${text.slice(0, 200)}`)).slice(-8),
+    ...run.notes.map(({ text }) => text).slice(-3),
+  ];
   return `the run is at ${where}; it said last: ${said.join(" | ")}`;
 }

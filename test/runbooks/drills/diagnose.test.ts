@@ -1,18 +1,26 @@
 import { expect, it, jest } from "@jest/globals";
-import { describeWith } from "../../support/real.ts";
+import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { carryOut } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
 
 jest.setTimeout(240_000);
 
-describeWith(["openbao", "openssl"], "diagnose on a real cluster", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "diagnose on a real cluster", (product) => {
   it("says that no node leads, and ends by itself when the lost nodes are back", async () => {
-    await using world = await startDrill({ nodes: 3 });
+    await using world = await startDrill({ product, nodes: 3 });
     const { cluster } = world;
     const active = await cluster.activeNode();
     const lost = [active, ...cluster.nodes.filter((node) => node !== active).slice(0, 1)];
     for (const node of lost) await node.kill();
+    // HashiCorp's standbys believe in a lost leader for 12 s.
+    await waitFor(
+      "the loss of the majority",
+      async () =>
+        (await world.scrape()).includes('sealwatch_problem{vault_cluster="prod",problem="majority-lost"') || undefined,
+      { everyMs: 1000 },
+    );
 
     const carried = await carryOut(
       world,

@@ -33,6 +33,8 @@ export type DrillWorld = AsyncDisposable & {
   readonly slack: SlackStandIn;
   readonly directory: string;
   readonly log: () => string;
+  /** Reads `/metrics`, as Prometheus does: sealwatch looks at the cluster, and remembers what it saw. */
+  readonly scrape: () => Promise<string>;
   /** Where Alertmanager tells its alerts. */
   readonly webhook: Webhook;
   /** Calls the program in a terminal of its own, with the same configuration; gives what it printed. */
@@ -81,6 +83,7 @@ export async function startDrill(clusterOptions: TestClusterOptions, options: Dr
       slack,
       directory,
       log: () => lines.join(""),
+      scrape: async () => await (await fetch(`${app.address}/metrics`)).text(),
       webhook,
       terminal: async (...args) => (await call([...args, "--config", file], env)).out,
       secrets: () => [...Object.values(env), cluster.rootToken, ...cluster.unsealKeys],

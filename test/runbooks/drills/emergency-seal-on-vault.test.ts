@@ -1,13 +1,12 @@
 import { expect, it, jest } from "@jest/globals";
-import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
-import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
 import { blockAudit } from "./audit-faults.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, mended, skippedBy, type Script } from "./carry-out.ts";
+import { answeredBy, approvedBy, carryOut, doneBy, skippedBy, type Script } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { startIntruder } from "./intruder.ts";
-import { pathOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
+import { listTokensOf, LISTS } from "./revocation-list.ts";
+import { closedByHand } from "./sealed-by-two.ts";
 
 jest.setTimeout(400_000);
 
@@ -35,7 +34,7 @@ describeWith(["vault", "openssl"], "emergency-seal on HashiCorp Vault", () => {
 
     const carried = await carryOut(world, COMMAND, {
       ...UNTIL_SEALED,
-      stop_open: mended(async () => await restart(await unsealed(cluster))),
+      stop_open: closedByHand,
       "rounds[0].guard": skippedBy("alice", "we open it"),
     });
 
@@ -44,7 +43,7 @@ describeWith(["vault", "openssl"], "emergency-seal on HashiCorp Vault", () => {
       expect(await cluster.call(node, "GET", "sys/health")).toMatchObject({ statusCode: 503 });
     await intruder.getsNothing();
     await endDrill(world, carried, {
-      name: "emergency-seal-vault-blocked-audit",
+      name: "emergency-seal-blocked-audit",
       fault: `a leaked token in use on every node, and on the leader ${fault.fault}`,
       cluster: "3 nodes, Shamir 2 of 3",
       begun,
@@ -52,44 +51,33 @@ describeWith(["vault", "openssl"], "emergency-seal on HashiCorp Vault", () => {
     });
   });
 
-  it("seals a second time when automation restarts two nodes, with one alarm", async () => {
-    await using kms = await openBaoForTest({ product: "vault", nodes: 1, clusterName: "kms", namePrefix: "kms" });
-    await using world = await startDrill({ ...THREE, seal: { type: "transit", from: kms } });
+  it("revokes a stolen token while an audit device blocks", async () => {
+    await using world = await startDrill(THREE, LISTS);
     const { cluster } = world;
-    const stopped = mended(
-      async () => await Promise.all((await unsealed(cluster)).map(async (node) => await node.kill())),
-    );
+    await using intruder = await startIntruder(cluster);
+    await intruder.getsFrom();
+    await listTokensOf(world, intruder);
+    const leader = await cluster.activeNode();
+    await using fault = await blockAudit(cluster, leader);
 
     const carried = await carryOut(world, COMMAND, {
-      ...UNTIL_SEALED,
-      stop_open: stopped,
-      "rounds[0].guard": mended(async () => await restart(cluster.nodes.filter(({ pid }) => pid !== undefined))),
-      "rounds[0].seal_again": approvedBy("bob", "carol"),
-      "rounds[0].stop_again": stopped,
-      "rounds[1].guard": skippedBy("alice", "we open it"),
+      measure: answeredBy("alice", "one token"),
+      which_list: answeredBy("alice", "leaked-ci"),
+      revoke_tokens: approvedBy("bob", "carol"),
+      enough: answeredBy("alice", "it is over"),
     });
 
-    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(pathOf(carried.ended).filter((step) => step.endsWith("alarm"))).toHaveLength(1);
-    expect(carried.ended.run.gates).toHaveLength(2);
-    expect(await unsealed(cluster)).toEqual([]);
+    expect(carried.ended.run).toMatchObject({ result: "resolved", gates: [{ outcome: "agreed" }] });
+    await fault.mend();
+    expect(await cluster.call(leader, "GET", "payments/database", undefined, intruder.token)).toMatchObject({
+      statusCode: 403,
+    });
     await endDrill(world, carried, {
-      name: "emergency-seal-vault-transit",
-      fault: "everything must be sealed; afterwards two nodes are restarted and unseal themselves",
-      cluster: "3 nodes, auto-unseal by another cluster's transit key",
+      name: "emergency-seal-one-token-blocked-audit",
+      fault: `a leaked token that is known, and on the leader ${fault.fault}`,
+      cluster: "3 nodes, Shamir 2 of 3",
       begun,
-      verified: "every node's own sys/health says sealed, or its process is gone",
+      verified: "the token is refused",
     });
   });
 });
-
-async function unsealed(cluster: OpenBaoCluster): Promise<readonly OpenBaoNode[]> {
-  const running = cluster.nodes.filter(({ pid }) => pid !== undefined);
-  const answers = await Promise.all(running.map(async (node) => await cluster.call(node, "GET", "sys/health")));
-  return running.filter((_, index) => answers[index]?.statusCode !== 503);
-}
-
-async function restart(nodes: readonly OpenBaoNode[]): Promise<void> {
-  await Promise.all(nodes.map(async (node) => await node.kill()));
-  await Promise.all(nodes.map(async (node) => await node.start()));
-}

@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import {
   answeredBy,
   approvedBy,
@@ -16,7 +16,7 @@ import { approve, reject } from "../../support/slack-hands.ts";
 import { prepareLogin, startIntruder } from "./intruder.ts";
 import { endDrill } from "./record.ts";
 import { listTokensOf, LISTS } from "./revocation-list.ts";
-import { sealedByTwo } from "./sealed-by-two.ts";
+import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 
 /** Said to each test: `describeWith` sets what the others have. */
 const PATIENCE_MS = 240_000;
@@ -31,11 +31,11 @@ const wrongTurns: Scene = async ({ world, loaded }: Moment) => {
   expect(await reject(world, loaded, "carol", "first ask the owner")).toBe("rejected");
 };
 
-describeWith(["openbao", "openssl"], "emergency-seal, where less or more is needed", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or more is needed", (product) => {
   it(
     "with a leaked token that is known: its list is revoked after a no and a wrong name, the token is dead on every node, and everybody else goes on",
     async () => {
-      await using world = await startDrill({ nodes: 3 }, LISTS);
+      await using world = await startDrill({ product, nodes: 3 }, LISTS);
       const { cluster } = world;
       await using intruder = await startIntruder(cluster);
       await using bystander = await startIntruder(cluster);
@@ -78,7 +78,7 @@ describeWith(["openbao", "openssl"], "emergency-seal, where less or more is need
   it(
     "with a frozen node: two seal the others after a no, the frozen one is not taken for sealed, and somebody ends its process",
     async () => {
-      await using world = await startDrill({ nodes: 3 });
+      await using world = await startDrill({ product, nodes: 3 });
       const { cluster } = world;
       await using intruder = await startIntruder(cluster);
       await intruder.getsFrom();
@@ -92,6 +92,7 @@ describeWith(["openbao", "openssl"], "emergency-seal, where less or more is need
         evidence: doneBy("alice"),
         healing: doneBy("alice"),
         seal_all: inTurn(wrongTurns, triedAgainBy("alice"), sealedByTwo, sealedByTwo),
+        stop_open: closedByHand,
         silent: async (moment) => {
           await frozen.kill();
           await doneBy("alice")(moment);
@@ -122,7 +123,7 @@ describeWith(["openbao", "openssl"], "emergency-seal, where less or more is need
   it(
     "with logins that are misused: a quota keeps them out, and then the method is disabled by hand, which ends their tokens",
     async () => {
-      await using world = await startDrill({ nodes: 1 });
+      await using world = await startDrill({ product, nodes: 1 });
       const { cluster } = world;
       const logIn = await prepareLogin(cluster);
       const { token } = await logIn();

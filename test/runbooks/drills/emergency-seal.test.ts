@@ -3,13 +3,15 @@ import { expect, it } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { openBaoForTest, type TestClusterOptions } from "../../support/openbao.ts";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
+import { autoUnsealOf } from "./auto-unsealed.ts";
 import { answeredBy, carryOut, doneBy, mended, type Moment, type Scene, type Script, skippedBy } from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
 import { holds } from "../../support/slack-hands.ts";
 import { startIntruder, type Intruder } from "./intruder.ts";
+import { pathOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
-import { sealedByTwo } from "./sealed-by-two.ts";
+import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 
 /** Said to each test: `describeWith` sets what the others have. */
 const PATIENCE_MS = 300_000;
@@ -39,23 +41,23 @@ const CASES: readonly (Case & { readonly seal: (kms: OpenBaoCluster) => TestClus
     seal: (kms) => ({ type: "transit", from: kms }),
   },
   {
-    name: "five-static",
-    words: "5 nodes, auto-unseal by a static key",
+    name: "five-auto-unseal",
+    words: "5 nodes, auto-unseal",
     nodes: 5,
     itself: true,
-    seal: () => ({ type: "static" }),
+    seal: autoUnsealOf,
   },
 ];
 
-describeWith(["openbao", "openssl"], "emergency-seal on real clusters", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal on real clusters", (product) => {
   it(
     "leaves a leaked token without an answer on every node for a minute, and notices a node that unseals itself within five seconds",
     async () => {
-      await using kms = await openBaoForTest({ nodes: 1, clusterName: "kms", namePrefix: "kms" });
+      await using kms = await openBaoForTest({ product, nodes: 1, clusterName: "kms", namePrefix: "kms" });
       // Time is the subject here, so that all of them live through the same minute.
       await together(
         CASES.map(({ seal, ...drill }) => async () => {
-          await using world = await startDrill({ nodes: drill.nodes, seal: seal(kms) ?? { type: "shamir" } });
+          await using world = await startDrill({ product, nodes: drill.nodes, seal: seal(kms) ?? { type: "shamir" } });
           await carryOutSeal(world, drill);
         }),
       );
@@ -76,11 +78,13 @@ async function carryOutSeal(world: DrillWorld, { name, words, itself }: Case): P
     {
       ...AS_ASKED,
       seal_all: sealedByTwo,
+      stop_open: closedByHand,
       "rounds[0].guard": itself ? unsealedAgain(intruder, quiet) : afterwards(quiet, skippedBy("alice", "we open it")),
       ...(itself && {
         "rounds[0].stop_again": async ({ world: { cluster: server } }) => await stopOpenNode(server, intruder),
         "rounds[1].guard": mended(async ({ cluster: server }) => await restartRest(server)),
         "rounds[1].seal_again": sealedByTwo,
+        "rounds[1].stop_again": closedByHand,
         "rounds[2].guard": skippedBy("alice", "the investigation is done"),
       }),
     },
@@ -90,6 +94,7 @@ async function carryOutSeal(world: DrillWorld, { name, words, itself }: Case): P
   for (const node of cluster.nodes) expect(await isSealedOrStopped(cluster, node)).toBe(true);
   await intruder.getsNothing();
   expect(carried.ended.run.gates.map(({ outcome }) => outcome)).toEqual(itself ? ["agreed", "agreed"] : ["agreed"]);
+  expect(pathOf(carried.ended).filter((step) => step.endsWith("alarm"))).toHaveLength(itself ? 2 : 0);
   const noticed = itself
     ? `; a node that was restarted was noticed ${await expectNoticed(world, carried.ended.run.id)} ms after it was unsealed`
     : "";
@@ -142,8 +147,8 @@ function unsealedAgain(intruder: Intruder, quiet: () => Promise<void>): Scene {
     await waitFor("the node unseal itself", async () => ((await isOpen(cluster, node)) ? true : undefined));
     unsealedAt.set(loaded.run.id, Date.now());
     await started;
-    // Alone, sealed off from the others and without a leader, it gives every secret away: that is why it is watched.
-    await intruder.getsFrom(node);
+    // Alone, sealed off from the others and without a leader, a node of OpenBao gives every secret away.
+    await (cluster.product === "vault" ? intruder.getsNothing() : intruder.getsFrom(node));
   };
 }
 

@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { startAuditCollector } from "../../support/audit-collector.ts";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { startRequestLoop } from "../../support/request-loop.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";
 import { answeredBy, approvedBy, carryOut, skippedBy } from "./carry-out.ts";
@@ -15,100 +15,104 @@ jest.setTimeout(240_000);
 const THREE = { nodes: 3, tls: false, multiplier: 5 } as const;
 const COMMAND = { command: "runbook high-latency prod" } as const;
 
-describeWith(["openbao"], "high-latency on a real cluster, stopped with the name of another runbook", () => {
-  it("with an audit device that blocks: everything with a token hangs, health does not, and the audit is named", async () => {
-    await using collector = await startAuditCollector();
-    await using world = await startDrill({ ...THREE, audit: [collector.device] });
-    const { cluster } = world;
-    const active = await cluster.activeNode();
-    const token = await cluster.createToken(`path "auth/token/lookup-self" { capabilities = ["read"] }`);
-    await using client = startRequestLoop({
-      address: active.address,
-      token,
-      method: "GET",
-      path: "auth/token/lookup-self",
-      body: "",
-      parallel: 4,
-    });
-    await waitFor("an answer", async () => (client.statuses().includes(200) ? true : undefined));
-    collector.stall();
-    await waitFor("the hang", async () => ((await answersInTime(active, token)) ? undefined : true));
+describeOnBoth(
+  ["vault", "openbao"],
+  "high-latency on a real cluster, stopped with the name of another runbook",
+  (product) => {
+    it("with an audit device that blocks: everything with a token hangs, health does not, and the audit is named", async () => {
+      await using collector = await startAuditCollector();
+      await using world = await startDrill({ product, ...THREE, audit: [collector.device] });
+      const { cluster } = world;
+      const active = await cluster.activeNode();
+      const token = await cluster.createToken(`path "auth/token/lookup-self" { capabilities = ["read"] }`);
+      await using client = startRequestLoop({
+        address: active.address,
+        token,
+        method: "GET",
+        path: "auth/token/lookup-self",
+        body: "",
+        parallel: 4,
+      });
+      await waitFor("an answer", async () => (client.statuses().includes(200) ? true : undefined));
+      collector.stall();
+      await waitFor("the hang", async () => ((await answersInTime(active, token)) ? undefined : true));
 
-    const carried = await carryOut(world, COMMAND, {});
+      const carried = await carryOut(world, COMMAND, {});
 
-    expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(stepsOf(carried.ended)).toEqual(["situation", "problems", "leader", "measure", "verdict", "audit"]);
-    const said = await saidBy(world, carried.ended);
-    expect(said).toMatch(
-      /`audit`: sys\/health answered in [\d.]+ ms, but \d of \d authenticated reads did not within 2 s/u,
-    );
-    expect(said).toContain("Start the runbook audit-device-failure.");
-    const { status } = await fetch(`${active.address}/v1/sys/health`);
-    expect(status).toBe(200);
-    expect(await answersInTime(active, token)).toBe(false);
-    collector.goOn();
-    await waitFor("an answer", async () => ((await answersInTime(active, token)) ? true : undefined));
-    await endDrill(world, carried, {
-      name: "high-latency-blocked-audit",
-      fault: "what takes the audit entries over a socket stops reading",
-      cluster: "3 nodes, two audit files and a socket",
-      begun: "/vault runbook high-latency prod",
-      verified:
-        "a request with a token got no answer in 1 s while sys/health answered 200; it got one when the socket was read again",
-    });
-  });
-
-  it("with a storm of leases: it is named, with how many come every second", async () => {
-    await using world = await startDrill(THREE);
-    const { cluster } = world;
-    const active = await cluster.activeNode();
-    const token = await cluster.createToken(`path "auth/token/create" { capabilities = ["update"] }`);
-    const body = JSON.stringify({ ttl: "1h" });
-    const before = await leasesOf(cluster, active);
-    await using storm = startRequestLoop({
-      address: active.address,
-      token,
-      method: "POST",
-      path: "auth/token/create",
-      body,
-      parallel: 12,
-    });
-    await waitFor("1000 leases", async () => ((await leasesOf(cluster, active)) > before + 1000 ? true : undefined), {
-      timeoutMs: 60_000,
+      expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
+      expect(stepsOf(carried.ended)).toEqual(["situation", "problems", "leader", "measure", "verdict", "audit"]);
+      const said = await saidBy(world, carried.ended);
+      expect(said).toMatch(
+        /`audit`: sys\/health answered in [\d.]+ ms, but \d of \d authenticated reads did not within 2 s/u,
+      );
+      expect(said).toContain("Start the runbook audit-device-failure.");
+      const { status } = await fetch(`${active.address}/v1/sys/health`);
+      expect(status).toBe(200);
+      expect(await answersInTime(active, token)).toBe(false);
+      collector.goOn();
+      await waitFor("an answer", async () => ((await answersInTime(active, token)) ? true : undefined));
+      await endDrill(world, carried, {
+        name: "high-latency-blocked-audit",
+        fault: "what takes the audit entries over a socket stops reading",
+        cluster: "3 nodes, two audit files and a socket",
+        begun: "/vault runbook high-latency prod",
+        verified:
+          "a request with a token got no answer in 1 s while sys/health answered 200; it got one when the socket was read again",
+      });
     });
 
-    const carried = await carryOut(world, COMMAND, {});
+    it("with a storm of leases: it is named, with how many come every second", async () => {
+      await using world = await startDrill({ product, ...THREE });
+      const { cluster } = world;
+      const active = await cluster.activeNode();
+      const token = await cluster.createToken(`path "auth/token/create" { capabilities = ["update"] }`);
+      const body = JSON.stringify({ ttl: "1h" });
+      const before = await leasesOf(cluster, active);
+      await using storm = startRequestLoop({
+        address: active.address,
+        token,
+        method: "POST",
+        path: "auth/token/create",
+        body,
+        parallel: 12,
+      });
+      await waitFor("1000 leases", async () => ((await leasesOf(cluster, active)) > before + 1000 ? true : undefined), {
+        timeoutMs: 60_000,
+      });
 
-    expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(stepsOf(carried.ended)).toEqual([
-      "situation",
-      "problems",
-      "leader",
-      "measure",
-      "verdict",
-      "audit",
-      "leases",
-    ]);
-    const said = await saidBy(world, carried.ended);
-    expect(said).toMatch(/`leases`: there are \d{4,} leases, \d+ more every second/u);
-    expect(said).toContain("Start the runbook lease-explosion");
-    expect(storm.statuses()).toEqual([200]);
-    await storm.stop();
-    const made = await leasesOf(cluster, active);
-    expect(made).toBeGreaterThan(1000);
-    await endDrill(world, carried, {
-      name: "high-latency-lease-storm",
-      fault: "one program makes a token for each of its requests, twelve at a time",
-      cluster: "3 nodes",
-      begun: "/vault runbook high-latency prod",
-      verified: "vault_expire_num_leases grew by more than 1000 meanwhile",
+      const carried = await carryOut(world, COMMAND, {});
+
+      expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
+      expect(stepsOf(carried.ended)).toEqual([
+        "situation",
+        "problems",
+        "leader",
+        "measure",
+        "verdict",
+        "audit",
+        "leases",
+      ]);
+      const said = await saidBy(world, carried.ended);
+      expect(said).toMatch(/`leases`: there are \d{4,} leases, \d+ more every second/u);
+      expect(said).toContain("Start the runbook lease-explosion");
+      expect(storm.statuses()).toEqual([200]);
+      await storm.stop();
+      const made = await leasesOf(cluster, active);
+      expect(made).toBeGreaterThan(1000);
+      await endDrill(world, carried, {
+        name: "high-latency-lease-storm",
+        fault: "one program makes a token for each of its requests, twelve at a time",
+        cluster: "3 nodes",
+        begun: "/vault runbook high-latency prod",
+        verified: "vault_expire_num_leases grew by more than 1000 meanwhile",
+      });
     });
-  });
-});
+  },
+);
 
-describeWith(["openbao", "strace"], "high-latency on a real cluster with a slow disk", () => {
+describeOnBoth(["vault", "openbao", "strace"], "high-latency on a real cluster with a slow disk", (product) => {
   it("of the leader, which cannot be repaired now: the leadership is handed over to a node whose disk is fast", async () => {
-    await using world = await startDrill(THREE);
+    await using world = await startDrill({ product, ...THREE });
     const { cluster } = world;
     const active = await cluster.activeNode();
     await using writer = await startWriter(cluster);

@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { startPrometheus, type RunningPrometheus } from "../../support/prometheus.ts";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { carryOut, mended } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
@@ -19,79 +19,83 @@ const CALM_MS = 4;
 const SLOW_MS = 60;
 const PNG = Buffer.from([0x89, 0x50, 0x4e, 0x47]);
 
-describeWith(["openbao", "prometheus", "promtool"], "high-latency on a real cluster that a Prometheus watches", () => {
-  it("draws how requests, commits and leases went in the hour before, from what it has scraped of sealwatch itself", async () => {
-    await using home = await temporaryDirectory();
-    await using prometheus = await startPrometheus({
-      directory: home.path,
-      scrape: [],
-      rules: [],
-      past: calmHour(Date.now() / 1000),
-    });
-    await using world = await startDrill(
-      { nodes: 3, tls: false, links: true },
-      {
-        config: () => ({
-          prometheus: { url: prometheus.address },
-          exporter: { passthrough: { mode: "active" } },
-        }),
-      },
-    );
-    const { app, cluster, slack } = world;
-    await prometheus.scrape([{ job: "sealwatch", targets: [new URL(app.address).host], intervalMs: 2000 }]);
-    const active = await cluster.activeNode();
-    await using writer = await startWriter(cluster);
-    await waitFor("scraped commits", async () => ((await commitMs(prometheus)) === undefined ? undefined : true), {
-      timeoutMs: 60_000,
-    });
-    const others = cluster.nodes.filter((node) => node !== active);
-    for (const { link } of others) link?.delay(SLOW_MS);
-    await waitFor("slow commits", async () => (((await commitMs(prometheus)) ?? 0) > SLOW_MS ? true : undefined), {
-      timeoutMs: 120_000,
-      everyMs: 500,
-    });
+describeOnBoth(
+  ["vault", "openbao", "prometheus", "promtool"],
+  "high-latency on a real cluster that a Prometheus watches",
+  (product) => {
+    it("draws how requests, commits and leases went in the hour before, from what it has scraped of sealwatch itself", async () => {
+      await using home = await temporaryDirectory();
+      await using prometheus = await startPrometheus({
+        directory: home.path,
+        scrape: [],
+        rules: [],
+        past: calmHour(Date.now() / 1000),
+      });
+      await using world = await startDrill(
+        { product, nodes: 3, tls: false, links: true },
+        {
+          config: () => ({
+            prometheus: { url: prometheus.address },
+            exporter: { passthrough: { mode: "active" } },
+          }),
+        },
+      );
+      const { app, cluster, slack } = world;
+      await prometheus.scrape([{ job: "sealwatch", targets: [new URL(app.address).host], intervalMs: 2000 }]);
+      const active = await cluster.activeNode();
+      await using writer = await startWriter(cluster);
+      await waitFor("scraped commits", async () => ((await commitMs(prometheus)) === undefined ? undefined : true), {
+        timeoutMs: 60_000,
+      });
+      const others = cluster.nodes.filter((node) => node !== active);
+      for (const { link } of others) link?.delay(SLOW_MS);
+      await waitFor("slow commits", async () => (((await commitMs(prometheus)) ?? 0) > SLOW_MS ? true : undefined), {
+        timeoutMs: 120_000,
+        everyMs: 500,
+      });
 
-    const carried = await carryOut(
-      world,
-      { command: "runbook high-latency prod" },
-      { repair: mended(async () => others.forEach(({ link }) => link?.mend())) },
-    );
+      const carried = await carryOut(
+        world,
+        { command: "runbook high-latency prod" },
+        { repair: mended(async () => others.forEach(({ link }) => link?.mend())) },
+      );
 
-    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(await saidBy(world, carried.ended)).toContain("`network`: a write took ");
-    const told = /^A request took 4 ms an hour ago, (?<now>[\d.]+) now; at most [\d.]+\.$/u.exec(
-      textOf(carried.ended, "requests_before"),
-    );
-    expect(Number(told?.groups?.["now"])).toBeGreaterThan(CALM_MS);
-    const commits = /^A commit took 4 ms an hour ago, (?<now>[\d.]+) now; at most [\d.]+\.$/u.exec(
-      textOf(carried.ended, "commits_before"),
-    );
-    expect(Number(commits?.groups?.["now"])).toBeGreaterThan(SLOW_MS / 2);
-    expect(textOf(carried.ended, "leases_before")).toMatch(/^40 leases an hour ago, \d+ now; at most 40\.$/u);
-    const charts = await waitFor("three charts in the run's thread", async () => {
-      const blocks = slack.messages().map((message) => JSON.stringify(message.blocks));
-      const shown = slack
-        .files()
-        .filter(({ id }) => blocks.some((each) => each.includes(`"slack_file":{"id":"${id}"}`)));
-      return shown.length === 3 ? shown : undefined;
+      expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+      expect(await saidBy(world, carried.ended)).toContain("`network`: a write took ");
+      const told = /^A request took 4 ms an hour ago, (?<now>[\d.]+) now; at most [\d.]+\.$/u.exec(
+        textOf(carried.ended, "requests_before"),
+      );
+      expect(Number(told?.groups?.["now"])).toBeGreaterThan(CALM_MS);
+      const commits = /^A commit took 4 ms an hour ago, (?<now>[\d.]+) now; at most [\d.]+\.$/u.exec(
+        textOf(carried.ended, "commits_before"),
+      );
+      expect(Number(commits?.groups?.["now"])).toBeGreaterThan(SLOW_MS / 2);
+      expect(textOf(carried.ended, "leases_before")).toMatch(/^40 leases an hour ago, \d+ now; at most 40\.$/u);
+      const charts = await waitFor("three charts in the run's thread", async () => {
+        const blocks = slack.messages().map((message) => JSON.stringify(message.blocks));
+        const shown = slack
+          .files()
+          .filter(({ id }) => blocks.some((each) => each.includes(`"slack_file":{"id":"${id}"}`)));
+        return shown.length === 3 ? shown : undefined;
+      });
+      expect(charts.map(({ title }) => title)).toEqual([
+        "Requests, the last hour",
+        "Commits, the last hour",
+        "Leases, the last hour",
+      ]);
+      for (const { bytes } of charts) expect(Buffer.from(bytes.subarray(0, PNG.length))).toEqual(PNG);
+      expect(writer.statuses()).toEqual([204]);
+      expect(await writeMs(cluster)).toBeLessThan(100);
+      await endDrill(world, carried, {
+        name: "high-latency-slow-network-with-charts",
+        fault: "what goes to the followers and back takes 120 ms longer, while a Prometheus scrapes sealwatch",
+        cluster: "3 nodes, and a Prometheus that has kept a calm hour",
+        begun: "/vault runbook high-latency prod",
+        verified: "the middle one of five writes took less than 100 ms; three PNG charts came into the run's thread",
+      });
     });
-    expect(charts.map(({ title }) => title)).toEqual([
-      "Requests, the last hour",
-      "Commits, the last hour",
-      "Leases, the last hour",
-    ]);
-    for (const { bytes } of charts) expect(Buffer.from(bytes.subarray(0, PNG.length))).toEqual(PNG);
-    expect(writer.statuses()).toEqual([204]);
-    expect(await writeMs(cluster)).toBeLessThan(100);
-    await endDrill(world, carried, {
-      name: "high-latency-slow-network-with-charts",
-      fault: "what goes to the followers and back takes 120 ms longer, while a Prometheus scrapes sealwatch",
-      cluster: "3 nodes, and a Prometheus that has kept a calm hour",
-      begun: "/vault runbook high-latency prod",
-      verified: "the middle one of five writes took less than 100 ms; three PNG charts came into the run's thread",
-    });
-  });
-});
+  },
+);
 
 /** How long a commit takes, by what Prometheus has scraped of this cluster's nodes. */
 async function commitMs(prometheus: RunningPrometheus): Promise<number | undefined> {

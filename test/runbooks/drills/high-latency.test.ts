@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { startRequestLoop } from "../../support/request-loop.ts";
 import { approvedBy, carryOut, mended, type Scene } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
@@ -16,9 +16,9 @@ const LARGE = 200_000;
 /** TLS costs the machine more than what these drills are about. */
 const THREE = { nodes: 3, tls: false, multiplier: 5 } as const;
 
-describeWith(["openbao"], "high-latency on a real cluster", () => {
+describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product) => {
   it("with nothing wrong: it measures, says healthy and ends", async () => {
-    await using world = await startDrill(THREE);
+    await using world = await startDrill({ product, ...THREE });
 
     const carried = await carryOut(world, { command: "runbook high-latency prod" }, {});
 
@@ -38,7 +38,7 @@ describeWith(["openbao"], "high-latency on a real cluster", () => {
   });
 
   it("with one noisy client: it is named, limited on its mount, repaired, and the quota is taken away again", async () => {
-    await using world = await startDrill(THREE);
+    await using world = await startDrill({ product, ...THREE });
     const { cluster } = world;
     const active = await cluster.activeNode();
     await cluster.call(active, "POST", "sys/mounts/team", { type: "kv" });
@@ -84,7 +84,7 @@ describeWith(["openbao"], "high-latency on a real cluster", () => {
   });
 
   it("with a slow network between the nodes: it is told apart from a slow disk, and followed until it is fast", async () => {
-    await using world = await startDrill({ ...THREE, links: true });
+    await using world = await startDrill({ product, ...THREE, links: true });
     const { cluster } = world;
     const active = await cluster.activeNode();
     await using writer = await startWriter(cluster);

@@ -1,22 +1,39 @@
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
 import { expect, it } from "@jest/globals";
 import { disableTransitKey, enableTransitKey } from "../../../src/sandbox/openbao/transit-key.ts";
-import { describeWith } from "../../support/real.ts";
+import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { requireBinary } from "../../support/binaries.ts";
+import { describeOnBoth, describeWith } from "../../support/real.ts";
+import { restart } from "../../troubles/operator.ts";
 import { AUTO_UNSEALED, isSealed, restartSealed, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
-import { answeredBy, carryOut, doneBy, seeRun, type Scene } from "./carry-out.ts";
-import type { DrillWorld } from "./drill-world.ts";
+import { answeredBy, carryOut, doneBy, mended, seeRun, type Scene } from "./carry-out.ts";
+import { startDrill, type DrillWorld } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
 import { standbysOf, stepsOf, wordsOf } from "./seen.ts";
 
-/** A backup without the key is answered well, and is the frame of an archive with nothing in it. */
-async function expectEmptyBackup({ cluster }: DrillWorld): Promise<void> {
-  const backup = await cluster.call(await cluster.activeNode(), "GET", "sys/storage/raft/snapshot");
+/** A backup without the key is answered well. OpenBao's holds nothing; Vault's has the data and lacks its end. */
+async function expectBrokenBackup({ cluster, directory }: DrillWorld): Promise<void> {
+  const active = await cluster.activeNode();
+  const backup = await cluster.call(active, "GET", "sys/storage/raft/snapshot");
   expect(backup.statusCode).toBe(200);
-  expect(String(backup.body).length).toBeLessThan(100);
+  expect(String(backup.body).length > 100).toBe(cluster.product === "vault");
+  const env = {
+    VAULT_ADDR: active.address,
+    VAULT_TOKEN: cluster.rootToken,
+    VAULT_CACERT: cluster.caFile,
+    HOME: directory,
+  };
+  const save = ["operator", "raft", "snapshot", "save", join(directory, "broken.snap")];
+  await expect(promisify(execFile)(requireBinary(cluster.product), save, { env })).rejects.toThrow(
+    "incomplete snapshot",
+  );
 }
 
-describeWith(["openbao", "openssl"], "kms-unavailable on a real cluster", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real cluster", (product) => {
   it("with the key disabled: nothing is restarted, a second node that somebody restarts is seen, and both unseal by themselves when the key is back", async () => {
-    await using kms = await startKms();
+    await using kms = await startKms(product);
     await using world = await startAutoUnsealed(kms);
     const { cluster } = world;
     const [first, second] = await standbysOf(cluster);
@@ -66,7 +83,7 @@ describeWith(["openbao", "openssl"], "kms-unavailable on a real cluster", () => 
   }, 240_000);
 
   it("with the key deleted for good: what is unsealed is saved and kept, and nothing is restarted", async () => {
-    await using kms = await startKms();
+    await using kms = await startKms(product);
     await using world = await startAutoUnsealed(kms);
     const { cluster } = world;
     await cluster.call(await cluster.activeNode(), "POST", "sys/mounts/kv", { type: "kv" });
@@ -84,7 +101,7 @@ describeWith(["openbao", "openssl"], "kms-unavailable on a real cluster", () => 
         state: answeredBy("alice", "destroyed"),
         freeze: doneBy("alice"),
         rescue: async (moment) => {
-          await expectEmptyBackup(world);
+          await expectBrokenBackup(world);
           exported = (await cluster.call(await cluster.activeNode(), "GET", "kv/payroll")).body;
           await doneBy("alice")(moment);
         },
@@ -105,4 +122,50 @@ describeWith(["openbao", "openssl"], "kms-unavailable on a real cluster", () => 
       verified: "a secret was still read from the leader; every node is unsealed, in the process that it had",
     });
   }, 240_000);
+});
+
+/* A new leader of HashiCorp's tries its seal at once. OpenBao's waits ten minutes. */
+describeWith(["vault", "openssl"], "kms-unavailable on HashiCorp Vault, with every node unsealed", () => {
+  it("ends by itself when the leader can use the key service again", async () => {
+    await using kms = await startKms("vault");
+    await using world = await startDrill({
+      product: "vault",
+      nodes: 3,
+      multiplier: 5,
+      seal: { type: "transit", from: kms },
+    });
+    const { cluster } = world;
+    const isHealthy = async (): Promise<boolean> => {
+      const { body } = await cluster.call(await cluster.activeNode(), "GET", "sys/seal-backend-status");
+      return (body as { healthy: boolean }).healthy;
+    };
+    await kms.node("kms-0").kill();
+    await cluster.call(await cluster.activeNode(), "PUT", "sys/step-down");
+    await waitFor(
+      "the leader miss it",
+      async () => /^sealwatch_kms_unreachable_seconds\S+ (?!0$)/mu.test(await world.scrape()) || undefined,
+      { everyMs: 1000, timeoutMs: 120_000 },
+    );
+    expect(await isHealthy()).toBe(false);
+
+    const carried = await carryOut(
+      world,
+      { alert: "VaultKmsUnavailable" },
+      {
+        state: answeredBy("alice", "unreachable"),
+        freeze: doneBy("alice"),
+        heals: mended(async () => await restart(kms.node("kms-0"))),
+      },
+    );
+
+    expect(carried.ended.run).toMatchObject({ result: "resolved" });
+    expect(await isHealthy()).toBe(true);
+    await endDrill(world, carried, {
+      name: "kms-unavailable-comes-back",
+      fault: "the key service is stopped while all nodes are unsealed, and started again",
+      cluster: AUTO_UNSEALED,
+      begun: "alert VaultKmsUnavailable",
+      verified: "the leader's sys/seal-backend-status says healthy",
+    });
+  }, 400_000);
 });

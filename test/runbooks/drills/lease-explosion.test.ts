@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, type Scene } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { answer } from "../../support/slack-hands.ts";
@@ -15,11 +15,11 @@ const USED_WELL = 20;
 const PATIENCE_MS = 900_000;
 const COMMAND = { command: "runbook lease-explosion" };
 
-describeWith(["openbao", "openssl"], "lease-explosion on a real cluster", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real cluster", (product) => {
   it(
     "with thousands of leases of one role and a client that makes more: the role is found, limited and revoked, and the other role keeps what it has",
     async () => {
-      await using world = await startDrill({ nodes: 3, multiplier: 5 });
+      await using world = await startDrill({ product, nodes: 3, multiplier: 5 });
       const { cluster } = world;
       await mountLenders(cluster);
       await makeLeasesAt(cluster, WEB, USED_WELL);
@@ -78,7 +78,7 @@ describeWith(["openbao", "openssl"], "lease-explosion on a real cluster", () => 
   it(
     "with a hand that slips: auth/ and a whole mount are refused, and logins are not revoked by their prefix",
     async () => {
-      await using world = await startDrill({ nodes: 1 });
+      await using world = await startDrill({ product, nodes: 1 });
       const { cluster } = world;
       const active = await cluster.activeNode();
       for (let login = 0; login < USED_WELL; login++)

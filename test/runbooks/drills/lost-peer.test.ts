@@ -1,5 +1,5 @@
 import { expect, it, jest } from "@jest/globals";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { abortedBy, answeredBy, approvedBy, carryOut, doneBy, mended } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { approve } from "../../support/slack-hands.ts";
@@ -21,11 +21,11 @@ const BEFORE_GATE = [
   "remove",
 ];
 
-describeWith(["openbao", "openssl"], "lost-peer on a real cluster", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "lost-peer on a real cluster", (product) => {
   jest.setTimeout(300_000);
 
   it("with a machine destroyed: two people remove the peer, one of them with the wrong name at first, and its replacement is followed to a vote", async () => {
-    await using world = await startDrill({ nodes: 3 });
+    await using world = await startDrill({ product, nodes: 3 });
     const { cluster } = world;
     const [gone = cluster.node("vault-2")] = othersThan(cluster, await cluster.activeNode());
     await gone.kill();
@@ -80,7 +80,10 @@ describeWith(["openbao", "openssl"], "lost-peer on a real cluster", () => {
 
   it("with another voter that we do not see healthy: refuses with the arithmetic, and removes nobody", async () => {
     // Nothing listens at port 1: raft has this voter, and we do not.
-    await using world = await startDrill({ nodes: 3 }, { addresses: () => ({ "vault-1": "https://127.0.0.1:1" }) });
+    await using world = await startDrill(
+      { product, nodes: 3 },
+      { addresses: () => ({ "vault-1": "https://127.0.0.1:1" }) },
+    );
     const { cluster } = world;
     expect((await cluster.activeNode()).name).not.toBe("vault-2");
     await cluster.node("vault-2").kill();
@@ -100,7 +103,7 @@ describeWith(["openbao", "openssl"], "lost-peer on a real cluster", () => {
   });
 
   it("with a second voter killed while people decide: what they approved is void, and nothing is called", async () => {
-    await using world = await startDrill({ nodes: 3 });
+    await using world = await startDrill({ product, nodes: 3 });
     const { cluster } = world;
     const leader = await cluster.activeNode();
     const [gone = leader, next = leader] = othersThan(cluster, leader);

@@ -2,7 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, carryOut, doneBy, mended } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { pathOf } from "./path-of.ts";
@@ -12,11 +12,11 @@ import { endDrill } from "./record.ts";
 const ALERT = { alert: "VaultNoActiveNode" } as const;
 const SECRET = { path: "secret/kept", body: { data: { word: "still here" } } } as const;
 
-describeWith(["openbao", "openssl"], "no-leader on a real cluster whose majority is lost", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster whose majority is lost", (product) => {
   jest.setTimeout(300_000);
 
   it("with two of three killed: guides people to bring them back, and sees the leader", async () => {
-    await using world = await startDrill({ nodes: 3 });
+    await using world = await startDrill({ product, nodes: 3 });
     const { cluster } = world;
     const survivor = await cluster.activeNode();
     const lost = othersThan(cluster, survivor);
@@ -58,11 +58,13 @@ describeWith(["openbao", "openssl"], "no-leader on a real cluster whose majority
   });
 
   it("with the data of two of three lost: the survivor goes on alone by peers.json as people are told, with its data, and others join anew", async () => {
-    await using world = await startDrill({ nodes: 3 });
+    await using world = await startDrill({ product, nodes: 3 });
     const { cluster } = world;
     const survivor = await cluster.activeNode();
     await cluster.call(survivor, "POST", "sys/mounts/secret", { type: "kv" });
     await cluster.call(survivor, "POST", SECRET.path, SECRET.body);
+    // Without a leader HashiCorp's nodes do not tell raft's members.
+    await world.scrape();
     const lost = othersThan(cluster, survivor);
     for (const node of lost) {
       await node.kill();

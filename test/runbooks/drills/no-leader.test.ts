@@ -1,5 +1,5 @@
 import { expect, it, jest } from "@jest/globals";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { carryOut, mended } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { pathOf, textOf } from "./path-of.ts";
@@ -9,11 +9,11 @@ import { endDrill } from "./record.ts";
 const ALERT = { alert: "VaultNoActiveNode" } as const;
 const CAUSES = ["clocks", "ports", "host", "numbers", "now"];
 
-describeWith(["openbao", "openssl"], "no-leader on a real cluster", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (product) => {
   jest.setTimeout(300_000);
 
   it("with the leader killed and another elected before anybody looks: sees that it stays, tells the numbers, and asks nothing", async () => {
-    await using world = await startDrill({ nodes: 3 });
+    await using world = await startDrill({ product, nodes: 3 });
     const { cluster } = world;
     const old = await cluster.activeNode();
     await old.kill();
@@ -47,7 +47,7 @@ describeWith(["openbao", "openssl"], "no-leader on a real cluster", () => {
   });
 
   it("with the network between all nodes cut: finds the clocks together and the ports open from here, and sees a leader when it is mended", async () => {
-    await using world = await startDrill({ nodes: 3, links: true });
+    await using world = await startDrill({ product, nodes: 3, links: true });
     const { cluster } = world;
     for (const node of cluster.nodes) node.link?.cut();
     await waitForNoLeader(cluster, cluster.nodes);
@@ -62,6 +62,7 @@ describeWith(["openbao", "openssl"], "no-leader on a real cluster", () => {
     expect(run).toMatchObject({ status: "finished", result: "resolved" });
     const told = textOf(carried.ended, "numbers");
     expect(told).toContain("*Clock*: good");
+    if (product === "vault") expect(told).toContain("*Disk*: unknown");
     expect(told).toContain("open from here; from node to node it cannot be seen here. Name another leader, or none:");
     expect(othersThan(cluster, await cluster.activeNode())).toHaveLength(2);
     expect((await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy)).toHaveLength(3);

@@ -19,7 +19,7 @@ export type DrillStory = {
   readonly begun: string;
   /** What was read from the cluster itself, by the test and not by the program. */
   readonly verified: string;
-  /** Also writes the run's timeline to `docs/examples/<name>.md`. */
+  /** Also writes the timeline of the run on Vault to `docs/examples/<name>.md`. */
   readonly example?: boolean;
 };
 
@@ -54,8 +54,9 @@ export async function endDrill(world: DrillWorld, { ended, seconds }: CarriedOut
     seconds,
     verified: story.verified,
   };
-  await write(join("docs", "drills"), `${story.name}.json`, `${JSON.stringify(record, undefined, 2)}\n`);
-  const timeline = story.example === true ? await readExport(app.core, run.id, "markdown") : undefined;
+  await write(join("docs", "drills"), `${story.name}-on-${product}.json`, `${JSON.stringify(record, undefined, 2)}\n`);
+  const timeline =
+    story.example === true && product === "vault" ? await readExport(app.core, run.id, "markdown") : undefined;
   if (timeline !== undefined) await write(join("docs", "examples"), `${story.name}.md`, timeline);
 }
 

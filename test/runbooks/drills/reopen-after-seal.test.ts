@@ -1,6 +1,7 @@
 import { expect, it } from "@jest/globals";
 import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
+import { autoUnsealOf, startKms } from "./auto-unsealed.ts";
 import {
   answeredBy,
   approvedBy,
@@ -15,7 +16,7 @@ import { startDrill, type DrillWorld } from "./drill-world.ts";
 import { prepareLogin, startIntruder } from "./intruder.ts";
 import { endDrill } from "./record.ts";
 import { listTokensOf, LISTS } from "./revocation-list.ts";
-import { sealedByTwo } from "./sealed-by-two.ts";
+import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 
 /** Said to each test: `describeWith` sets what the others have. */
 const PATIENCE_MS = 240_000;
@@ -44,11 +45,11 @@ const OPENED: Script = {
   let_in: doneBy("alice"),
 };
 
-describeWith(["openbao", "openssl"], "reopen-after-seal on real clusters", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "reopen-after-seal on real clusters", (product) => {
   it(
     "with Shamir: a majority is unsealed, stolen tokens and logins are revoked, the key is rotated, and then the last node is opened",
     async () => {
-      await using world = await startDrill({ nodes: 3 }, LISTS);
+      await using world = await startDrill({ product, nodes: 3 }, LISTS);
       const { cluster } = world;
       const logIn = await prepareLogin(cluster);
       await using thief = await startIntruder(cluster);
@@ -105,7 +106,8 @@ describeWith(["openbao", "openssl"], "reopen-after-seal on real clusters", () =>
   it(
     "with auto-unseal: nodes are restarted one by one, and what no list names is revoked by hand",
     async () => {
-      await using world = await startDrill({ nodes: 3, seal: { type: "static" } });
+      await using kms = await startKms(product);
+      await using world = await startDrill({ product, nodes: 3, seal: autoUnsealOf(kms) });
       const { cluster } = world;
       await using thief = await startIntruder(cluster);
       await thief.getsFrom();
@@ -136,7 +138,7 @@ describeWith(["openbao", "openssl"], "reopen-after-seal on real clusters", () =>
       await endDrill(world, carried, {
         name: "reopen-after-seal-auto-unseal",
         fault: "all three nodes sealed on purpose; a token was stolen that no list names",
-        cluster: "3 nodes, auto-unseal by a static key",
+        cluster: "3 nodes, auto-unseal",
         begun: "/vault runbook reopen-after-seal prod",
         verified: "every node's own sys/seal-status says unsealed, and the token is refused on every node",
       });
@@ -156,6 +158,7 @@ async function sealAll(world: DrillWorld): Promise<void> {
       evidence: doneBy("alice"),
       healing: doneBy("alice"),
       seal_all: sealedByTwo,
+      stop_open: closedByHand,
       silent: doneBy("alice"),
       "rounds[0].guard": skippedBy("alice", "the investigation knows enough"),
     },

@@ -1,14 +1,15 @@
 import { expect, it } from "@jest/globals";
+import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { AUTO_UNSEALED, isSealed, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
 import { answeredBy, carryOut, doneBy, mended, skippedBy } from "./carry-out.ts";
 import { endDrill } from "./record.ts";
 import { standbysOf, stepsOf, wordsOf } from "./seen.ts";
 
-describeWith(["openbao", "openssl"], "sealed-node on a real cluster with auto-unseal", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster with auto-unseal", (product) => {
   it("with the key service stopped: the node does not even start, nobody takes it for lost, and it is seen when both are back", async () => {
-    await using kms = await startKms();
+    await using kms = await startKms(product);
     await using world = await startAutoUnsealed(kms);
     const { cluster } = world;
     const [node] = await standbysOf(cluster);
@@ -50,11 +51,10 @@ describeWith(["openbao", "openssl"], "sealed-node on a real cluster with auto-un
   }, 240_000);
 
   it("sealed by a call while the key service works: it is restarted, alone, and followed until it has caught up", async () => {
-    await using kms = await startKms();
+    await using kms = await startKms(product);
     await using world = await startAutoUnsealed(kms);
-    const [node, other] = await standbysOf(world.cluster);
+    const [node, other] = await sealOne(world.cluster);
     const untouched = other.pid;
-    await node.seal();
 
     const carried = await carryOut(
       world,
@@ -79,7 +79,7 @@ describeWith(["openbao", "openssl"], "sealed-node on a real cluster with auto-un
     expect(other.pid).toBe(untouched);
     await endDrill(world, carried, {
       name: "sealed-node-by-a-call-auto-unseal",
-      fault: "one standby sealed by a call; the key service works",
+      fault: "one node sealed by a call; the key service works",
       cluster: AUTO_UNSEALED,
       begun: "alert VaultNodeSealed",
       verified: "the node's own sys/seal-status says unsealed, and the other standby has the process that it had",
@@ -87,12 +87,11 @@ describeWith(["openbao", "openssl"], "sealed-node on a real cluster with auto-un
   }, 240_000);
 
   it("refuses the restart of a node that only does not answer, with the arithmetic, when the others are too few", async () => {
-    await using kms = await startKms();
+    await using kms = await startKms(product);
     await using world = await startAutoUnsealed(kms);
     const { cluster } = world;
-    const [sealed, hanging] = await standbysOf(cluster);
+    const [sealed, hanging] = await sealOne(cluster);
     const process = hanging.pid;
-    await sealed.seal();
     hanging.suspend();
 
     const carried = await carryOut(
@@ -114,10 +113,18 @@ describeWith(["openbao", "openssl"], "sealed-node on a real cluster with auto-un
     expect(await isSealed(world, hanging)).toBe(false);
     await endDrill(world, carried, {
       name: "sealed-node-restart-refused",
-      fault: "one standby sealed by a call, the other hangs (SIGSTOP)",
+      fault: "one node sealed by a call, and a standby hangs (SIGSTOP)",
       cluster: AUTO_UNSEALED,
       begun: "command",
       verified: "the hanging node goes on in the process that it had, is unsealed, and a leader is elected",
     });
   }, 240_000);
 });
+
+/** Seals a node by a call, which on Vault only the leader takes. Gives it, and the standby that is left. */
+async function sealOne(cluster: OpenBaoCluster): Promise<readonly [OpenBaoNode, OpenBaoNode]> {
+  const sealed = cluster.product === "vault" ? await cluster.activeNode() : (await standbysOf(cluster))[0];
+  await sealed.seal();
+  const [first, second] = await standbysOf(cluster);
+  return [sealed, first === sealed ? second : first];
+}

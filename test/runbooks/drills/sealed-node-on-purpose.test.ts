@@ -1,14 +1,14 @@
 import { expect, it } from "@jest/globals";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, carryOut, doneBy, skippedBy } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
-import { sealedByTwo } from "./sealed-by-two.ts";
+import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 import { stepsOf, wordsOf } from "./seen.ts";
 
-describeWith(["openbao", "openssl"], "sealed-node on a real cluster during an emergency", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster during an emergency", (product) => {
   it("sealed on purpose: it stops at once and names who did it, while the emergency is open and after it ended", async () => {
-    await using world = await startDrill({ nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } });
+    await using world = await startDrill({ product, nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } });
     const { cluster } = world;
     const labels = { vault_node: "vault-1" };
     const stopped: string[] = [];
@@ -23,6 +23,7 @@ describeWith(["openbao", "openssl"], "sealed-node on a real cluster during an em
         healing: doneBy("erin"),
         silent: doneBy("erin"),
         seal_all: sealedByTwo,
+        stop_open: closedByHand,
         "rounds[0].guard": async (moment) => {
           const { ended } = await carryOut(world, { alert: "VaultNodeSealed", labels }, {});
           stopped.push(wordsOf(ended));

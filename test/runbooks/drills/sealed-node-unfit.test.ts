@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "@jest/globals";
 import type { OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { carryOut } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
@@ -19,9 +19,9 @@ async function forgetPeers({ directory }: OpenBaoNode): Promise<void> {
   await writeFile(file, text.replaceAll(/ {2}retry_join \{[^}]*\}\n/gu, ""));
 }
 
-describeWith(["openbao", "openssl"], "sealed-node on a real node that must not be unsealed", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that must not be unsealed", (product) => {
   it("without its data: it says that the volume is wrong, and initialises nothing", async () => {
-    await using world = await startDrill(SHAMIR);
+    await using world = await startDrill({ product, ...SHAMIR });
     const { cluster } = world;
     const [node] = await standbysOf(cluster);
     await node.kill();
@@ -48,7 +48,7 @@ describeWith(["openbao", "openssl"], "sealed-node on a real node that must not b
   }, 120_000);
 
   it("removed from raft and started again: OpenBao calls it sealed, raft does not list it, and nobody is asked for a share", async () => {
-    await using world = await startDrill(SHAMIR);
+    await using world = await startDrill({ product, ...SHAMIR });
     const { cluster } = world;
     const [node] = await standbysOf(cluster);
     const leader = await cluster.activeNode();
@@ -75,7 +75,7 @@ describeWith(["openbao", "openssl"], "sealed-node on a real node that must not b
   }, 120_000);
 
   it("that hangs or does not run: nobody says that it is sealed, and nobody calls it lost", async () => {
-    await using world = await startDrill(SHAMIR);
+    await using world = await startDrill({ product, ...SHAMIR });
     const { cluster } = world;
     const [hanging, killed] = await standbysOf(cluster);
     hanging.suspend();

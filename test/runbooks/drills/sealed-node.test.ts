@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import type { LoadedRun } from "../../../src/runner/ports.ts";
 import type { OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { carryOut, mended, playOut, seeRun, type Scene } from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
 import { begin } from "../../support/slack-hands.ts";
@@ -36,9 +36,9 @@ const somebodyStartsOver: Scene = async ({ world, loaded }) => {
   await node.unseal();
 };
 
-describeWith(["openbao", "openssl"], "sealed-node on a real cluster with a Shamir seal", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster with a Shamir seal", (product) => {
   it("with one of three sealed: the holders enter their shares at the node, it is followed until it has caught up, and a second seal right after is a new run", async () => {
-    await using world = await startDrill(SHAMIR);
+    await using world = await startDrill({ product, ...SHAMIR });
     const { cluster, app } = world;
     const [sealed] = await standbysOf(cluster);
     const labels = { vault_node: sealed.name };
@@ -81,7 +81,7 @@ describeWith(["openbao", "openssl"], "sealed-node on a real cluster with a Shami
   }, 240_000);
 
   it("with all three sealed: node by node in one run, a reset of the shares is shown, and a leader comes with the second", async () => {
-    await using world = await startDrill(SHAMIR);
+    await using world = await startDrill({ product, ...SHAMIR });
     const { cluster } = world;
     const [first, second] = await standbysOf(cluster);
     for (const node of [first, second, await cluster.activeNode()]) await node.seal();

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { expect, it, jest } from "@jest/globals";
 import { systemClock } from "../../../src/app/system.ts";
 import { requireBinary } from "../../support/binaries.ts";
-import { describeWith } from "../../support/real.ts";
+import { describeOnBoth } from "../../support/real.ts";
 import { confirmWork } from "../../support/slack-hands.ts";
 import { carryOut, doneBy } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
@@ -15,9 +15,9 @@ jest.setTimeout(240_000);
 
 const TWO_DAYS_AGO = -2 * 86_400;
 
-describeWith(["openbao", "openssl"], "stale-backup on a real cluster", () => {
+describeOnBoth(["vault", "openbao", "openssl"], "stale-backup on a real cluster", (product) => {
   it("with a job that has not run for two days: a human makes a backup with the server's own program, and its archive is whole", async () => {
-    await using world = await startDrill({ nodes: 3 });
+    await using world = await startDrill({ product, nodes: 3 });
     const { cluster, directory } = world;
     const backups = join(directory, "backups");
     const old = join(backups, "old.snap");
@@ -33,9 +33,9 @@ describeWith(["openbao", "openssl"], "stale-backup on a real cluster", () => {
         again: async ({ world: here, loaded }) => {
           const { address } = await cluster.activeNode();
           await promisify(execFile)(
-            requireBinary("openbao"),
+            requireBinary(product),
             ["operator", "raft", "snapshot", "save", `-address=${address}`, join(backups, "new.snap")],
-            { env: { BAO_TOKEN: cluster.rootToken, BAO_CACERT: cluster.caFile } },
+            { env: { VAULT_TOKEN: cluster.rootToken, HOME: directory, VAULT_CACERT: cluster.caFile } },
           );
           await confirmWork(here, loaded, "alice");
         },

@@ -1,4 +1,4 @@
-import type { OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoNode, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { oneLine, textsOf } from "../../../src/cli/rehearsal/facts.ts";
 import type { CarriedOut, Moment, Scene, Script } from "./carry-out.ts";
@@ -7,8 +7,7 @@ import type { PersonName } from "../../support/slack-people.ts";
 import type { DrillWorld } from "./drill-world.ts";
 
 /** The two versions of the drills. */
-export const OLD = "2.6.2";
-export const NEW = "2.7.2";
+export const VERSIONS = { vault: { OLD: "1.20.4", NEW: "1.21.4" }, openbao: { OLD: "2.6.2", NEW: "2.7.2" } } as const;
 
 /** What people say and confirm before the first node is touched. */
 export function preparedBy(person: PersonName): Script {
@@ -37,13 +36,13 @@ export function upgraded(noted: string[]): Scene {
   return async (moment) => {
     const node = turnOf(moment);
     await node.kill("SIGTERM");
-    await startedNew(node, noted);
+    await startedNew(moment.world.cluster.product, node, noted);
   };
 }
 
 /** Starts a stopped node with the new program. */
-export async function startedNew(node: OpenBaoNode, noted: string[]): Promise<void> {
-  node.useBinary(requireBinary("openbao"));
+export async function startedNew(product: ServerProduct, node: OpenBaoNode, noted: string[]): Promise<void> {
+  node.useBinary(requireBinary(product));
   await node.start();
   noted.push(node.name);
 }
