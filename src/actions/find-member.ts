@@ -25,7 +25,11 @@ export function findMember<M extends ListedMember>(
   return member;
 }
 
-function cannotMatch(cluster: string, node: VaultNode, servers: readonly ListedMember[]): FailureError {
+function cannotMatch(
+  cluster: string,
+  node: Pick<VaultNode, "name" | "raftNodeId">,
+  servers: readonly ListedMember[],
+): FailureError {
   const known = servers.map(({ nodeId, address }) => `"${nodeId}" at ${address}`).join(", ");
   return new FailureError({
     reason: "refused",
@@ -49,5 +53,10 @@ export function findMemberNamed<M extends ListedMember>(
   const node = cluster.nodes.find((each) => each.name === name);
   if (node !== undefined) return findMember(context, listing, node);
   for (const each of cluster.nodes) findMember(context, listing, each);
-  return matchRaftMembers(cluster.nodes, listing.servers).strangers.find(({ nodeId }) => nodeId === name);
+  const { strangers } = matchRaftMembers(cluster.nodes, listing.servers);
+  const member = strangers.find(({ nodeId }) => nodeId === name);
+  // A node that discovery has lost since may still be listed, under an id that is not its name.
+  if (member === undefined && strangers.length > 0 && cluster.discovery !== undefined)
+    throw cannotMatch(cluster.name, { name, raftNodeId: name }, listing.servers);
+  return member;
 }

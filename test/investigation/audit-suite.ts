@@ -208,7 +208,7 @@ export function leakedTokenSuite(product: ServerProduct): void {
     const facts = await revoke.preconditions();
     expect(broken(facts)).toEqual([]);
     expect(textOf(facts, "living")).toBe("2 of 2 live now");
-    await world.whileLying({ method: "PUT", path: /revoke-accessor/u, answer: "204" }, async () => {
+    await world.whileLying({ method: "PUT", path: /(?:renew|revoke)-accessor/u, answer: "204" }, async () => {
       expect(await revoke.perform()).toEqual({ listed: 2, answered: 2, failed: 0 });
     });
     expect(await revoke.probe()).toMatchObject({ verdict: "not-done" });

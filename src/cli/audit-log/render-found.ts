@@ -28,7 +28,7 @@ export function foundText(found: Found): readonly string[] {
 export function foundJson(found: Found): unknown {
   return {
     ...found,
-    actors: found.actors.map(({ first, last, issued, ...actor }) => ({
+    actors: found.actors.map(({ first, last, issued, madeBy: _, ...actor }) => ({
       ...actor,
       accessor: shownAccessor(actor.accessor, Infinity),
       first: iso(first),

@@ -103,7 +103,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
     expect(broken(facts)).toEqual([]);
     expect(textOf(facts, "token")).toContain('"token-ci"');
     expect(JSON.stringify(facts)).not.toContain(accessor);
-    await catchesTheLie(revoke, "PUT", /revoke-accessor/u);
+    await catchesTheLie(revoke, "PUT", /(?:renew|revoke)-accessor/u);
     expect(await revoke.perform()).toEqual({ display_name: "token-ci", path: "auth/token/create" });
     expect(await revoke.probe()).toMatchObject({ verdict: "done" });
     const asked = await server.call(await server.activeNode(), "GET", "auth/token/lookup-self", undefined, token);

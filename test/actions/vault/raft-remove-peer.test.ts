@@ -308,3 +308,14 @@ function madeUpIds(fake: FakeCluster): FakeCluster {
   for (const { name } of fake.cluster.nodes) fake.node(name).configuredId = name;
   return fake;
 }
+
+describe("probing for a node that discovery does not find any more", () => {
+  it("does not take it for removed while raft lists a member that may be it", async () => {
+    const context = contextOf(createFakeCluster(["active", "standby", "unreachable"]));
+    const cluster = { ...context.cluster, nodes: context.cluster.nodes.slice(0, 2), discovery: {} as never };
+
+    expect(await raftRemovePeer.probe({ ...context, cluster }, { node: "vault-2" }, { at: 0 })).toMatchObject({
+      verdict: "unknown",
+    });
+  });
+});
