@@ -4,6 +4,7 @@ import path from "node:path";
 import { expect, it } from "@jest/globals";
 import { requireBinary } from "../support/binaries.ts";
 import { describeWith } from "../support/real.ts";
+import { THOROUGH } from "../support/suites.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { ALERTS, SUBJECTS } from "./read-alerts.ts";
 
@@ -285,19 +286,21 @@ describeWith(["promtool"], "the alert rules", () => {
     expect([code, said]).toEqual([0, expect.stringContaining("SUCCESS")]);
   });
 
-  it.each(MISTAKES)("of $subject have a case against $name", async ({ subject, from, to }) => {
-    await using directory = await temporaryDirectory();
-    const rules = await readFile(`${ALERTS}${subject}.rules.yaml`, "utf8");
-    expect(rules).toContain(from);
-    await writeFile(path.join(directory.path, `${subject}.rules.yaml`), rules.replaceAll(from, to));
-    await cp(`${ALERTS}${subject}.test.yaml`, path.join(directory.path, `${subject}.test.yaml`));
+  // A test of the cases above, with one run of promtool for each mistake.
+  if (THOROUGH)
+    it.each(MISTAKES)("of $subject have a case against $name", async ({ subject, from, to }) => {
+      await using directory = await temporaryDirectory();
+      const rules = await readFile(`${ALERTS}${subject}.rules.yaml`, "utf8");
+      expect(rules).toContain(from);
+      await writeFile(path.join(directory.path, `${subject}.rules.yaml`), rules.replaceAll(from, to));
+      await cp(`${ALERTS}${subject}.test.yaml`, path.join(directory.path, `${subject}.test.yaml`));
 
-    const check = await run("promtool", "check", "rules", path.join(directory.path, `${subject}.rules.yaml`));
-    const { code, said } = await run("promtool", "test", "rules", path.join(directory.path, `${subject}.test.yaml`));
+      const check = await run("promtool", "check", "rules", path.join(directory.path, `${subject}.rules.yaml`));
+      const { code, said } = await run("promtool", "test", "rules", path.join(directory.path, `${subject}.test.yaml`));
 
-    expect(check).toMatchObject({ code: 0 });
-    expect([code, said]).toEqual([1, expect.stringMatching(/\bexp:|Annotations/u)]);
-  });
+      expect(check).toMatchObject({ code: 0 });
+      expect([code, said]).toEqual([1, expect.stringMatching(/\bexp:|Annotations/u)]);
+    });
 });
 
 describeWith(["amtool"], "alertmanager.example.yaml", () => {

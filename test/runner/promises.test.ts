@@ -314,11 +314,13 @@ function readsWhatWas(truth: RunStore, holder: string): RunStore {
 }
 
 describe("the witness", () => {
-  it.each(FAULTS)("would see it when a store $name", async ({ fault }) => {
-    const result = await fc.check(
-      fc.asyncProperty(life, async (given) => (await firstWrong(given, fault)) === undefined),
-      { numRuns: LIVES_TO_FIND_A_FAULT, endOnFailure: true },
-    );
-    expect(result.failed).toBe(true);
-  });
+  // A test of the test above, which needs thousands of lives for its rarest fault.
+  if (THOROUGH)
+    it.each(FAULTS)("would see it when a store $name", async ({ fault }) => {
+      const result = await fc.check(
+        fc.asyncProperty(life, async (given) => (await firstWrong(given, fault)) === undefined),
+        { numRuns: LIVES_TO_FIND_A_FAULT, endOnFailure: true },
+      );
+      expect(result.failed).toBe(true);
+    });
 });

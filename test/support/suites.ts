@@ -20,6 +20,8 @@ const CONTRACTS = new Set(["vault/openbao.contract.test.ts", "store/postgres/con
 const ONLY_IN_ALL = new Set([
   "acceptance/slack-plays-http.test.ts",
   "acceptance/slack-plays-socket.test.ts",
+  "acceptance/terminal.test.ts",
+  "app/app.test.ts",
   "app/reload.test.ts",
   "cli/subcommands/demo.test.ts",
   "diagnosis/one-story.test.ts",
