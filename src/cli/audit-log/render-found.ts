@@ -28,9 +28,11 @@ export function foundText(found: Found): readonly string[] {
 export function foundJson(found: Found): unknown {
   return {
     ...found,
-    actors: found.actors.map(({ first, last, issued, madeBy: _, ...actor }) => ({
+    actors: found.actors.map(({ first, last, issued, ...actor }) => ({
       ...actor,
       accessor: shownAccessor(actor.accessor, Infinity),
+      // It may be an accessor in plain text.
+      madeBy: undefined,
       first: iso(first),
       last: iso(last),
       issued: issued === undefined ? null : { ...issued, at: iso(issued.at) },
