@@ -34,6 +34,8 @@ const SUSPECT = { id: 1, accessor: "nobody-has-it", displayName: "token-ci", req
 
 /** Lines for what this server is not (Vault, Enterprise, unsealed by a KMS) and has not (leases to revoke, audit devices to disable): test/actions has them. */
 const ELSEWHERE = [
+  // A revocation does without, more slowly: the drill with thousands of children needs it.
+  "auth/token/renew-accessor",
   "sys/config/state/sanitized",
   // The diagnosis alone asks for it, and does without.
   "sys/ha-status",

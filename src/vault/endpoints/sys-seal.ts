@@ -5,6 +5,8 @@ import type { CallOptions, VaultTransport } from "../transport.ts";
 /** A seal takes a second on a busy node, which writes out what it holds first. */
 const SEAL_MS = 20_000;
 const ATTEMPTS = 15;
+/** Fewer for a 403, which mostly means what it says. */
+const DENIALS = 3;
 const PAUSE_MS = 200;
 
 /**
@@ -13,9 +15,10 @@ const PAUSE_MS = 200;
  *
  * OpenBao answers 500 and does nothing while a standby has not heard of a token that was made a moment ago ("invalid request", about
  * 100 ms), and while a node is losing its leadership ("internal error", about a second). To seal twice is to seal once, so it is asked
- * again, for 3 s at most.
+ * again, for 3 s at most. Now and then such a new token gets a 403 instead.
  */
 export async function sealNode(transport: VaultTransport, options: CallOptions = {}): Promise<void> {
+  let denials = 0;
   for (let attempt = 1; ; attempt++) {
     try {
       await transport.request({
@@ -27,7 +30,8 @@ export async function sealNode(transport: VaultTransport, options: CallOptions =
       });
       return;
     } catch (error) {
-      const passing = error instanceof FailureError && error.reason === "server-error";
+      if (!(error instanceof FailureError)) throw error;
+      const passing = error.reason === "server-error" || (error.reason === "denied" && ++denials < DENIALS);
       if (!passing || attempt === ATTEMPTS) throw error;
     }
     await delay(PAUSE_MS, undefined, options.signal === undefined ? {} : { signal: options.signal }).catch(() => {});

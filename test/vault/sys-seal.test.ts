@@ -1,0 +1,20 @@
+import { describe, expect, it, jest } from "@jest/globals";
+import { FailureError } from "../../src/lib/failure.ts";
+import { sealNode } from "../../src/vault/endpoints/sys-seal.ts";
+import type { VaultTransport } from "../../src/vault/transport.ts";
+
+const DENIED = new FailureError({ reason: "denied", retryable: false, message: "403" });
+
+describe("a seal that is denied", () => {
+  it("is asked for again, because the node may not have heard of a new token yet", async () => {
+    const request = jest.fn(async () => ({})).mockRejectedValueOnce(DENIED);
+    await sealNode({ request } as unknown as VaultTransport);
+    expect(request).toHaveBeenCalledTimes(2);
+  });
+
+  it("fails at the third denial", async () => {
+    const request = jest.fn(async () => ({})).mockRejectedValue(DENIED);
+    await expect(sealNode({ request } as unknown as VaultTransport)).rejects.toBe(DENIED);
+    expect(request).toHaveBeenCalledTimes(3);
+  });
+});
