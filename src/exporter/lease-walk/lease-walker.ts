@@ -14,7 +14,7 @@ import type { TimedLock } from "../../lib/timed-lock.ts";
 /** Before the first walk, and after one that could not begin: nobody leads, or the last one is not long ago. In milliseconds. */
 const PAUSE_MS = 60_000;
 
-/** A walk that a fail-over cut off is tried again soon. One that timed out is not: its leader may be overloaded. */
+/** A walk that a fail-over cut off is tried again soon, but only once: the walk itself may be what ends the leaders. */
 const LEADER_GONE: readonly FailureReason[] = ["unreachable", "sealed", "standby", "no-leader"];
 
 /** What the last walk was. */
@@ -59,6 +59,7 @@ export function createLeaseWalker(options: WalkerOptions): LeaseWalker {
   const stopped = new AbortController();
   const pauseMs = Math.min(PAUSE_MS, settings.interval);
   const noLock = createLockWarning(logger, cluster.name);
+  const shouldRetry = createRetryRule();
   let view = NOTHING_KNOWN;
   let running: Promise<void> | undefined;
 
@@ -86,8 +87,7 @@ export function createLeaseWalker(options: WalkerOptions): LeaseWalker {
     const time = { at: clock.now(), ttlMs: settings.interval };
     const turn = await options.lock.acquire(`lease-walk/${cluster.name}/turn`, time);
     if (turn === undefined) return false;
-    const { requests, shortfall } = await walkOnce(signal);
-    const isRetried = requests === 0 || (typeof shortfall === "object" && LEADER_GONE.includes(shortfall.reason));
+    const isRetried = shouldRetry(await walkOnce(signal));
     if (isRetried) await options.lock.release(turn);
     return !isRetried;
   };
@@ -114,6 +114,16 @@ export function createLeaseWalker(options: WalkerOptions): LeaseWalker {
       stopped.abort();
       await running;
     },
+  };
+}
+
+function createRetryRule(): (walk: Walk) => boolean {
+  let cutOffs = 0;
+  return ({ requests, shortfall }) => {
+    // One that could not begin cost nothing.
+    if (requests === 0) return true;
+    cutOffs = typeof shortfall === "object" && LEADER_GONE.includes(shortfall.reason) ? cutOffs + 1 : 0;
+    return cutOffs === 1;
   };
 }
 

@@ -44,17 +44,17 @@ describe("createLeaseWalker", () => {
   });
 
   it.each([
-    { reason: "unreachable", isRetried: true },
-    { reason: "timeout", isRetried: false },
-  ])("walks again within minutes after a list ended as $reason: $isRetried", async ({ reason, isRetried }) => {
+    { reason: "unreachable", walks: 2 },
+    { reason: "timeout", walks: 1 },
+  ])("walks $walks times in ten minutes when every walk ends as $reason", async ({ reason, walks }) => {
     const { time, lock } = world();
     const cluster = clusterWith({}, { "sys/leases/lookup/database/?list=true": reason });
     const walker = walkerOf({ time, lock }, cluster);
     walker.start();
 
-    await time.advance(3 * MINUTE_MS);
+    await time.advance(10 * MINUTE_MS);
 
-    expect(listed(cluster).filter((prefix) => prefix === "database/").length > 1).toBe(isRetried);
+    expect(listed(cluster).filter((prefix) => prefix === "database/")).toHaveLength(walks);
     await walker.stop();
   });
 
