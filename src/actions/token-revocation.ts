@@ -29,7 +29,7 @@ export const TOKEN_REVOCATION = {
 export async function revokeToken(context: ActionContext, active: VaultNode, accessor: string): Promise<void> {
   const expires = await unlessFailed(context, async () => await active.expireAccessor(accessor, nodeRead(context)));
   const revoke = async (): Promise<void> => await active.revokeAccessor(accessor, changeCall(context));
-  // Vault revokes an expired token by itself, so from here on no failure means that nothing was done.
+  // Vault revokes an expired token by itself, so after a failure the probe must decide.
   await (expires === true ? unlessFailed(context, revoke) : revoke());
 }
 
@@ -40,7 +40,7 @@ const APART_MS = 2000;
 const FOLLOWED_MS = { working: 15 * 60_000, refused: 60 * 60_000 };
 
 const STILL_WORKS =
-  "IT STILL WORKS until its last child has ended; with the token itself, `vault token revoke -mode=orphan` (or `bao …`) ends it at once";
+  "IT STILL WORKS until its last child has ended; with the token itself, `vault token revoke -mode=orphan` (or `bao …`) ends it at once, but children may then live on: list and revoke them anew";
 
 /** Tokens that Vault still knows after the attempt, and a sentence that names them. */
 export type TokensLeft = ProbedAttempt & { readonly tokens: readonly FoundToken[]; readonly evidence: string };

@@ -6,7 +6,7 @@ import type { Actor } from "./touch-tally.ts";
 
 /**
  * Finds the living tokens that end with another living token of the search, by their accessors in the log. The log tells who made a token, and
- * only Vault tells that it is no orphan. A token that cannot be looked up counts as one.
+ * only Vault tells that it is no orphan. A token that cannot be looked up counts as an orphan.
  */
 export async function findChildren(
   { node, signal }: Pick<HashOptions, "node" | "signal">,

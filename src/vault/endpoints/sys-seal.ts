@@ -15,7 +15,7 @@ const PAUSE_MS = 200;
  *
  * OpenBao answers 500 and does nothing while a standby has not heard of a token that was made a moment ago ("invalid request", about
  * 100 ms), and while a node is losing its leadership ("internal error", about a second). To seal twice is to seal once, so it is asked
- * again, for 3 s at most. Now and then such a new token gets a 403 instead.
+ * again, for 3 s at most. Such a new token can also get a 403.
  */
 export async function sealNode(transport: VaultTransport, options: CallOptions = {}): Promise<void> {
   let denials = 0;
