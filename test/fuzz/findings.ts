@@ -2,29 +2,6 @@ import assert from "node:assert/strict";
 import { formatFinding, type Finding } from "../../src/lib/finding.ts";
 import { CANARY } from "./mutate.ts";
 
-/** Words of YAML itself. */
-export const YAML_WORDS = [
-  ": ",
-  "- ",
-  "  ",
-  "|",
-  ">-",
-  "&a ",
-  "*a",
-  "<<: ",
-  "!!binary ",
-  "? ",
-  "[",
-  "]",
-  "{",
-  "}",
-  "#",
-  "---\n",
-  "~",
-  "[]",
-  "{}",
-];
-
 /** Each finding points into the file, and neither repeats a secret nor passes on an error of our own code (P12). */
 export function assertHelpful(findings: readonly Finding[], text: string): void {
   const lines = text.split(/\r\n?|\n/u).length;

@@ -5,29 +5,18 @@ import { lintRest, lintRunbook } from "../../../src/runbook/lint.ts";
 import { parseRunbook } from "../../../src/runbook/parse.ts";
 import { declarations } from "../../runbook/declarations.ts";
 import { findingsIn, fixtures, library, readFixture } from "../../runbook/fixtures.ts";
-import { assertHelpful, YAML_WORDS } from "../findings.ts";
+import { assertHelpful } from "../findings.ts";
 import { fuzzerOf } from "../fuzz.ts";
-import { mutateText } from "../mutate.ts";
+import { createYamlMutator } from "../mutate-yaml.ts";
 
 /** The long ones would take most of the time, and have no construct that the short ones lack. */
 const TEXTS = fixtures.map(readFixture).filter(({ length }) => length < 1600);
 const VALID = TEXTS.filter((text) => findingsIn(text).length === 0);
-const WORDS = [
-  ...YAML_WORDS,
-  "${",
-  "${inputs.node}",
-  "steps.",
-  "result",
-  "when: ",
-  "forEach: ",
-  "include: ",
-  "do: ",
-  "5m",
-];
+const WORDS = ["${", "${inputs.node}", "steps.", "result", "when: ", "forEach: ", "include: ", "do: ", "5m"];
 
 /** What the linter accepts can be compiled; what it refuses has findings that help. */
 export const runbook = fuzzerOf({
-  make: (dice) => mutateText(dice, dice.pick(dice.chance(0.3) ? VALID : TEXTS), WORDS),
+  make: createYamlMutator({ valid: VALID, all: TEXTS, words: WORDS }),
   read: (text) => {
     const parsing = parseRunbook("fuzz.yaml", text);
     const findings = parsing.ok
