@@ -52,7 +52,7 @@ async function readRaw(source: SecretSource, { env, readers = { readText } }: Se
       throw unreadable(source, error);
     });
   }
-  const value = env[source.env];
+  const value = Object.hasOwn(env, source.env) ? env[source.env] : undefined;
   if (value === undefined) throw failure(source, "not-found", "the variable is not set; set it or name another");
   return value;
 }

@@ -60,6 +60,7 @@ describe("readSecret", () => {
     { name: "an empty file", source: { file: "/empty" }, reason: "invalid-answer", retryable: true },
     { name: "a file of several lines", source: { file: "/lines" }, reason: "invalid-answer", retryable: true },
     { name: "a variable that is not set", source: { env: "NOT_SET" }, reason: "not-found", retryable: false },
+    { name: "a variable named like a method", source: { env: "toString" }, reason: "not-found", retryable: false },
   ])("refuses $name, and says what to do", async ({ source, reason, retryable }) => {
     const disk = fakeDisk({ "/empty": "\n", "/lines": "s3cret\ns3cret\n" });
     const codes: Readonly<Record<string, string>> = { "/denied": "EACCES", "/folder": "EISDIR" };
