@@ -8,7 +8,6 @@ import type { VaultCluster } from "../vault/cluster.ts";
 import type { Endpoint } from "../vault/endpoint.ts";
 import type { VaultNode } from "../vault/node.ts";
 import type { CollectContext } from "./collector.ts";
-import type { PassthroughMemory } from "./native/passthrough-memory.ts";
 import { nativeSamples, samplesWithin } from "./native/samples.ts";
 
 /** What several collectors want of one cluster. Each read is made once per scrape, when the first of them asks. */
@@ -18,20 +17,16 @@ type ReadOptions = Deadline & {
   readonly clock: Clock;
   /** Names of Vault's own metrics, without the prefix, that `native` returns. */
   readonly native: readonly string[];
-  readonly memory?: PassthroughMemory | undefined;
 };
 
 /** Creates the reads of one scrape, or of any other look at a cluster. No node is called yet. */
-export function createReads(cluster: VaultCluster, { native: names, memory, ...limits }: ReadOptions): ClusterReads {
+export function createReads(cluster: VaultCluster, { native: names, ...limits }: ReadOptions): ClusterReads {
   const options = { ...limits, cluster, ...createSharedReads(limits) };
   const everyProbe = once(async () => await probeNodes(options));
   const probes = once(async () => maskForeignNodes(cluster, await everyProbe()));
   const found = once(async () => await activeNode({ ...options, probes }));
   const active = once(async () => shareReads(await found()));
-  const native = once(async () => {
-    const node = await found();
-    return await nativeSamples(node, names, { ...limits, cache: memory?.cacheOf(node) });
-  });
+  const native = once(async () => await nativeSamples(await found(), names, limits));
   const slowNative: Reads["slowNative"] = async (call) => await samplesWithin(await found(), names, call);
   return { ...limits, cluster, everyProbe, probes, active, native, slowNative };
 }

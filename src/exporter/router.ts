@@ -8,7 +8,7 @@ import { silentLogger, type Logger } from "../lib/logger.ts";
 import { debugText } from "./debug-page.ts";
 import { chooseFormat, CONTENT_TYPES, expose, PAGE_END, type PageFormat } from "./expose.ts";
 import { DEFAULT_MODULE, type ExporterSetup, type ScrapeTimeouts } from "./modules.ts";
-import { createPassthroughMemory } from "./native/passthrough-memory.ts";
+import { createRulesCache } from "./native/rules-cache.ts";
 import type { CallRecorder, ProbeHistory } from "./probe-history.ts";
 import { readProbeRequest, type ProbeRequest } from "./probe-request.ts";
 import { createFailureLog, createLastSuccess, scrape, type ScrapeDeadline, type ScrapeState } from "./scrape.ts";
@@ -57,7 +57,7 @@ export function createMetricsRouter(options: MetricsRouterOptions): Router {
     logger,
     deadline,
     lastSuccess: createLastSuccess(options.clock),
-    memory: createPassthroughMemory(),
+    rules: createRulesCache(),
     logFailures: createFailureLog(logger),
     limiter: createLimiter(),
   };

@@ -8,7 +8,7 @@ import { createReads, type ClusterReads } from "./cluster-reads.ts";
 import type { Collector, Family, Outcome } from "./collector.ts";
 import type { PassthroughConfig } from "./native/family-rules.ts";
 import { createPassthrough, passthroughFamilies } from "./native/passthrough.ts";
-import { createPassthroughMemory, type PassthroughMemory } from "./native/passthrough-memory.ts";
+import { createRulesCache, type RulesCache } from "./native/rules-cache.ts";
 import type { CallRecorder, ProbeHistory, ProbeRecord } from "./probe-history.ts";
 import type { ProbeRequest } from "./probe-request.ts";
 import { nodeFamilies, scrapeFamilies } from "./scrape-families.ts";
@@ -20,7 +20,7 @@ export type ScrapeState = {
   readonly recorder: CallRecorder;
   readonly history: ProbeHistory;
   readonly lastSuccess: LastSuccess;
-  readonly memory: PassthroughMemory;
+  readonly rules: RulesCache;
   readonly logFailures: (outcomes: readonly Outcome[]) => void;
   /** Is told what each scrape of whole clusters found. */
   readonly observe: (outcomes: readonly Outcome[]) => void;
@@ -41,10 +41,10 @@ export function scrape(
   deadline: ScrapeDeadline,
   state: ScrapeState,
 ): Scrape {
-  const { clock, recorder, history, lastSuccess, memory, logFailures, observe } = state;
+  const { clock, recorder, history, lastSuccess, rules, logFailures, observe } = state;
   const { collectors, passthrough } = module;
   const { signal, timeoutMs, disconnected } = deadline;
-  const options = { clusters: target.clusters, collectors, passthrough, clock, memory, signal, timeoutMs };
+  const options = { clusters: target.clusters, collectors, passthrough, clock, rules, signal, timeoutMs };
   const { reads, ...nativePage } = prepareReads(options);
   const startedAt = clock.now();
   const recording = recorder.record(async () => await collect(options, reads));
@@ -72,7 +72,7 @@ export type CollectOptions = Deadline & {
   readonly clusters: readonly VaultCluster[];
   readonly collectors: readonly Collector[];
   readonly clock: Clock;
-  readonly memory?: PassthroughMemory;
+  readonly rules?: RulesCache;
 };
 
 type NativePage = {
@@ -89,16 +89,24 @@ type NativePage = {
 export function prepareReads(
   options: CollectOptions & { readonly passthrough?: PassthroughConfig | undefined },
 ): NativePage & { readonly reads: readonly ClusterReads[] } {
-  const { passthrough: config, collectors, clock, signal, timeoutMs, memory = createPassthroughMemory() } = options;
+  const { passthrough: config, collectors, clock, signal, timeoutMs, rules = createRulesCache() } = options;
   const wanted = collectors.flatMap(({ native = [] }) => native);
-  const shared = { clock, signal, timeoutMs, memory };
+  const shared = { clock, signal, timeoutMs };
   const clusters = options.clusters.map((cluster) => createReads(cluster, { ...shared, native: wanted }));
   if (config === undefined || config.mode === "off")
     return { reads: clusters, native: undefined, nativeFamilies: () => [] };
   const reserved = collectors
     .flatMap(({ families }) => families.map(({ name }) => name))
     .filter((name) => !name.startsWith("sealwatch_"));
-  const passthrough = createPassthrough({ ...shared, startedAt: clock.now(), clusters, config, wanted, reserved });
+  const passthrough = createPassthrough({
+    ...shared,
+    rules,
+    startedAt: clock.now(),
+    clusters,
+    config,
+    wanted,
+    reserved,
+  });
   return {
     reads: clusters.map((reads) => ({ ...reads, native: () => passthrough.native(reads.cluster.name) })),
     native: passthrough.page,

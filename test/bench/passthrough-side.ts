@@ -1,10 +1,9 @@
 /*
  * One side of test/bench/passthrough.ts: `node passthrough-side.ts SIDE BYTES` merges five pages of so many bytes each as scrape after scrape does
- * (`merge`), as a first scrape does (`first`), or only looks at every byte of them once (`look`, what this machine can do now), and prints the
+ * (`merge`), or only looks at every byte of them once (`look`, what this machine can do now), and prints the
  * throughputs and the most memory that it needed.
  */
 import { createFamilyFilter, createFamilyRules } from "../../src/exporter/native/family-rules.ts";
-import { LineCache } from "../../src/exporter/native/line-cache.ts";
 import { mergePages } from "../../src/exporter/native/merge-pages.ts";
 import { NodePage } from "../../src/exporter/native/node-page.ts";
 import { changingPages } from "./native-pages.ts";
@@ -19,7 +18,6 @@ const [, , side = "merge", size = "1000000"] = process.argv;
 const pages = changingPages(Number(size));
 const total = pages.reduce((sum, [page]) => sum + (page?.length ?? 0), 0);
 const rules = createFamilyRules({ isShown: createFamilyFilter({ include: [], exclude: [] }), reserved: new Set() });
-const caches = pages.map(() => new LineCache());
 let scrapes = 0;
 
 async function* inPieces(page: Buffer): AsyncGenerator<Buffer> {
@@ -37,7 +35,6 @@ async function merge(): Promise<number> {
         body: inPieces(page),
         active: index === 1,
         unsealed: true,
-        cache: side === "merge" ? caches[index] : undefined,
       }),
   );
   let bytes = 0;

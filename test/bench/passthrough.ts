@@ -12,7 +12,7 @@ type Side = { readonly rounds: readonly number[]; readonly rssMb: number; readon
 const MEGABYTE = 1_000_000;
 const TARGET = { atLeast: 200, of: "ours" } as const;
 
-async function measure(side: "look" | "merge" | "first", bytes: number): Promise<Side> {
+async function measure(side: "look" | "merge", bytes: number): Promise<Side> {
   const file = fileURLToPath(new URL("passthrough-side.ts", import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [file, side, String(bytes)]);
   return JSON.parse(stdout) as Side;
@@ -24,9 +24,6 @@ for (const bytes of [50_000, MEGABYTE]) {
   const sides = { unit: "MB/s", ours: median(merge.rounds), floor: median(look.rounds) };
   tell({ what: `merging 5 pages of ${bytes / 1000} kB; floor: look at each byte`, ...sides, target: TARGET });
 }
-const [look, first] = [await measure("look", MEGABYTE), await measure("first", MEGABYTE)];
-const sides = { unit: "MB/s", ours: median(first.rounds), floor: median(look.rounds) };
-tell({ what: "merging them for the first time", ...sides });
 const large = await measure("merge", 10 * MEGABYTE);
 process.stdout.write(
   `5 pages of 10 MB, which the bench itself holds: ${large.growthMb.toFixed(0)} MB more while merging\n`,

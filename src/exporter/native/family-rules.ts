@@ -73,7 +73,8 @@ export function createFamilyRules({
       isWanted: isWanted(name),
     };
     if (known.size >= MAX_CACHED) known.clear();
-    known.set(name, rules);
+    // A copy, because V8 keeps the whole chunk of a page alive for as long as a slice of it lives.
+    known.set(Buffer.from(name, "latin1").toString("latin1"), rules);
     return rules;
   };
 }

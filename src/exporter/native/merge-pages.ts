@@ -18,30 +18,36 @@ export async function* mergePages(
   let text = "";
   // In parallel, so that the delays of slow nodes do not add up.
   await Promise.all(pages.map(async (page) => await page.fill()));
-  for (let name = firstName(pages); name !== undefined; name = firstName(pages)) {
+  for (let next = nextFamily(pages); next !== undefined; next = nextFamily(pages)) {
+    const { name } = next;
     const rules = rulesFor(name);
     const nextLines = familyWriter(taken.has(name) ? { ...rules, whyNot: "name-conflict" } : rules, taken);
-    for (let page = pageAt(pages, name); page?.family !== undefined; page = pageAt(pages, name)) {
-      text += nextLines(page, page.family);
+    for (let page = next.pages.shift(); page?.family !== undefined;) {
+      const { family } = page;
+      text += nextLines(page, family);
       if (text.length >= CHUNK_BYTES) {
         yield Buffer.from(text, "latin1");
         text = "";
       }
       if (page.isEmpty) await page.fill();
+      if (page.family !== family) page = next.pages.shift();
     }
   }
   if (text !== "") yield Buffer.from(text, "latin1");
 }
 
-function firstName(pages: readonly NodePage[]): string | undefined {
-  let first: string | undefined;
-  for (const { family } of pages)
-    if (family !== undefined && (first === undefined || family.name < first)) first = family.name;
-  return first;
-}
+type NextFamily = { readonly name: string; readonly pages: NodePage[] };
 
-function pageAt(pages: readonly NodePage[], name: string): NodePage | undefined {
-  return pages.find(({ family }) => family?.name === name);
+/** The name that sorts first of those at which the pages stand, and the pages that stand there. */
+function nextFamily(pages: readonly NodePage[]): NextFamily | undefined {
+  let first: NextFamily | undefined;
+  for (const page of pages) {
+    const name = page.family?.name;
+    if (name === undefined) continue;
+    if (name === first?.name) first.pages.push(page);
+    else if (first === undefined || name < first.name) first = { name, pages: [page] };
+  }
+  return first;
 }
 
 /** Writes the blocks of one family, with its header before the first line. A family without lines gets no header. */

@@ -1,9 +1,10 @@
 import { toFailure, type Failure } from "../../lib/failure.ts";
 import { escapeValue } from "../expose.ts";
 import { DROP_REASONS, type DropReason, type FamilyRules } from "./family-rules.ts";
-import { LineCache, type PageSample } from "./line-cache.ts";
 import { readBlocks, type Block } from "./page-reader.ts";
+import type { PageSample } from "./parse-lines.ts";
 import type { NativeCapture } from "./samples.ts";
+import { SeenSeries } from "./seen-series.ts";
 import type { PageFamily } from "./text-format.ts";
 
 export type NodePageOptions = {
@@ -15,7 +16,6 @@ export type NodePageOptions = {
   readonly unsealed: boolean;
   /** Also sees the samples that are not shown. */
   readonly capture?: NativeCapture | undefined;
-  readonly cache?: LineCache | undefined;
 };
 
 /** How many samples of a node's page are on ours, and how many were dropped. Together they are all that it had. */
@@ -26,8 +26,8 @@ export function createTally(): Tally {
   return { samples: 0, dropped: Object.fromEntries(none) as Tally["dropped"] };
 }
 
-/** Limits the series of one family that are kept to find duplicates. At the limit they are forgotten. */
-const MAX_SHOWN_BYTES = 2 * 1024 * 1024;
+/** Written before the first unseal, when the node did not know its cluster's name; never updated. */
+const FROM_BOOT = /(?:^|,)cluster=""/u;
 
 /** A node's page in one scrape: reads it block by block, and decides what becomes of each sample. */
 export class NodePage {
@@ -43,18 +43,15 @@ export class NodePage {
   readonly #chunks: AsyncGenerator<Block[]>;
   /** Those of the current chunk, in reverse order. */
   #blocks: Block[] = [];
-  #shown: { readonly family?: PageFamily; readonly series: Set<string>; bytes: number } = {
-    series: new Set(),
-    bytes: 0,
-  };
+  #shown: { readonly family?: PageFamily; readonly series: SeenSeries } = { series: new SeenSeries() };
 
   constructor(options: NodePageOptions) {
-    const { cluster, node, body, cache = new LineCache() } = options;
+    const { cluster, node, body } = options;
     const labels = `{vault_cluster="${escapeValue(cluster)}",vault_node="${escapeValue(node)}"`;
     this.active = options.active;
     this.#options = options;
     this.#ownLabels = Buffer.from(labels).toString("latin1");
-    this.#chunks = readBlocks(body, cache, (reason) => (this.tally.dropped[reason] += 1));
+    this.#chunks = readBlocks(body, (reason) => (this.tally.dropped[reason] += 1));
   }
 
   /** Whether the current chunk is used up, so that `fill` must be called. */
@@ -97,33 +94,26 @@ export class NodePage {
     const block = this.#blocks.pop();
     if (block === undefined) return "";
     if (rules.isWanted) this.#options.capture?.add(block);
-    if (this.#shown.family !== block.family) this.#shown = { family: block.family, series: new Set(), bytes: 0 };
+    if (this.#shown.family !== block.family) this.#shown = { family: block.family, series: new SeenSeries() };
     let lines = "";
     for (const sample of block.samples) {
       const reason = dropAll ?? this.#whyDropped(sample, rules);
       if (reason === undefined) {
-        const { series, value } = sample;
-        lines += rules.prefix + series.name + this.#ownLabels + series.labels + value + "\n";
+        const { name, labels, value } = sample;
+        lines += `${rules.prefix}${name}${this.#ownLabels}${labels === "" ? "" : ","}${labels}} ${value}\n`;
         this.tally.samples += 1;
       } else this.tally.dropped[reason] += 1;
     }
     return lines;
   }
 
-  #whyDropped({ series, value }: PageSample, { mayUnderflow }: FamilyRules): DropReason | undefined {
+  #whyDropped(sample: PageSample, { mayUnderflow }: FamilyRules): DropReason | undefined {
+    const { labels, value } = sample;
     // In a summary's quantile, NaN means that nothing was measured in the last 10 s. No other value starts with N.
     if (value[0] === "N" || value[0] === "n") return "nan";
-    if (series.isFromBoot && this.#options.unsealed) return "boot";
+    if (this.#options.unsealed && FROM_BOOT.test(labels)) return "boot";
     // A negative difference of indexes is written as about 1.8e19, far above any real index.
     if (mayUnderflow && Number.parseFloat(value) > Number.MAX_SAFE_INTEGER) return "underflow";
-    const shown = this.#shown;
-    if (shown.series.has(series.text)) return "duplicate";
-    if (shown.bytes > MAX_SHOWN_BYTES) {
-      shown.series.clear();
-      shown.bytes = 0;
-    }
-    shown.series.add(series.text);
-    shown.bytes += series.text.length;
-    return undefined;
+    return this.#shown.series.add(sample) ? undefined : "duplicate";
   }
 }

@@ -10,7 +10,7 @@ import { untilAborted } from "../until-aborted.ts";
 import type { DropReason, PassthroughConfig } from "./family-rules.ts";
 import { mergePages } from "./merge-pages.ts";
 import { createTally, NodePage, type Tally } from "./node-page.ts";
-import type { PassthroughMemory } from "./passthrough-memory.ts";
+import type { RulesCache } from "./rules-cache.ts";
 import { createNativeCapture, type NativeCapture } from "./samples.ts";
 
 type PassthroughOptions = Deadline & {
@@ -19,7 +19,7 @@ type PassthroughOptions = Deadline & {
   readonly clock: Clock;
   /** When the scrape began. */
   readonly startedAt: number;
-  readonly memory: PassthroughMemory;
+  readonly rules: RulesCache;
   /** Names, without the prefix, that collectors want from the active nodes' pages. */
   readonly wanted: readonly string[];
   /** Names of our own families that Vault could use too, besides `sealwatch_*`, `process_*` and `nodejs_*`. */
@@ -75,7 +75,7 @@ async function* readPages(
 ): AsyncGenerator<Uint8Array> {
   const left = new AbortController();
   const signal = AbortSignal.any([options.signal, left.signal]);
-  const { config, reserved = [], wanted, memory } = options;
+  const { config, reserved = [], wanted, rules } = options;
   try {
     const opening = options.clusters.map(async (reads) => {
       const native = natives.get(reads.cluster.name) ?? createNative([]);
@@ -88,7 +88,7 @@ async function* readPages(
     });
     pages.push(...(await Promise.all(opening)).flat());
     const readable = pages.flatMap(({ page }) => page ?? []);
-    yield* mergePages(readable, memory.rules({ config, reserved, wanted }));
+    yield* mergePages(readable, rules({ config, reserved, wanted }));
   } finally {
     left.abort();
     for (const { page } of pages) void page?.close();
@@ -153,7 +153,6 @@ async function askNodes(
           active: who.isActive,
           unsealed: isUnsealed(probe.state),
           capture: who.isActive ? capture : undefined,
-          cache: options.memory.cacheOf(probe.node),
         });
         return { ...who, page };
       } catch (error) {

@@ -5,35 +5,32 @@ import type { CallOptions } from "../../vault/call.ts";
 import { sysMetrics } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { fitsAny, wantedFamilies } from "./family-rules.ts";
-import { LineCache } from "./line-cache.ts";
 import { readBlocks, type Block } from "./page-reader.ts";
 import { parseSample } from "./text-format.ts";
 
 /** The share of the deadline that is still left after waiting for a frozen node. */
 const SHARE = 0.4;
 
-type Cached = { readonly cache?: LineCache | undefined };
-
 /** Reads the samples with these names (without the prefix) from a node's own metrics, one chunk at a time. */
 export async function nativeSamples(
   node: VaultNode,
   names: readonly string[],
-  { cache, ...deadline }: Deadline & Cached,
+  deadline: Deadline,
 ): Promise<readonly NativeSample[]> {
-  return await samplesWithin(node, names, { ...callBudget(deadline, SHARE), cache });
+  return await samplesWithin(node, names, callBudget(deadline, SHARE));
 }
 
 /** Like `nativeSamples`, with a time limit that may be longer than a scrape. */
 export async function samplesWithin(
   node: VaultNode,
   names: readonly string[],
-  { cache = new LineCache(), ...call }: Required<CallOptions> & Cached,
+  call: Required<CallOptions>,
 ): Promise<readonly NativeSample[]> {
   const { body } = await node.stream(sysMetrics, call);
   const capture = createNativeCapture(names);
   const isWanted = wantedFamilies(names);
   try {
-    for await (const blocks of readBlocks(body, cache, () => {}))
+    for await (const blocks of readBlocks(body, () => {}))
       for (const block of blocks.filter(({ family }) => isWanted(family.name))) capture.add(block);
   } catch (error) {
     throw new FailureError(toFailure(error));
@@ -63,9 +60,9 @@ export function createNativeCapture(names: readonly string[]): NativeCapture {
   return {
     samples,
     add: (block) => {
-      for (const { series, value } of block.samples) {
-        const known = knownAs(series.name, block.family.name);
-        const sample = known && parseSample(`${series.text} ${value}`);
+      for (const { name, labels, value } of block.samples) {
+        const known = knownAs(name, block.family.name);
+        const sample = known && parseSample(`${name}{${labels}} ${value}`);
         if (sample !== undefined) samples.push({ ...sample, ...known });
       }
     },

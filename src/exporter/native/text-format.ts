@@ -9,7 +9,7 @@ type FamilyType = "counter" | "gauge" | "summary" | "histogram" | "untyped";
 /** A metric family as a node's page declares it. */
 export type PageFamily = { readonly name: string; readonly type: FamilyType; readonly help?: string | undefined };
 
-/** What one `# HELP` or `# TYPE` line says. */
+/** What a `# HELP` line says, or a `# TYPE` line, or both. */
 export type Declaration = Pick<PageFamily, "name"> & Partial<PageFamily>;
 
 /** A sample's line in two parts: `name{labels}`, not yet checked, and the value with its timestamp if there is one. */
@@ -18,7 +18,7 @@ type SampleLine = { readonly series: string; readonly value: string };
 /** Label values are still escaped. */
 type ParsedSeries = { readonly name: string; readonly labels: ReadonlyMap<string, string> };
 
-const NAME = String.raw`[a-zA-Z_:][\w:]*`;
+export const NAME = String.raw`[a-zA-Z_:][\w:]*`;
 const QUOTED = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"`;
 const SERIES = String.raw`${NAME}(?:[ \t]*\{[^"}]*(?:${QUOTED}[^"}]*)*\})?`;
 /** More than 18 digits may not fit the 64 bits that Prometheus reads. */
@@ -32,7 +32,9 @@ const SAMPLE = new RegExp(
 const LABEL = /([a-zA-Z_]\w*)[ \t]*=[ \t]*"((?:[^"\\\0]|\\[\\"n])*)"[ \t]*(?:,[ \t]*|$)/uy;
 const DECLARATION = new RegExp(String.raw`^#[ \t]*(HELP|TYPE)[ \t]+(${NAME})(?![^\0- ])[ \t]*(.*[^\0- ])?`, "su");
 
-const USUAL_NUMBER = /^(?:-?\d{1,30}(?:\.\d*)?(?:e[+-]\d\d)?|NaN)$/u;
+/** How Go writes nearly every value. Such a number always fits a float, so it need not be converted. */
+export const USUAL_NUMBER = String.raw`-?\d{1,30}(?:\.\d*)?(?:e[+-]\d\d)?|NaN`;
+
 const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/iu;
 const NOT_FINITE = /^(?:[+-]?inf(?:inity)?|nan)$/iu;
 
@@ -46,13 +48,8 @@ export function splitSample(line: string): SampleLine | undefined {
   return { series, value: timestamp === undefined ? value : `${value} ${timestamp}` };
 }
 
-/** How Go writes nearly every value. Such a number always fits a float, so it need not be converted. */
-export function isUsualNumber(text: string): boolean {
-  return USUAL_NUMBER.test(text);
-}
-
 function isNumber(text: string): boolean {
-  return isUsualNumber(text) || (DECIMAL.test(text) ? Number.isFinite(Number(text)) : NOT_FINITE.test(text));
+  return DECIMAL.test(text) ? Number.isFinite(Number(text)) : NOT_FINITE.test(text);
 }
 
 /** Parses the `series` of `splitSample`; undefined if a label is malformed, repeated or named `__name__`. */

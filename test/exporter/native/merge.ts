@@ -3,7 +3,7 @@ import { mergePages } from "../../../src/exporter/native/merge-pages.ts";
 import { NodePage, type NodePageOptions } from "../../../src/exporter/native/node-page.ts";
 
 /** A node's page and what is known of it; the first node is `a`, the second `b` and so on. */
-export type MergedNode = Partial<Pick<NodePageOptions, "active" | "unsealed" | "body" | "cache">> & {
+export type MergedNode = Partial<Pick<NodePageOptions, "active" | "unsealed" | "body">> & {
   readonly page?: string;
 };
 
@@ -28,9 +28,9 @@ export async function merge(
   nodes: readonly MergedNode[],
   { include = [], exclude = [], reserved = [], pieces = 1000 }: Options = {},
 ): Promise<Merged> {
-  const pages = nodes.map(({ page = "", active = false, unsealed = true, cache, ...given }, index) => {
+  const pages = nodes.map(({ page = "", active = false, unsealed = true, ...given }, index) => {
     const body = given.body ?? inPieces(page, pieces);
-    return new NodePage({ cluster: "c", node: String.fromCharCode(97 + index), body, active, unsealed, cache });
+    return new NodePage({ cluster: "c", node: String.fromCharCode(97 + index), body, active, unsealed });
   });
   const rules = createFamilyRules({ isShown: createFamilyFilter({ include, exclude }), reserved: new Set(reserved) });
   const merged: Uint8Array[] = [];

@@ -6,8 +6,7 @@ import { inPieces } from "./merge.ts";
 async function linesOf(text: string, size: number): Promise<{ blocks: readonly string[]; tooLong: number }> {
   let tooLong = 0;
   const blocks: string[] = [];
-  for await (const block of wholeLines(inPieces(text, size), () => (tooLong += 1)))
-    blocks.push(block.map((line) => `${line}\n`).join(""));
+  for await (const block of wholeLines(inPieces(text, size), () => (tooLong += 1))) blocks.push(block);
   return { blocks, tooLong };
 }
 

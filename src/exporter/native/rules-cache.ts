@@ -1,0 +1,27 @@
+import { createFamilyFilter, createFamilyRules, type FamilyRules, type PassthroughConfig } from "./family-rules.ts";
+
+/** The configuration, our own family names, and the names that collectors want. */
+type RulesFor = {
+  readonly config: PassthroughConfig;
+  readonly reserved: readonly string[];
+  readonly wanted: readonly string[];
+};
+
+/** Keeps the rules for families from one scrape to the next. */
+export type RulesCache = (options: RulesFor) => (family: string) => FamilyRules;
+
+/** Limits the cached sets of rules. Each module has one, and a reload may add more. */
+const MAX_RULES = 16;
+
+export function createRulesCache(): RulesCache {
+  const known = new Map<string, (family: string) => FamilyRules>();
+  return (options) => {
+    const key = JSON.stringify(options);
+    const { config, reserved, wanted } = options;
+    const rules =
+      known.get(key) ?? createFamilyRules({ isShown: createFamilyFilter(config), reserved: new Set(reserved), wanted });
+    if (!known.has(key) && known.size >= MAX_RULES) known.clear();
+    known.set(key, rules);
+    return rules;
+  };
+}

@@ -1,0 +1,33 @@
+import type { PageSample } from "./parse-lines.ts";
+
+/** Most families have at most this many series, and comparing so few is faster than hashing them. */
+const FEW = 8;
+
+/** Limits the series of one family that are kept to find duplicates. At the limit they are forgotten. */
+const MAX_BYTES = 2 * 1024 * 1024;
+
+/** The series that one node has shown of one family. */
+export class SeenSeries {
+  readonly #first: PageSample[] = [];
+  #others: Set<string> | undefined;
+  #bytes = 0;
+
+  /** False if the sample's series was added before. */
+  add(sample: PageSample): boolean {
+    const { name, labels } = sample;
+    for (const seen of this.#first) if (seen.labels === labels && seen.name === name) return false;
+    if (this.#first.length < FEW) {
+      this.#first.push(sample);
+      return true;
+    }
+    const series = `${name}{${labels}}`;
+    if (this.#others?.has(series) === true) return false;
+    if (this.#others === undefined || this.#bytes > MAX_BYTES) {
+      this.#others = new Set();
+      this.#bytes = 0;
+    }
+    this.#others.add(series);
+    this.#bytes += series.length;
+    return true;
+  }
+}

@@ -1,0 +1,86 @@
+import { describe, expect, it } from "@jest/globals";
+import fc from "fast-check";
+import { parseLine, parseLines, type LineReceiver } from "../../../src/exporter/native/parse-lines.ts";
+import { merge } from "./merge.ts";
+
+/** Mostly the first value, which Go would write, so that most lines differ from a usual one in at most one place. */
+const mostly = (usual: string, ...others: string[]) =>
+  fc.oneof({ weight: 4, arbitrary: fc.constant(usual) }, fc.constantFrom(...others));
+
+const name = mostly("vault_a", "vault_a_b", "vault:a", "1a", "");
+const labelName = fc.oneof(
+  fc.constantFrom("a", "b", "c", "ab", "cluster"),
+  mostly("d", "__name__", "__a", "vault_node", "vault_cluster", "exported_vault_node", "1a", ""),
+);
+const labelValue = mostly(
+  "x",
+  "",
+  "a b",
+  ",a=",
+  "}",
+  String.raw`\"`,
+  String.raw`\t`,
+  '"',
+  "\t",
+  "\xc3\xa4",
+  "\xff",
+  "\0",
+);
+const label = fc
+  .tuple(labelName, mostly("=", " = ", ""), labelValue)
+  .map(([left, sign, right]) => `${left}${sign}"${right}"`);
+const labels = fc
+  .tuple(fc.array(label, { maxLength: 4 }), mostly(",", ", ", ""), mostly("}", ",}", " }", ""))
+  .map(([pairs, comma, end]) => `{${pairs.join(comma)}${end}`);
+const value = mostly("1.5e+07", "0", "-1.", "NaN", "nan", "+Inf", "1e999", "1e+", "1 17", "1 # {} 2", "1 ", "1\r", "");
+const sample = fc
+  .tuple(name, fc.oneof(fc.constant(""), labels), mostly(" ", "  ", ""), value)
+  .map((parts) => parts.join(""));
+const help = mostly("Some help.", "", " a", "a ", "a\t", String.raw`a\n`, String.raw`a\b`, "\xc3\xa4", "\xff");
+const type = mostly("gauge", "counter", "summary", "histogram", "gauges", "untyped", "gauge x", "");
+const header = fc.tuple(name, help, name, type).map(([a, b, c, d]) => `# HELP ${a} ${b}\n# TYPE ${c} ${d}`);
+
+/** What a parser found. A declaration of HELP and TYPE together counts as the two. */
+function foundBy(parse: (receiver: LineReceiver) => void): readonly unknown[] {
+  const found: unknown[] = [];
+  parse({
+    sample: (each) => found.push(each),
+    invalid: () => found.push("invalid"),
+    declaration: (each) => {
+      if ("help" in each) found.push(["HELP", each.name, each.help]);
+      if ("type" in each) found.push(["TYPE", each.name, each.type]);
+    },
+  });
+  return found;
+}
+
+describe("the quick way to read a usual line", () => {
+  it("finds exactly what the parser for any line finds", () => {
+    fc.assert(
+      fc.property(fc.array(fc.oneof(sample, sample, header), { minLength: 1 }), (pieces) => {
+        const text = pieces.join("\n");
+
+        expect(foundBy((receiver) => parseLines(`${text}\n`, receiver))).toEqual(
+          foundBy((receiver) => text.split("\n").forEach((line) => parseLine(line, receiver))),
+        );
+      }),
+      { seed: 5, numRuns: 2000 },
+    );
+  });
+});
+
+describe("a series that a node writes twice", () => {
+  it.each([1, 8, 9, 500])("is shown once in a family of %d series", async (count) => {
+    const once = Array.from({ length: count }, (_line, index) => `vault_a{b="${index}"} 1\n`).join("");
+
+    const { samples, dropped } = await merge([{ page: `# TYPE vault_a gauge\n${once}${once}` }]);
+
+    expect([samples, dropped]).toEqual([[count], [{ duplicate: count }]]);
+  });
+
+  it("is shown once also if only the renaming of a label makes the two the same", async () => {
+    const { dropped } = await merge([{ page: `vault_a{vault_node="x"} 1\nvault_a{exported_vault_node="x"} 2\n` }]);
+
+    expect(dropped).toEqual([{ duplicate: 1 }]);
+  });
+});
