@@ -63,22 +63,25 @@ const LINE_FEED = 0x0a;
 export async function* wholeLines(body: AsyncIterable<Uint8Array>, tooLong: () => void): AsyncGenerator<string> {
   let rest = "";
   let skipping = false;
+  for await (const piece of inPieces(body)) {
+    const end = piece.lastIndexOf(LINE_FEED) + 1;
+    if (end > 0) {
+      const start = skipping ? piece.indexOf(LINE_FEED) + 1 : 0;
+      if (start < end) yield (skipping ? "" : rest) + piece.toString("latin1", start, end);
+      rest = "";
+      skipping = false;
+    }
+    rest += piece.toString("latin1", end);
+    if (rest.length <= MAX_LINE_BYTES) continue;
+    if (!skipping) tooLong();
+    skipping = true;
+    rest = "";
+  }
+}
+
+async function* inPieces(body: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
   for await (const chunk of body) {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
-    for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
-      const piece = bytes.subarray(at, at + CHUNK_BYTES);
-      const end = piece.lastIndexOf(LINE_FEED) + 1;
-      if (end > 0) {
-        const start = skipping ? piece.indexOf(LINE_FEED) + 1 : 0;
-        if (start < end) yield (skipping ? "" : rest) + piece.toString("latin1", start, end);
-        rest = "";
-        skipping = false;
-      }
-      rest += piece.toString("latin1", end);
-      if (rest.length <= MAX_LINE_BYTES) continue;
-      if (!skipping) tooLong();
-      skipping = true;
-      rest = "";
-    }
+    for (let at = 0; at < bytes.length; at += CHUNK_BYTES) yield bytes.subarray(at, at + CHUNK_BYTES);
   }
 }
