@@ -7,5 +7,6 @@ export default {
   testPathIgnorePatterns: ["promises.test.ts"],
   testEnvironment: `${import.meta.dirname}/environment.js`,
   runtime: "<rootDir>/test/support/jest/runtime.js",
+  runner: `${import.meta.dirname}/runner.js`,
   transform: {},
 };
