@@ -96,7 +96,8 @@ describe("a gate", () => {
 });
 
 describe("the whole flow", () => {
-  const whole = flow(`
+  const whole = (): Flow =>
+    flow(`
 steps:
   - { id: look, include: inner }
   - id: each
@@ -111,7 +112,7 @@ onCancel:
   steps: [{ id: undo, when: has(steps.work), say: Undo it. }]`);
 
   it("numbers the steps of loops and includes below their own step", () => {
-    expect(flatten(whole.steps).map(({ number, path }) => `${number} ${path}`)).toEqual([
+    expect(flatten(whole().steps).map(({ number, path }) => `${number} ${path}`)).toEqual([
       "1 look",
       "1.1 look.problems",
       "1.2 look.well",
@@ -125,11 +126,13 @@ onCancel:
   });
 
   it("explains the names of an included runbook at the step that includes it", () => {
-    expect(whole.steps[0]?.meanings).toEqual(["- `is_bad` in its steps means: `critical` of step 1.1 is more than 0."]);
+    expect(whole().steps[0]?.meanings).toEqual([
+      "- `is_bad` in its steps means: `critical` of step 1.1 is more than 0.",
+    ]);
   });
 
   it("says where it changes something and where it needs people", () => {
-    expect(whole.summary).toEqual([
+    expect(whole().summary).toEqual([
       "sealwatch changes something only in step 2.2, after approval.",
       "From its first change on, the run has the cluster to itself.",
       "It may need a person's work or answer in step 4.",
@@ -137,7 +140,7 @@ onCancel:
   });
 
   it("tells what a wait reads, until when, and what its failure does", () => {
-    expect(whole.steps[1]?.steps[0]?.does).toEqual([
+    expect(whole().steps[1]?.steps[0]?.does).toEqual([
       "Check every 5s: Ask every node who leads.",
       "Waits until `known` is true. Fails after 1m.",
       "If the step fails, the run ends as failed.",
@@ -145,19 +148,19 @@ onCancel:
   });
 
   it("lists every end, of which `resolved` inside an include is none", () => {
-    expect(whole.ends.slice(0, 3)).toEqual([
+    expect(whole().ends.slice(0, 3)).toEqual([
       "*Resolved* after the last step, or in step 3.",
       "*Stopped* in step 1.3.",
       "*Failed* if step 2.1 fails.",
     ]);
-    expect(whole.steps[0]?.steps[1]?.end).toEqual({
+    expect(whole().steps[0]?.steps[1]?.end).toEqual({
       says: "Then the rest of step 1 is left out, and the run goes on.",
     });
-    expect(whole.steps[2]?.end?.says).toBe("If `known` is true, the run ends here as resolved.");
+    expect(whole().steps[2]?.end?.says).toBe("If `known` is true, the run ends here as resolved.");
   });
 
   it("tells what still runs after an abort", () => {
-    expect(whole.onAbort).toMatchObject({
+    expect(whole().onAbort).toMatchObject({
       says: "Nothing is undone. These steps still run, for 30s at most; then the run ends as aborted.",
       steps: [{ number: "A1", onlyIf: "step 4 ran" }],
     });
