@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
-import { diagnose, SLOW, whole, type Diagnosis } from "../shared/latency/diagnosis.ts";
+import { SLOW, whole } from "../shared/latency/causes.ts";
+import { diagnose, type Diagnosis } from "../shared/latency/diagnosis.ts";
 import { averageMs, medianMs, metricsBetween, type LatencyFacts, type LeaderMetrics } from "../shared/latency/facts.ts";
 import { measureLatency } from "../shared/latency/measure.ts";
 

@@ -238,6 +238,25 @@ const CASES: readonly Case[] = [
     reason: /; the machine is 100 % busy$/u,
   },
   {
+    name: "one client that keeps the machine too busy to report its load: audit is not blamed",
+    facts: measured(
+      { requests: times(180, 605), audit: times(180, 511) },
+      { own: STARVED, crowd: crowd(1, 27), host: undefined },
+    ),
+    cause: "client",
+  },
+  {
+    name: "one client that keeps the leader so busy that its metrics do not come",
+    facts: measured({}, { worked: "unanswered", own: STARVED, crowd: crowd(1, 69), host: undefined }),
+    cause: "client",
+    reason: /^69 requests were served at a time, 100 % .*; sys\/health took 372 ms, .* could not be read$/u,
+  },
+  {
+    name: "one client whose requests pile up while sys/health is fast and the metrics do not come: it may be the disk",
+    facts: measured({}, { worked: "unanswered", crowd: crowd(1, 69), host: undefined }),
+    cause: "unknown",
+  },
+  {
     name: "a machine without a free processor, and no client that asks most: no device is blamed",
     facts: measured(
       { requests: times(50, 300), audit: times(50, 200), reads: times(90, 60), commits: times(50, 300) },

@@ -1,0 +1,274 @@
+import { averageMs, medianMs, type LatencyFacts, type LeaderMetrics, type Spent } from "./facts.ts";
+
+/**
+ * The thresholds for "slow", as averages over a few seconds. They come from two readings of sum and count, because the
+ * server's own quantiles cover only the last ten seconds and are NaN when nothing happened.
+ */
+export const SLOW = {
+  /**
+   * A healthy cluster answers in a few milliseconds. At 100 ms people notice, and a service that loads several secrets
+   * takes a second to start.
+   */
+  requestMs: 100,
+  /** Our own read is one small request; 250 ms is a round trip around the world. */
+  ownReadMs: 250,
+  /** `sys/health` touches neither storage nor audit. If it is slow, the machine or the network is. */
+  healthMs: 250,
+  /** Writing two entries to files takes about 0.1 ms. Auditing should never take as long as serving the request. */
+  auditMs: 50,
+  /**
+   * etcd's rule for raft: on an adequate disk, the 99th percentile of a commit stays below 25 ms. An average of twice
+   * that is too slow.
+   */
+  commitMs: 50,
+  /** The same rule for the disk alone. */
+  diskMs: 25,
+  /** Reads come from memory or the page cache. Vault's own advice is to alert at a 99th percentile of 50 ms. */
+  storageReadMs: 20,
+  /** A KMS in the same region answers in 10 to 50 ms. */
+  sealMs: 100,
+  /**
+   * Go's garbage collector normally pauses for less than 0.001 of the time; 0.07 was measured on a machine with no free
+   * processor.
+   */
+  gcShare: 0.1,
+} as const;
+
+/** The thresholds for a lease storm. */
+const STORM = {
+  /** Queued revocations. An idle cluster has none, and the workers handle a few hundred per second. */
+  queue: 1000,
+  /** Leases created or ended per second. This is 180 000 per hour, and Vault itself warns at 256 000 leases. */
+  perSecond: 50,
+} as const;
+
+/** The thresholds at which one client overloads the cluster. */
+const CROWD = {
+  /** The client's share of the requests in flight. */
+  share: 0.6,
+  /** Requests in flight; a cluster that keeps up has one or two. */
+  atOnce: 8,
+  /** The alternative to `atOnce`: fast requests do not pile up, even when there are far too many for the machine. */
+  perSecond: 1000,
+} as const;
+
+/** The thresholds for an exhausted machine, in percent. */
+export const MACHINE = { busy: 85, availableMemory: 5, usedSwap: 50 } as const;
+
+/**
+ * One explanation for slowness. `score`, from 0 to 1, is the share of the request time that it explains, or the
+ * confidence in it.
+ */
+export type Cause = {
+  readonly cause: "audit" | "storage" | "network" | "leases" | "client" | "kms" | "memory";
+  readonly score: number;
+  readonly reason: string;
+};
+
+/** Tests each possible cause against its own numbers. `slow` says whether requests are slow at all. */
+export function findCauses(facts: LatencyFacts, slow: boolean): readonly Cause[] {
+  const { worked } = facts;
+  const hanging = hangingAudit(facts);
+  if (typeof worked === "string") return [...hanging, ...overwhelmingClient(facts), ...memoryOfHost(facts, slow)];
+  const waits = [
+    ...(hanging.length > 0 ? hanging : slowAudit(worked, facts)),
+    ...slowCommits(worked, facts),
+    ...slowReads(worked, facts),
+  ];
+  const storm = leaseStorm(worked);
+  // The client behind a lease storm is not a second cause; the runbook for leases finds it.
+  const explained = Math.max(0, ...[...waits, ...storm].map(({ score }) => score));
+  return [
+    // Revocations write too, so during a storm a slow disk is partly a symptom.
+    ...waits.map((wait) =>
+      storm.length > 0 && wait.cause === "storage" ? { ...wait, score: wait.score * 0.6 } : wait,
+    ),
+    ...storm,
+    ...oneClient(facts, worked.requests.count / facts.seconds, { slow, explained }),
+    ...slowSeal(worked),
+    ...garbageCollection(worked),
+    ...memoryOfHost(facts, slow),
+  ];
+}
+
+/** True if authenticated reads get no answer while `sys/health` does. */
+export function hangs({ own: { health, read } }: LatencyFacts): boolean {
+  const healthMs = medianMs(health);
+  return read.unanswered > read.ms.length && healthMs !== undefined && healthMs < SLOW.healthMs;
+}
+
+/** If everything hangs except health, audit is the cause: health is the one request that is not audited. */
+function hangingAudit(facts: LatencyFacts): Cause[] {
+  if (!hangs(facts)) return [];
+  const { health, read } = facts.own;
+  const metrics = facts.worked === "unanswered" ? ", and neither did its metrics" : "";
+  const asked = read.unanswered + read.ms.length;
+  return [
+    {
+      cause: "audit",
+      score: 0.9,
+      reason: `sys/health answered in ${whole(medianMs(health) ?? 0)} ms, but ${read.unanswered} of ${asked} authenticated reads did not within 2 s${metrics}: every request except sys/health must be written to an audit device before it is answered`,
+    },
+  ];
+}
+
+/**
+ * With no free processor, everything waits for CPU time. `sys/health` measures just that wait, so an operation that
+ * takes hardly longer is not slow in itself.
+ */
+function waitsForCpu(ms: number, facts: LatencyFacts): boolean {
+  return lacksCpu(facts) && ms < 2 * (medianMs(facts.own.health) ?? 0);
+}
+
+/** A machine can be too busy to report its load in time. Then a slow `sys/health` is the sign. */
+function lacksCpu({ own, host }: LatencyFacts): boolean {
+  const busy = host?.busyPercent;
+  return busy === undefined ? (medianMs(own.health) ?? 0) >= SLOW.healthMs : busy >= MACHINE.busy;
+}
+
+/**
+ * A device writes one record at a time. If more requests finish per second than a slow device could log, the device is
+ * not slow: requests queue because one client keeps every processor busy. `sys/health` skips that queue and may still
+ * be fast.
+ */
+function queuesBehindClient(requests: Spent, facts: LatencyFacts): boolean {
+  const { seconds, crowd } = facts;
+  const isCrowded = crowd !== undefined && crowd.atOnce >= CROWD.atOnce && (crowd.busiest?.share ?? 0) >= CROWD.share;
+  return isCrowded && lacksCpu(facts) && requests.count * SLOW.auditMs > seconds * 1000;
+}
+
+function slowAudit({ audit, requests, slowestDevice }: LeaderMetrics, facts: LatencyFacts): Cause[] {
+  const auditMs = perRequest(audit, requests);
+  if (auditMs < SLOW.auditMs || waitsForCpu(auditMs, facts) || queuesBehindClient(requests, facts)) return [];
+  const device =
+    slowestDevice === undefined
+      ? ""
+      : `; the device ${slowestDevice.name} alone ${whole(perRequest(slowestDevice.spent, requests))} ms`;
+  return [
+    {
+      cause: "audit",
+      score: part(audit, requests),
+      reason: `audit took ${whole(auditMs)} of ${whole(averageMs(requests))} ms of a request${device}`,
+    },
+  ];
+}
+
+function slowCommits({ commits, disk, replication, writes, requests }: LeaderMetrics, facts: LatencyFacts): Cause[] {
+  const { followers } = facts;
+  const commitMs = averageMs(commits);
+  if (commitMs < SLOW.commitMs || waitsForCpu(commitMs, facts)) return [];
+  const score = requests.count === 0 ? 0.5 : part(writes, requests);
+  const [ownMs, wayMs] = [averageMs(disk), averageMs(replication)];
+  const theirMs = followers.flatMap((each) => (each.disk === undefined ? [] : [averageMs(each.disk)]));
+  const slowest = Math.max(0, ...theirMs);
+  const took = `a write took ${whole(commitMs)} ms until a majority had it`;
+  // A write first waits for the previous batch, so a slow disk accounts for only about half of the commit time.
+  const isCause = (diskMs: number): boolean => diskMs >= commitMs / 3;
+  if (isCause(ownMs))
+    return [{ cause: "storage", score, reason: `${took}, ${whole(ownMs)} of them on the leader's own disk` }];
+  if (isCause(slowest))
+    return [{ cause: "storage", score, reason: `${took}: a follower's disk takes ${whole(slowest)} ms` }];
+  const known = theirMs.length === 0 ? "" : ` and the followers' at most ${whole(slowest)}`;
+  const reason = `${took}, but the leader's disk only ${whole(ownMs)} ms${known}; the way to the followers and back took ${whole(wayMs)} ms`;
+  return [{ cause: "network", score, reason }];
+}
+
+function slowReads({ reads, requests }: LeaderMetrics, facts: LatencyFacts): Cause[] {
+  const readMs = averageMs(reads);
+  if (readMs < SLOW.storageReadMs || waitsForCpu(readMs, facts)) return [];
+  return [
+    {
+      cause: "storage",
+      score: requests.count === 0 ? 0.5 : part(reads, requests),
+      reason: `a read of the storage took ${whole(readMs)} ms, ${reads.count} of them in the window`,
+    },
+  ];
+}
+
+function leaseStorm({ leases: { count, perSecond, queue, revokedPerSecond } }: LeaderMetrics): Cause[] {
+  const pace = Math.max(Math.abs(perSecond), revokedPerSecond);
+  if (queue < STORM.queue && pace < STORM.perSecond) return [];
+  const size = Math.max(queue / (10 * STORM.queue), pace / (10 * STORM.perSecond));
+  const change = `${whole(Math.abs(perSecond))} ${perSecond < 0 ? "fewer" : "more"} every second`;
+  return [
+    {
+      cause: "leases",
+      score: 0.5 + Math.min(1, size) / 2,
+      reason: `there are ${whole(count)} leases, ${change}, and ${whole(queue)} revocations wait`,
+    },
+  ];
+}
+
+type Circumstances = { readonly slow: boolean; readonly explained: number };
+
+/** The client's score covers only the time that the other causes leave unexplained. */
+function oneClient({ crowd, host }: LatencyFacts, perSecond: number, { slow, explained }: Circumstances): Cause[] {
+  const busiest = crowd?.busiest;
+  if (busiest === undefined || crowd === undefined || busiest.share < CROWD.share) return [];
+  if (crowd.atOnce < CROWD.atOnce && perSecond * busiest.share < CROWD.perSecond) return [];
+  const busy = host?.busyPercent ?? 0;
+  if (!slow && busy < MACHINE.busy) return [];
+  const pace = busiest.mountPerSecond === undefined ? "" : `, which answers ${whole(busiest.mountPerSecond)} a second`;
+  const machine = busy < MACHINE.busy ? "" : `; the machine is ${whole(busy)} % busy`;
+  return [
+    {
+      cause: "client",
+      score: busiest.share * (1 - explained),
+      reason: `${whole(crowd.atOnce)} requests were served at a time, ${whole(busiest.share * 100)} % of them of ${busiest.name}, most on ${busiest.mount}${pace}${machine}`,
+    },
+  ];
+}
+
+/**
+ * A client can keep the leader so busy that its metrics do not come. Requests also pile up behind a slow disk or audit
+ * device, but then the processors are idle. Without the metrics this is only likely, hence half the score.
+ */
+function overwhelmingClient(facts: LatencyFacts): Cause[] {
+  const healthMs = medianMs(facts.own.health) ?? 0;
+  if (!lacksCpu(facts)) return [];
+  const unread = `sys/health took ${whole(healthMs)} ms, and the server's own metrics could not be read`;
+  return oneClient(facts, 0, { slow: true, explained: 0.5 }).map(({ cause, score, reason }) => ({
+    cause,
+    score,
+    reason: `${reason}; ${unread}`,
+  }));
+}
+
+function slowSeal({ seal, requests, sealUnreachableMs }: LeaderMetrics): Cause[] {
+  const sealMs = averageMs(seal);
+  if (sealMs >= SLOW.sealMs) {
+    const reason = `the seal took ${whole(sealMs)} ms a call, ${seal.count} calls in the window`;
+    return [{ cause: "kms", score: requests.count === 0 ? 0.5 : part(seal, requests), reason }];
+  }
+  if (sealUnreachableMs <= 0) return [];
+  const reason = `the active node has not reached its seal for ${whole(sealUnreachableMs / 1000)} s`;
+  return [{ cause: "kms", score: 0.4, reason }];
+}
+
+function garbageCollection({ gcShare, heapBytes }: LeaderMetrics): Cause[] {
+  if (gcShare < SLOW.gcShare) return [];
+  const reason = `everything stood still for the garbage collector ${whole(gcShare * 100)} % of the time, with ${whole(heapBytes / 1e6)} MB in use`;
+  return [{ cause: "memory", score: Math.min(1, 0.5 + gcShare), reason }];
+}
+
+/** Low memory counts as a cause only if requests are slow. */
+function memoryOfHost({ host }: LatencyFacts, slow: boolean): Cause[] {
+  const { availableMemoryPercent: available = 100, usedSwapPercent: swap = 0 } = host ?? {};
+  if (!slow || (available >= MACHINE.availableMemory && swap < MACHINE.usedSwap)) return [];
+  const reason = `the leader's machine has ${whole(available)} % of its memory left, and ${whole(swap)} % of its swap is in use`;
+  return [{ cause: "memory", score: 0.6, reason }];
+}
+
+function perRequest(spent: Spent, requests: Spent): number {
+  return requests.count === 0 ? 0 : spent.ms / requests.count;
+}
+
+/** Capped at 1, because background work can take longer than all requests together. */
+function part(spent: Spent, requests: Spent): number {
+  return requests.ms === 0 ? 0 : Math.min(1, spent.ms / requests.ms);
+}
+
+/** Formats a number as an integer, or with one decimal below ten. */
+export function whole(value: number): string {
+  return Math.abs(value) < 10 ? String(Math.round(value * 10) / 10) : String(Math.round(value));
+}
