@@ -12,6 +12,7 @@ import { countingVotes, gateTerms } from "./gate-terms.ts";
 import { planDifferences, planHash } from "./plan.ts";
 import type { Program } from "./program.ts";
 import type { Gate, OpenRun, Plan, ResolvedCall } from "./run.ts";
+import { approvalsReached } from "./vote-expiry.ts";
 
 /** Preconditions are read twice: before the gate opens, and again after it is approved. */
 export function recordPreconditions(
@@ -161,7 +162,7 @@ function recheck(
 
 export function expireGate(run: OpenRun, gate: Gate, at: Timestamp, program: Program): readonly RunEvent[] {
   const failure = refusal(
-    `nobody else approved within ${formatDuration(gate.expiresAt - gate.openedAt)} (${gate.votes.length} of ${gate.approvals})`,
+    `nobody else approved within ${formatDuration(gate.expiresAt - gate.openedAt)} (${approvalsReached(run, gate)} of ${gate.approvals})`,
   );
   return followedBy(run, [{ type: "GateExpired", at, gate: gate.id }], (state) =>
     fail(state, { step: gate.step, failure, at, program }),

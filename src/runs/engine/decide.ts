@@ -13,6 +13,7 @@ import { followedBy, happened, lacksRole, nothing, personOf, refuse, type Decisi
 import type { RunEvent } from "./events.ts";
 import type { Program } from "./program.ts";
 import type { OpenRun, Run } from "./run.ts";
+import { expireVotes } from "./vote-expiry.ts";
 
 /** Decides what a command leads to. Pure: the same command on the same run always gives the same events. */
 // oxlint-disable-next-line complexity -- one case a command, one line a case: the table of what can be asked
@@ -97,6 +98,7 @@ function tick(command: Command<"tick">, run: OpenRun, program: Program): Decisio
     return happened({ type: "RunFinished", at, result: "aborted", text, by: run.cancelling.by });
   }
   if (phase.name === "gate" && at >= phase.gate.expiresAt) return happened(...expireGate(run, phase.gate, at, program));
+  if (phase.name === "gate") return happened(...expireVotes(phase.gate, at));
   if (phase.name === "waiting" && at >= phase.deadline)
     return happened(...timeOut(phase, phase.progress, run, { at, program }));
   return nothing;

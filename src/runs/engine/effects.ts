@@ -1,6 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Attempt, OpenRun, Plan, ResolvedCall } from "./run.ts";
+import { nextExpiry } from "./vote-expiry.ts";
 
 /** How often a waiting run retries the cluster's lock. */
 const LOCK_EVERY_MS = 5000;
@@ -64,10 +65,10 @@ export function effects(run: OpenRun): readonly Effect[] {
   }
 }
 
-/** When the run needs a `tick`: at the deadline of an abort or a wait, or when its gate expires. */
+/** When the run needs a `tick`: at the deadline of an abort or a wait, or when its gate or an approval expires. */
 export function wakeAt({ phase, cancelling }: OpenRun): Timestamp | undefined {
   if (cancelling !== undefined) return cancelling.deadline;
-  if (phase.name === "gate") return phase.gate.expiresAt;
+  if (phase.name === "gate") return nextExpiry(phase.gate);
   if (phase.name === "waiting") return phase.deadline;
   return undefined;
 }

@@ -108,7 +108,13 @@ export type RunEvent = { readonly at: Timestamp } & (
     }
   | { readonly type: "DriverChanged"; readonly driver: string }
   | { readonly type: "OutcomeUnknown"; readonly step: string; readonly evidence: string }
-  | { readonly type: "Said"; readonly text: string; readonly by: Person | undefined }
+  | {
+      readonly type: "Said";
+      readonly text: string;
+      readonly by: Person | undefined;
+      /** The open gate loses the votes that have expired by now. */
+      readonly votesExpired?: true;
+    }
   | { readonly type: "EvidenceAttached"; readonly evidence: Evidence }
   | { readonly type: "Assigned"; readonly to: Person; readonly by: Person }
   | {

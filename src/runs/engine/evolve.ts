@@ -10,6 +10,7 @@ import { countingVotes } from "./gate-terms.ts";
 import { planHash } from "./plan.ts";
 import { pendingTitle, type ScopeValues } from "./program.ts";
 import type { Attempt, Block, FinishedRun, Gate, GateRecord, Note, OpenRun, Phase, Run, StepRecord } from "./run.ts";
+import { afterVotesExpired } from "./vote-expiry.ts";
 
 type Started = Extract<RunEvent, { type: "RunStarted" }>;
 
@@ -158,7 +159,8 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   OutcomeUnknown: (run, { evidence }) =>
     run.phase.name === "probing" ? inPhase(run, unknownAfter(run.phase, evidence)) : run,
   DriverChanged: (run, { driver }) => ({ ...run, driver, epoch: run.epoch + 1 }),
-  Said: (run, { at, text, by }) => noted(run, { at, text, by }),
+  Said: (run, { at, text, by, votesExpired }) =>
+    noted(votesExpired ? afterVotesExpired(run, at) : run, { at, text, by }),
   EvidenceAttached: (run, { evidence }) => ({ ...run, evidence: [...run.evidence, evidence] }),
   Assigned: assigned,
   CancelBegun: cancelBegun,

@@ -79,6 +79,8 @@ export type GateRecord = {
   /** Who closed it and why; undefined while it is open. */
   readonly text: string | undefined;
   readonly closedAt: Timestamp | undefined;
+  /** The votes that expired while it was open. `gate.votes` no longer has them. */
+  readonly expiredVotes?: readonly Vote[];
 };
 
 /** SAFETY: stored BEFORE the call is made, so that no crash can hide a call. `holder` is the instance that calls. */

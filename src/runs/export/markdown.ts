@@ -122,7 +122,10 @@ function gateText(gate: ReportedGate): string {
     ...gate.differences.map((text): readonly [string, string] => ["Changed since the plan before", text]),
     ["Plan", gate.planHash],
     ["Asked", `${time(gate.openedAt)} UTC: ${asked}`],
-    ...gate.votes.map(({ by, at }): readonly [string, string] => ["Yes", `${time(at)} UTC by ${by}`]),
+    ...gate.votes.map(({ by, at, expired }): readonly [string, string] => [
+      expired ? "Yes, expired" : "Yes",
+      `${time(at)} UTC by ${by}`,
+    ]),
     [
       "Outcome",
       `${gate.outcome}${gate.text === undefined ? "" : `: ${gate.text}`}, ${gate.closedAt === undefined ? waited : `${time(gate.closedAt)} UTC, ${waited}`}`,

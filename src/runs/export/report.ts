@@ -30,7 +30,7 @@ export type ReportedGate = {
   readonly differences: readonly string[];
   readonly approvals: number;
   readonly groups: readonly string[];
-  readonly votes: readonly { readonly by: string; readonly at: number }[];
+  readonly votes: readonly { readonly by: string; readonly at: number; readonly expired?: true }[];
   readonly brokenBy: string | undefined;
   readonly openedAt: number;
   readonly closedAt: number | undefined;
@@ -113,7 +113,7 @@ function reportStep(step: StepRecord): ReportedStep {
   return { ...step, by: step.by?.name, tookMs: between(step.startedAt, step.endedAt) };
 }
 
-function reportGate({ gate, outcome, text, brokenBy, closedAt }: GateRecord): ReportedGate {
+function reportGate({ gate, outcome, text, brokenBy, closedAt, expiredVotes = [] }: GateRecord): ReportedGate {
   const { plan } = gate;
   return {
     id: gate.id,
@@ -132,7 +132,10 @@ function reportGate({ gate, outcome, text, brokenBy, closedAt }: GateRecord): Re
     differences: gate.differences,
     approvals: gate.approvals,
     groups: gate.groups,
-    votes: gate.votes.map(({ by, at }) => ({ by: by.name, at })),
+    votes: [
+      ...expiredVotes.map(({ by, at }) => ({ by: by.name, at, expired: true }) as const),
+      ...gate.votes.map(({ by, at }) => ({ by: by.name, at })),
+    ],
     brokenBy: brokenBy?.name,
     openedAt: gate.openedAt,
     closedAt,
