@@ -2,6 +2,8 @@ import TestRunner from "jest-runner";
 
 /** The names of each file's tests, from the first time that this process ran the file. */
 const namesIn = new Map();
+/** When each file last killed a mutant. Mutants come in the order of the source, so the last killer is the likeliest next one. */
+const killedAt = new Map();
 
 /** Stryker names the tests that reach a mutant, but Jest loads every file to find them, and goes on after one has failed. */
 // oxlint-disable-next-line no-default-export -- Jest takes the default export
@@ -19,8 +21,11 @@ export default class MutantRunner extends TestRunner {
       const names = testResults.map(({ fullName }) => fullName);
       if (!testExecError) namesIn.set(path, names);
       isKilled = Boolean(this.#wanted) && numFailingTests > 0;
+      if (isKilled) killedAt.set(path, performance.now());
     });
-    for (const file of files) {
+    for (const file of files.toSorted(
+      (one, other) => (killedAt.get(other.path) ?? 0) - (killedAt.get(one.path) ?? 0),
+    )) {
       if (isKilled) return;
       if (this.#mayReach(file)) await super.runTests([file], watcher, options);
     }
