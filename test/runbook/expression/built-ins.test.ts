@@ -47,6 +47,8 @@ describe("the built-in functions", () => {
     ["age(1798762200)", 5],
     ["age(1798762200000)", 5],
     ['age(ago("2h")) == seconds("2h")', true],
+    ['formatDate(0, "YYYY")', "1970"],
+    ['formatDate(253402300799999, "YYYY")', "9999"],
     ['ago("30d")', "2026-12-02T00:10:05Z"],
     ["ago ( 60 )", "2027-01-01T00:09:05Z"],
     ['"2026-11-01T00:00:00Z" < ago("30d")', true],
@@ -66,6 +68,8 @@ describe("the built-in functions", () => {
     ['age("2026-02-30")', "a time like"],
     ['age("")', "a time like"],
     ['seconds("a month")', "a duration like 90s, 1h30m or 30d is wanted"],
+    ['seconds("999999999999d")', "a duration like"],
+    ['formatDate(253402300800000, "YYYY")', "the time is not between the years 1970 and 9999"],
     ['ago("99999d")', "the time is not between the years 1970 and 9999"],
   ])("%s fails, and says why", (text, why) => {
     expect(() => valueOf(text)).toThrow(`cannot evaluate "${text}": ${why}`);

@@ -45,6 +45,56 @@ describe("a name", () => {
     });
   });
 
+  it.each<[string, Names, string]>([
+    ["uses itself", { a: "a + 1" }, "it stands for itself: a → a"],
+    ["uses itself through another", { a: "b", b: "a" }, "it stands for itself: a → b → a"],
+    ["is cut short", { a: "1 +" }, "it is no valid expression"],
+    ["is written like a text", { a: "${program}" }, "write its expression without ${…}"],
+    ["reads what is not there", { a: "steps.seal.progres" }, '"steps.seal" has no "progres"; did you mean "progress"?'],
+  ])("is refused where it is used if it %s", (_what, given, why) => {
+    expect(valueOf("1 + a + 2", given)).toEqual({ ok: false, name: "a", offset: 4, message: `the name "a": ${why}` });
+  });
+
+  it("is refused in a loop whose variable hides what it reads", () => {
+    expect(valueOf("[1].map(n, seal.progress + n)")).toEqual([2]);
+    expect(valueOf("[1].map(steps, seal.progress)")).toMatchObject({
+      message: 'the name "seal": it reads "steps", which has another meaning here',
+    });
+  });
+
+  it("needs no brackets of the author's, and may end in a comment", () => {
+    expect(valueOf("sum * 10", { sum: "1 + 2" })).toBe(30);
+    expect(valueOf("has(noted) && noted.progress == 1", { noted: "steps.seal // the seal" })).toBe(true);
+  });
+
+  it.each([
+    ["before it", "1 + nonsense + missing", 4],
+    ["right behind it", "seal.nonsense", 5],
+  ])("is not blamed for a mistake %s", (_where, text, offset) => {
+    expect(valueOf(text)).toEqual({ ok: false, message: expect.not.stringContaining("the name"), offset });
+  });
+
+  it("is blamed for a mistake at its very beginning", () => {
+    expect(valueOf("1 + a", { a: "nonsense" })).toMatchObject({ name: "a", offset: 4 });
+  });
+
+  it("is refused at the use that makes the expression too large", () => {
+    const long = { a: `"${"x".repeat(900)}"` };
+    expect(valueOf("size(a + a + a + a)", long)).toBe(3600);
+    expect(valueOf("size(a + a + a + a + a)", long)).toMatchObject({
+      offset: 21,
+      message: expect.stringContaining("too large"),
+    });
+  });
+
+  it("does not hide that an expression ends too early", () => {
+    expect(valueOf("missing +")).toMatchObject({ message: "it ends too early" });
+  });
+
+  it("does not count as used where a loop's variable hides it", () => {
+    expect([...namesUsedBy(["[1].map(seal, seal)"], names)]).toEqual([]);
+  });
+
   it("counts as used through other names", () => {
     expect([...namesUsedBy(["missing > steps.seal.progress"], names)]).toEqual(["missing", "seal"]);
   });
