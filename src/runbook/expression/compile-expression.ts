@@ -187,7 +187,7 @@ function wordRefusal(
   if (usage !== undefined) return `its arguments do not fit; write ${usage}`;
   if (error.code === "unknown_variable" && node?.op === "id")
     return `unknown name "${node.args}"${suggestion(node.args, [...Object.keys(names), ...Object.keys(scope)])}`;
-  if (error.code === "no_such_key" && (node?.op === "." || node?.op === ".?")) {
+  if (error.code === "no_such_key" && node?.op === ".") {
     const owner = ownerOf(node.args[0], scope);
     if (owner !== undefined) return unknownField(owner.name, node.args[1], owner.type);
   }
@@ -204,11 +204,9 @@ function usageOf(name: string): string | undefined {
  */
 function ownerOf(node: ASTNode, scope: Scope): { readonly name: string; readonly type: ValueType } | undefined {
   const { checkedType } = node as { readonly checkedType?: { readonly name: string } };
-  const checked = checkedType === undefined ? "any" : valueTypeOf(checkedType.name, scope);
-  const chain = readChain(node);
-  const type = checked === "any" && chain !== undefined ? typeOfChain(chain, scope) : checked;
-  const name = chain?.join(".") ?? checkedType?.name;
-  return name === undefined || type === undefined || type === "any" ? undefined : { name, type };
+  if (checkedType === undefined) return undefined;
+  const type = valueTypeOf(checkedType.name, scope);
+  return type === "any" ? undefined : { name: readChain(node)?.join(".") ?? checkedType.name, type };
 }
 
 function wordCode({ code, summary }: { code: string; summary: string }): string {
