@@ -166,3 +166,21 @@ describe("a dry run", () => {
     expect(play.run()).toMatchObject({ result: "planned", text: "Dry run: it would end here (resolved). all is well" });
   });
 });
+
+describe("a step that asks whether a failed check has a result", () => {
+  it.each([
+    { dryRun: true, onFailure: "ask", status: "planned" },
+    { dryRun: true, onFailure: "continue", status: "skipped" },
+    { dryRun: false, onFailure: "continue", status: "skipped" },
+  ])("is $status with onFailure: $onFailure and dryRun: $dryRun", ({ dryRun, onFailure, status }) => {
+    const steps = [
+      { id: "look", check: "test.peers", onFailure },
+      { ...BYE, when: "has(steps.look)" },
+    ];
+    const play = playBook(bookOf(steps), {}, { dryRun });
+    play.tell({ type: "record-check", at: T0, step: "look", outcome: BROKEN });
+    expect(play.run()).toMatchObject({
+      steps: [{ status: "failed" }, { status, text: expect.not.stringContaining("real run") }],
+    });
+  });
+});

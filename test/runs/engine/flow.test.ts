@@ -1,29 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
-import { parse } from "yaml";
-import { actions, checks } from "../../../src/actions/registry.ts";
-import { Runbook } from "../../../src/runbook/schema.ts";
-import { flatten, flowOf, type Flow } from "../../../src/runs/engine/flow.ts";
-
-const HEADER = { title: "t", meaning: "m", impact: "i", verify: "v", escalate: "e" };
-
-function runbook(id: string, yaml: string): Runbook {
-  return Runbook.parse({ id, ...HEADER, inputs: { cluster: { type: "cluster" } }, ...(parse(yaml) as object) });
-}
-
-const inner = runbook(
-  "inner",
-  `
-gives: { problems: steps.problems }
-names: { is_bad: steps.problems.critical > 0 }
-steps:
-  - { id: problems, check: cluster.problems }
-  - { id: well, when: steps.problems.count == 0, say: All is well., finish: resolved }
-  - { id: bad, when: is_bad, say: It is bad., finish: stopped }`,
-);
-
-function flow(yaml: string, inputs: Readonly<Record<string, string>> = {}): Flow {
-  return flowOf({ runbook: runbook("own", yaml), included: { inner } }, { checks, actions }, inputs);
-}
+import { checks } from "../../../src/actions/registry.ts";
+import { flatten, type Flow } from "../../../src/runs/engine/flow.ts";
+import { flow } from "./flow-specification.ts";
 
 describe("a condition", () => {
   const after = (when: string): Flow =>
@@ -58,6 +36,28 @@ steps:
     ['problems.is.sealed_node == "there"', "the problem `sealed-node` is there in step 1.1"],
     ['problems.is.sealed_node != "there"', "the problem `sealed-node` was not found in step 1.1"],
     ['problems.is.sealed_node == "not-there"', "the problem `sealed-node` is ruled out in step 1.1"],
+    ["!has(steps.peers)", "step 3 did not succeed"],
+    ["has(seal.type)", "`seal.type` (step 2) is there"],
+    ["!has(inputs.cluster)", "the input `cluster` is missing"],
+    ["!steps.sure.answer", "the answer in step 4 is no"],
+    ['inputs.cluster in ["a"]', 'the input `cluster` is among "a"'],
+    ["inputs.cluster in []", "the input `cluster` is among `[]`"],
+    ['seal.type == ""', "`seal.type` (step 2) is empty"],
+    ['seal.type == "unknown"', '`seal.type` (step 2) is "unknown"'],
+    ['program == "bao"', '`program` is "bao"'],
+    ['problems.is.sealed_node == "gone"', '`problems.is.sealed_node` (step 1.1) is "gone"'],
+    ['steps.look.problems.is.sealed_node != "gone"', '`is.sealed_node` of step 1.1 is not "gone"'],
+    ['steps.look.result == "resolved"', '`result` of step 1 is "resolved"'],
+    ["has(seal) || seal.sealed", "step 2 ran or `seal.sealed` (step 2) is true"],
+    ["has(seal) && seal.progress > 0", "`seal.progress` (step 2) is more than 0"],
+    ["calm || (has(seal) && seal.sealed)", "`calm` is true or `seal.sealed` (step 2) is true"],
+    ["calm && !(has(seal) || has(steps.how))", "`calm` is true and step 2 did not run and step 5 did not run"],
+    ["seal.threshold - 1 > 0", "`seal.threshold` (step 2) minus 1 is more than 0"],
+    ["seal.threshold * 2 > 0", "`seal.threshold * 2` is more than 0"],
+    ["1 + seal.threshold * 2 > 0", "`1 + seal.threshold * 2` is more than 0"],
+    ["bool(seal.type)", "`bool(seal.type)` is true"],
+    ['seal.type.trim() == "a"', '`seal.type.trim()` is "a"'],
+    ['seal.type.contains("`")', '`seal.type.contains("\'")` is true'],
     ['!seal.type.startsWith("aws")', '`seal.type.startsWith("aws")` is false'],
     ["(seal.progress + 1) * 2 > 3", "`(seal.progress + 1) * 2` is more than 3"],
   ])("%s is told as: %s", (when, words) => {
@@ -84,6 +84,11 @@ describe("a gate", () => {
       "vault.step-down",
       "{ approvals: 3, groups: [dba, sre], expires: 20m, votesExpire: 5m }",
       "3 different approvers of `dba` or `sre` must approve within 20m. The person who started the run or is in charge of it may not. An approval lasts 5m.",
+    ],
+    [
+      "vault.seal-node",
+      "{ expires: 10m }",
+      "2 different approvers must approve within 10m. The person who started the run or is in charge of it may not. Each types the cluster's name.",
     ],
     [
       "vault.seal-node",
@@ -162,7 +167,7 @@ onCancel:
   it("tells what still runs after an abort", () => {
     expect(whole().onAbort).toMatchObject({
       says: "Nothing is undone. These steps still run, for 30s at most; then the run ends as aborted.",
-      steps: [{ number: "A1", onlyIf: "step 4 ran" }],
+      steps: [{ number: "A1", path: "$cancel.undo", onlyIf: "step 4 ran" }],
     });
   });
 });
@@ -196,6 +201,24 @@ describe("a text", () => {
     expect(texts(step)?.[0]?.parts).toMatchObject([
       { text: "[if `raft` of step 1 is true: Led by <leader> | otherwise: No raft]." },
     ]);
+  });
+
+  it.each([
+    ["${steps.peers.lost_members.size()}", "<number of lost_members>"],
+    ["${size([1, 2])}", "<number of …>"],
+    ['${steps.peers.lost_members.filter(m, m.voter).join(", ")}', "<lost_members>"],
+    [
+      "${string(steps.peers.margin)} ${formatDuration(inputs.wait)} ${formatDate(now, 'YYYY')}",
+      "<margin> <wait> <now>",
+    ],
+    ["${age(now)} ${steps.peers.margin + 1} ${steps.peers.leader.trim()}", "… … …"],
+    ["${steps.sure.answer}", "<sure answer>"],
+    ["${peer.cluster}", "<cluster>"],
+    ["${steps.peers.raft ? ' with raft' : ''}", "[if `raft` of step 1 is true: with raft]"],
+    ["${steps.peers.raft ? '' : ' none'}", "[if `raft` of step 1 is true: nothing | otherwise: none]"],
+    ["${a ? 1 : b ? 2 : 3}", "[if `a` is true: 1 | else if `b` is true: 2 | otherwise: 3]"],
+  ])("shows %s as %s", (template, text) => {
+    expect(texts(`    say: ${JSON.stringify(template)}`)?.[0]?.parts).toEqual([{ text, template }]);
   });
 
   it("quotes a known input in a command, as a run does", () => {

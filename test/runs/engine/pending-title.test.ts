@@ -4,7 +4,7 @@ import { bookOf, playBook } from "./nested-specification.ts";
 import { actor, T0 } from "./run-specification.ts";
 
 const scope = {
-  inputs: { node: "vault-2", count: 3, list: ["a", "b"] },
+  inputs: { node: "vault-2", count: 3, list: ["a", "b"], none: null },
   steps: { leader: { node: "vault-0" } },
   items: { peer: { name: "vault-1" } },
 };
@@ -18,6 +18,11 @@ describe("the title of a step that has not begun", () => {
     { name: "the item of a round", title: "Restart ${peer.name}", shown: "Restart vault-1" },
     { name: "what no step has found yet", title: "Ask ${steps.later.node}", shown: "Ask …" },
     { name: "what has to be computed", title: '${inputs.node + "!"} goes', shown: "… goes" },
+    {
+      name: "a field of what has none",
+      title: "${inputs.node.length} ${inputs.list.length} ${inputs.none.id}",
+      shown: "… … …",
+    },
     { name: "a name that every object has", title: "${inputs.constructor} ${toString}", shown: "… …" },
   ])("shows $name", ({ title, shown }) => {
     expect(pendingTitle(title, scope)).toBe(shown);

@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
 import { decide } from "../../../src/runs/engine/decide.ts";
 import { effects, wakeAt } from "../../../src/runs/engine/effects.ts";
+import { bookOf, playBook } from "./nested-specification.ts";
 import { performed, probed, runIn, TIMED_OUT, TO, type PhaseName } from "./phases.ts";
 import {
   actor,
@@ -151,6 +152,24 @@ describe("what is due", () => {
     const retried = given(...TO.stuck).when({ type: "retry", at: T0 + 2, step: "peers", by: actor("bob") }).run;
 
     expect(effects(retried as ReturnType<typeof runIn>)[0]?.key).not.toBe(effects(runIn("checking"))[0]?.key);
+  });
+
+  it("has a new key after the retry of a later step too", () => {
+    const run = playBook(
+      bookOf([
+        { id: "hello", say: "Hello." },
+        { id: "look", check: "test.peers" },
+      ]),
+    );
+    const first = effects(run.open())[0]?.key;
+    run.tell({ type: "record-check", at: T0 + 1, step: "look", outcome: TIMED_OUT });
+    run.tell({ type: "retry", at: T0 + 2, step: "look", by: actor("bob") });
+
+    expect(effects(run.open())[0]?.key).not.toBe(first);
+  });
+
+  it("is nothing while a question waits for its answer", () => {
+    expect(effects(playBook(bookOf([{ id: "sure", ask: "Sure?", answer: { type: "bool" } }])).open())).toEqual([]);
   });
 
   it("does not tell a probe that a call was answered when it was not", () => {

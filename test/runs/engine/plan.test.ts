@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { planDifferences } from "../../../src/runs/engine/plan.ts";
+import { planDifferences, planHash } from "../../../src/runs/engine/plan.ts";
 import type { Plan, PreconditionValue } from "../../../src/runs/engine/run.ts";
 
 const quorum: PreconditionValue = { name: "quorum", ok: true, value: { voters: 3, healthy: 2 }, text: "3 voters" };
@@ -88,5 +88,11 @@ const cases: readonly { name: string; now: Partial<Plan>; differences: readonly 
 describe("planDifferences", () => {
   it.each(cases)("when $name differs", ({ now, differences }) => {
     expect(planDifferences(approved, { ...approved, ...now })).toEqual(differences);
+  });
+});
+
+describe("planHash", () => {
+  it("is what the released version stored, so that an approval outlives an upgrade", () => {
+    expect(planHash("remove", approved)).toBe("1c64f4485a3aef398130b3136c6da93d43bc9ec0549b280b2cc28521bdd2634a");
   });
 });

@@ -78,3 +78,11 @@ describe("an approval that expires while its gate is open", () => {
     });
   });
 });
+
+describe("a gate that nobody approved", () => {
+  it("expires at no approval of two", () => {
+    expect(given(...toGate).when(tick(GATE_EXPIRY)).events[1]).toMatchObject({
+      failure: { message: "nobody else approved within 15m (0 of 2)" },
+    });
+  });
+});
