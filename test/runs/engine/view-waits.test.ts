@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
-import type { Gate, OpenRun } from "../../../src/runs/engine/run.ts";
+import type { Gate, GateRecord, OpenRun } from "../../../src/runs/engine/run.ts";
 import { choiceCommand, hasResult, viewRun, type RunView } from "../../../src/runs/engine/view.ts";
 import { bookOf, playBook } from "./nested-specification.ts";
 import { runIn, TO } from "./phases.ts";
@@ -89,7 +89,7 @@ describe("who is asked at a gate", () => {
   });
 
   it("a responder is enough for a reversible change", () => {
-    const { plan } = runIn("gate").gates[0]?.gate as Gate;
+    const { plan } = (runIn("gate").gates[0] as GateRecord).gate;
     expect(viewAtGate({ ...anyOne, plan: { ...plan, danger: "reversible" } }).nextActor).toBe(
       "alice or any other responder",
     );
