@@ -1,4 +1,5 @@
-import type { FailureReason } from "../lib/failure.ts";
+import { nestedErrorCode, type FailureReason } from "../lib/failure.ts";
+import { explainHandshake } from "../lib/handshake.ts";
 import { redact } from "../lib/secret.ts";
 
 /** The keys of the configuration that the advice names. */
@@ -9,7 +10,7 @@ type Explained = { readonly reason: FailureReason; readonly why: string; readonl
 
 /** Explains an error of a socket. */
 export function explainConnection(error: unknown, keys: Keys): Explained {
-  const code = codeOf(error);
+  const code = nestedErrorCode(error) ?? "";
   if (code === "UND_ERR_CONNECT_TIMEOUT" || code === "ETIMEDOUT") {
     const why = "no connection in time; check the network and its policies";
     return { reason: "timeout", why, isUnsent: code === "UND_ERR_CONNECT_TIMEOUT" };
@@ -28,6 +29,11 @@ export function explainConnection(error: unknown, keys: Keys): Explained {
 }
 
 function whyNotConnected(code: string, { url, caFile }: Keys): string | undefined {
+  const handshake = explainHandshake(code, {
+    ifUnknownAuthority: `set ${caFile}`,
+    ifOtherName: `use a name in ${url} that is in it`,
+  });
+  if (handshake !== undefined) return `${handshake.why}; ${handshake.advice}`;
   switch (code) {
     case "ECONNREFUSED":
       return "nothing listens there (connection refused); check that it runs";
@@ -37,24 +43,9 @@ function whyNotConnected(code: string, { url, caFile }: Keys): string | undefine
     case "EHOSTUNREACH":
     case "ENETUNREACH":
       return "there is no route to it; check the network and its policies";
-    case "ERR_TLS_CERT_ALTNAME_INVALID":
-      return `its certificate has another name; use a name in ${url} that is in it`;
-    case "CERT_HAS_EXPIRED":
-      return "its certificate has expired; renew it";
-    case "DEPTH_ZERO_SELF_SIGNED_CERT":
-    case "SELF_SIGNED_CERT_IN_CHAIN":
-    case "UNABLE_TO_VERIFY_LEAF_SIGNATURE":
-    case "UNABLE_TO_GET_ISSUER_CERT_LOCALLY":
-      return `its certificate is from an unknown authority; set ${caFile}`;
     default:
       return undefined;
   }
-}
-
-function codeOf(error: unknown): string {
-  const { code, cause } = (error ?? {}) as { readonly code?: unknown; readonly cause?: unknown };
-  if (typeof code === "string") return code;
-  return cause === undefined ? "" : codeOf(cause);
 }
 
 const MAX_WORDS = 300;

@@ -3,6 +3,7 @@ import { formatDuration } from "../lib/duration.ts";
 import { errorCode, FailureError, toFailure } from "../lib/failure.ts";
 import { readSecret, type SecretEnvironment } from "../lib/files/read-secret.ts";
 import { followTlsFiles } from "../lib/files/tls-files.ts";
+import { explainHandshake } from "../lib/handshake.ts";
 import { CutOff, send } from "../lib/wire/send.ts";
 
 const CONNECT_MS = 5000;
@@ -75,27 +76,19 @@ async function exchange(request: HttpRequest, prepared: Prepared, signal: AbortS
   }
 }
 
-const UNKNOWN_AUTHORITY = "its certificate is from an unknown authority; set caFile";
-
 /** Failures before any byte of the request was sent. */
 const NOT_SENT: Readonly<Record<string, string>> = {
   ECONNREFUSED: "nothing listens there (connection refused); check the address and the service",
   ENOTFOUND: "the name does not resolve; check the address",
   EAI_AGAIN: "the name does not resolve; check the name server",
   UND_ERR_CONNECT_TIMEOUT: `there was no connection within ${formatDuration(CONNECT_MS)}; check the address and the network`,
-  ERR_TLS_CERT_ALTNAME_INVALID: "its certificate has another name; use a name that is in it",
-  ERR_SSL_WRONG_VERSION_NUMBER: "it does not speak TLS; check the port",
-  CERT_HAS_EXPIRED: "its certificate has expired; renew it",
-  DEPTH_ZERO_SELF_SIGNED_CERT: UNKNOWN_AUTHORITY,
-  SELF_SIGNED_CERT_IN_CHAIN: UNKNOWN_AUTHORITY,
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNKNOWN_AUTHORITY,
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: UNKNOWN_AUTHORITY,
 };
 
 /** Goes by the error's code, because the message of a foreign error may quote the request. */
 export function explained(request: HttpRequest, error: unknown, changes: boolean): FailureError {
   const code = errorCode(error) ?? "unknown error";
-  const notSent = NOT_SENT[code];
+  const handshake = explainHandshake(code, { ifUnknownAuthority: "set caFile", ifNotTls: "check the port" });
+  const notSent = handshake === undefined ? NOT_SENT[code] : `${handshake.why}; ${handshake.advice}`;
   if (notSent !== undefined) return failure(request, { reason: changes ? "refused" : "unreachable", why: notSent });
   const advice = changes ? "it may have taken effect: check before sending it again" : "check the service";
   if (!(error instanceof CutOff))

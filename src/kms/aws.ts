@@ -2,6 +2,7 @@ import type * as Sdk from "@aws-sdk/client-kms";
 import { Judged, type Verdict } from "../backup/places/cloud-failure.ts";
 import { createS3Login, type S3Login } from "../backup/places/s3-login.ts";
 import { FailureError, type FailureReason } from "../lib/failure.ts";
+import { explainHandshake } from "../lib/handshake.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import { limitBody } from "../lib/wire/limit-body.ts";
 import type { ProxyVariables } from "../lib/wire/proxy.ts";
@@ -189,8 +190,8 @@ function verdictOn(error: unknown, { rights }: Task): Verdict {
   if (known !== undefined) return known;
   if (status !== undefined) return verdictOnStatus(status, rights);
   if (typeof code !== "string") return ["unreachable", `the request failed (${name})`, NETWORK];
-  if (/CERT|UNABLE_TO_VERIFY|^ERR_TLS_/u.test(code))
-    return ["unreachable", `its certificate is not trusted (${code})`, "name its authority in NODE_EXTRA_CA_CERTS"];
+  const handshake = explainHandshake(code);
+  if (handshake !== undefined) return ["unreachable", handshake.why, handshake.advice];
   return ["unreachable", `the connection failed (${code})`, NETWORK];
 }
 

@@ -78,6 +78,12 @@ export function errorCode(error: unknown): string | undefined {
   return typeof error.code === "string" ? error.code : undefined;
 }
 
+/** The code of the error or else of its nearest cause that has one: `fetch` and undici wrap the socket's error. */
+export function nestedErrorCode(error: unknown): string | undefined {
+  const { cause } = Object(error) as { readonly cause?: unknown };
+  return errorCode(error) ?? (cause === undefined ? undefined : nestedErrorCode(cause));
+}
+
 /** The status code of the answer that caused this error; undefined if there was no answer. */
 export function statusCodeOf(error: unknown): number | undefined {
   const cause: unknown = error instanceof Error ? error.cause : undefined;

@@ -1,5 +1,5 @@
 import type { Configuration, KubeConfig } from "@kubernetes/client-node";
-import { FailureError, type FailureReason } from "./failure.ts";
+import { FailureError, nestedErrorCode, type FailureReason } from "./failure.ts";
 
 export type KubernetesLogin = {
   /** Default: the service account of our own pod. */
@@ -97,7 +97,11 @@ function explain(error: unknown, needs: string): Explanation {
   const name = (error as Error | undefined)?.name;
   if (name === "AbortError") return { reason: "aborted", why: "the caller gave up", advice: "nothing to do" };
   if (name === "TimeoutError") return { reason: "timeout", why: "no answer in time", advice: "check the API server" };
-  return { reason: "unreachable", why: codeOf(error), advice: "check the address, the network and its certificate" };
+  return {
+    reason: "unreachable",
+    why: nestedErrorCode(error) ?? "the connection failed",
+    advice: "check the address, the network and its certificate",
+  };
 }
 
 /** The status is in `code` for a call and for an error within a watch, and in `statusCode` for the watch itself. */
@@ -105,10 +109,4 @@ export function kubernetesStatusOf(error: unknown): number | undefined {
   const { statusCode, code } = (error ?? {}) as { readonly statusCode?: unknown; readonly code?: unknown };
   // An abort also has a numeric `code`, but a small one.
   return [statusCode, code].find((value): value is number => typeof value === "number" && value >= 400);
-}
-
-function codeOf(error: unknown): string {
-  const { code, cause } = (error ?? {}) as { readonly code?: unknown; readonly cause?: unknown };
-  if (typeof code === "string") return code;
-  return cause === undefined ? "the connection failed" : codeOf(cause);
 }

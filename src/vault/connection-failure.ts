@@ -1,6 +1,7 @@
 import { formatDuration } from "../lib/duration.ts";
 import { exhaustive } from "../lib/exhaustive.ts";
-import { FailureError, type Obstacle } from "../lib/failure.ts";
+import { FailureError, nestedErrorCode, type Obstacle } from "../lib/failure.ts";
+import { explainHandshake } from "../lib/handshake.ts";
 import { CutOff } from "../lib/wire/send.ts";
 import { callFailure, uncertain, type Call, type Explanation } from "./call.ts";
 
@@ -32,46 +33,7 @@ const NEVER_SENT: readonly Cause[] = [
     advice: "check the network and its policies",
   },
   {
-    codes: ["ERR_TLS_CERT_ALTNAME_INVALID"],
-    why: "the certificate of {address} has another name",
-    advice: "set tls.serverName to a name that is in the certificate",
-    obstacle: "certificate-name",
-  },
-  {
-    codes: [
-      "DEPTH_ZERO_SELF_SIGNED_CERT",
-      "SELF_SIGNED_CERT_IN_CHAIN",
-      "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
-      "UNABLE_TO_GET_ISSUER_CERT",
-      "UNABLE_TO_GET_ISSUER_CERT_LOCALLY",
-      "CERT_SIGNATURE_FAILURE",
-      "CERT_UNTRUSTED",
-      "INVALID_CA",
-    ],
-    why: "the certificate of {address} is from an unknown authority",
-    advice: "set tls.caFile to the authority's certificate",
-    obstacle: "certificate-authority",
-  },
-  {
-    codes: ["CERT_HAS_EXPIRED"],
-    why: "the certificate of {address} has expired",
-    advice: "renew the certificate of the server",
-    obstacle: "certificate-expired",
-  },
-  {
-    codes: ["CERT_NOT_YET_VALID"],
-    why: "the certificate of {address} is not valid yet",
-    advice: "compare the clocks of both machines",
-    obstacle: "certificate-not-yet-valid",
-  },
-  {
-    codes: ["CERT_REVOKED", "CERT_REJECTED", "CERT_CHAIN_TOO_LONG", "PATH_LENGTH_EXCEEDED", "INVALID_PURPOSE"],
-    why: "the certificate of {address} is not accepted",
-    advice: "give the server a certificate that is made for servers and is not revoked",
-    obstacle: "certificate-refused",
-  },
-  {
-    codes: ["ERR_SSL_WRONG_VERSION_NUMBER", "ERR_SSL_PACKET_LENGTH_TOO_LONG", "EPROTO"],
+    codes: ["EPROTO"],
     why: "{address} does not speak TLS",
     advice: "check the port, and whether the address must begin with http://",
     obstacle: "not-tls",
@@ -100,7 +62,7 @@ export function connectionFailure(call: Call, limits: Limits, error: unknown): F
 
 function explain(call: Call, limits: Limits, error: unknown): Explanation {
   if (error instanceof CutOff) return explainCutOff(call, limits, error.kind);
-  const code = codeOf(error);
+  const code = nestedErrorCode(error) ?? "";
   if (code === "UND_ERR_CONNECT_TIMEOUT" || code === "ETIMEDOUT") {
     return {
       reason: "timeout",
@@ -131,6 +93,13 @@ function explainUnreachable(call: Call, code: string): Explanation {
     advice: obstacleOf(call, code) === "connection-ended" ? ENDED_ADVICE : advice,
     obstacle: obstacle ?? obstacleOf(call, code),
   });
+  const handshake = explainHandshake(code, {
+    certificate: `the certificate of ${call.address}`,
+    server: call.address,
+    ifUnknownAuthority: "set tls.caFile to the authority's certificate",
+    ifOtherName: "set tls.serverName to a name that is in the certificate",
+  });
+  if (handshake !== undefined) return { reason: "unreachable", retryable: true, ...handshake };
   const neverSent = NEVER_SENT.find(({ codes }) => codes.includes(code));
   if (neverSent !== undefined) return { ...fill(neverSent), retryable: true };
   const broken = BROKEN.find(({ codes }) => codes.includes(code));
@@ -173,10 +142,4 @@ function explainCutOff(call: Call, limits: Limits, kind: CutOff["kind"]): Explan
     default:
       return exhaustive(kind);
   }
-}
-
-function codeOf(error: unknown): string {
-  const { code, cause } = (error ?? {}) as { readonly code?: unknown; readonly cause?: unknown };
-  if (typeof code === "string") return code;
-  return cause === undefined ? "" : codeOf(cause);
 }

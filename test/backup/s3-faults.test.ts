@@ -328,7 +328,7 @@ describeWith(["openssl"], "a bucket whose server has a certificate", () => {
     expect(await listOutside(server.endpoint)).toMatchObject({
       reason: "unreachable",
       message: expect.stringContaining(
-        "its certificate is not trusted (UNABLE_TO_VERIFY_LEAF_SIGNATURE); add its authority to the system's or name it in NODE_EXTRA_CA_CERTS or s3.caFile",
+        "its certificate is from an unknown authority; add its authority to the system's or name it in NODE_EXTRA_CA_CERTS or s3.caFile",
       ),
     });
   });

@@ -1,4 +1,5 @@
 import { errorCode, FailureError, type FailureReason } from "../../lib/failure.ts";
+import { explainHandshake } from "../../lib/handshake.ts";
 import { NoSuchObject } from "../place.ts";
 
 export type Verdict = readonly [reason: FailureReason, why: string, advice: string];
@@ -95,7 +96,6 @@ function verdictOnStatus({ status, word }: Refusal): Verdict {
 
 const SILENT: Verdict = ["timeout", "the server did not answer in time", NETWORK];
 const BROKEN: Verdict = ["unreachable", "the server broke the connection", NETWORK];
-const NO_TLS: Verdict = ["unreachable", "it does not speak TLS", "check http or https in the endpoint"];
 
 const BY_CODE: Readonly<Record<string, Verdict>> = {
   ECONNREFUSED: ["unreachable", "nothing listens there (ECONNREFUSED)", NETWORK],
@@ -109,17 +109,16 @@ const BY_CODE: Readonly<Record<string, Verdict>> = {
   UND_ERR_CONNECT_TIMEOUT: SILENT,
   UND_ERR_HEADERS_TIMEOUT: SILENT,
   UND_ERR_BODY_TIMEOUT: SILENT,
-  ERR_SSL_WRONG_VERSION_NUMBER: NO_TLS,
-  ERR_SSL_PACKET_LENGTH_TOO_LONG: NO_TLS,
 };
 
 /** Undefined if it was not the connection that failed. */
 export function verdictOnConnection(error: unknown): Verdict | undefined {
   const code = causesOf(error).map(errorCode).findLast(Boolean) ?? "";
-  if (/^[A-Z_]*(?:CERT|UNABLE_TO_VERIFY)[A-Z_]*$/u.test(code)) {
-    const advice = "add its authority to the system's or name it in NODE_EXTRA_CA_CERTS, or renew the certificate";
-    return ["unreachable", `its certificate is not trusted (${code})`, advice];
-  }
+  const handshake = explainHandshake(code, {
+    ifUnknownAuthority: "add its authority to the system's or name it in NODE_EXTRA_CA_CERTS",
+    ifNotTls: "check http or https in the endpoint",
+  });
+  if (handshake !== undefined) return ["unreachable", handshake.why, handshake.advice];
   const isSystems = /^(?:E[A-Z]+|ERR_(?:SSL|TLS)_[A-Z0-9_]+)$/u.test(code);
   return BY_CODE[code] ?? (isSystems ? ["unreachable", `the connection failed (${code})`, NETWORK] : undefined);
 }

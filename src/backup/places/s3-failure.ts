@@ -1,4 +1,5 @@
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
+import { explainHandshake } from "../../lib/handshake.ts";
 
 type S3Verdict = readonly [reason: FailureReason, why: string, advice: string];
 
@@ -46,21 +47,20 @@ const BY_NAME: Readonly<Record<string, S3Verdict>> = {
   AbortError: STOPPED,
 };
 
-const NO_TLS: S3Verdict = ["unreachable", "it does not speak TLS", "check http or https in s3.endpoint"];
-
-/** By Node's error codes. Certificate errors are recognised by `isCertificateCode`. */
+/** By Node's error codes. */
 const BY_CODE: Readonly<Record<string, S3Verdict>> = {
   ECONNREFUSED: ["unreachable", "nothing listens there (ECONNREFUSED)", NETWORK],
   ECONNRESET: ["unreachable", "the server broke the connection (ECONNRESET)", NETWORK],
   EPIPE: ["unreachable", "the server broke the connection (EPIPE)", NETWORK],
   ENOTFOUND: ["unreachable", "its name is not known (ENOTFOUND)", NETWORK],
   EAI_AGAIN: ["unreachable", "its name could not be looked up (EAI_AGAIN)", "check the name service"],
-  ERR_SSL_WRONG_VERSION_NUMBER: NO_TLS,
-  ERR_SSL_PACKET_LENGTH_TOO_LONG: NO_TLS,
 };
 
-const CERTIFICATE_ADVICE =
-  "add its authority to the system's or name it in NODE_EXTRA_CA_CERTS or s3.caFile, or renew the certificate";
+const HANDSHAKE_ADVICE = {
+  ifUnknownAuthority: "add its authority to the system's or name it in NODE_EXTRA_CA_CERTS or s3.caFile",
+  ifNotTls: "check http or https in s3.endpoint",
+};
+
 const TRANSIENT: ReadonlySet<FailureReason> = new Set(["rate-limited", "timeout", "unreachable", "server-error"]);
 
 type Bucket = { readonly bucket: string; readonly prefix: string; readonly endpoint?: string | undefined };
@@ -140,7 +140,8 @@ function verdictOn(error: unknown): S3Verdict {
   // The SDK also reports a reset connection as TimeoutError, so the code is checked before that name.
   const known = BY_NAME[name] ?? BY_CODE[code];
   if (known !== undefined) return known;
-  if (isCertificateCode(code)) return ["unreachable", `its certificate is not trusted (${code})`, CERTIFICATE_ADVICE];
+  const handshake = explainHandshake(code, HANDSHAKE_ADVICE);
+  if (handshake !== undefined) return ["unreachable", handshake.why, handshake.advice];
   if (/^KMS[.][A-Za-z]+$/u.test(name))
     return ["refused", `the key cannot be used (${name})`, "check s3.kmsKeyId and the key's state"];
   if (name === "TimeoutError" || name === "ConnectTimeoutError")
@@ -162,10 +163,6 @@ function verdictOnAnswer(status: number, said: string): S3Verdict {
   if (status === 507) return ["refused", `the server's disk is full (${said})`, ROOM];
   if (status >= 500) return ["server-error", `the server said ${said}`, "look at its log"];
   return ["refused", `the server said ${said}`, WRONG_SERVER];
-}
-
-function isCertificateCode(code: string): boolean {
-  return /CERT|UNABLE_TO_VERIFY|^ERR_TLS_/u.test(code);
 }
 
 type Facts = { readonly name: string; readonly code: string; readonly status: number | undefined };

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { errorCode, FailureError, toFailure, type FailureReason } from "../../lib/failure.ts";
+import { explainHandshake } from "../../lib/handshake.ts";
 import type { Secret } from "../../lib/secret.ts";
 import { createDispatcher } from "../../lib/wire/dispatcher.ts";
 import { CutOff, send, type WireResponse } from "../../lib/wire/send.ts";
@@ -79,8 +80,8 @@ function parseJson(text: string): unknown {
 
 function unreachable(error: unknown, server: string, isChange: boolean): FailureError {
   const code = errorCode(error) ?? "";
-  if (/CERT|SIGNATURE/u.test(code))
-    return failure(server, "refused", `${code}; name its certificate authority in NODE_EXTRA_CA_CERTS`);
+  const handshake = explainHandshake(code);
+  if (handshake !== undefined) return failure(server, "refused", `${handshake.why}; ${handshake.advice}`);
   const why =
     error instanceof CutOff ? `no whole answer within ${TIMEOUT_MS / 1000} s` : code || toFailure(error).message;
   const wasSent = !["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"].includes(code);

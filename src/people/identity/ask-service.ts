@@ -1,4 +1,5 @@
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
+import { explainHandshake } from "../../lib/handshake.ts";
 import { createDispatcher, type ConnectOptions } from "../../lib/wire/dispatcher.ts";
 import { CutOff, send, type WireRequest, type WireResponse } from "../../lib/wire/send.ts";
 import { isProtectedAddress } from "../access/sources.ts";
@@ -74,5 +75,9 @@ function failure({ what }: AskOptions, reason: FailureReason, why: string, cause
 function connectionWords(error: unknown, caKey: string): string {
   const code = typeof error === "object" && error !== null && "code" in error ? String(error.code) : "no connection";
   if (code === "UND_ERR_SOCKET" || code === "ECONNRESET") return "the connection broke";
-  return /CERT|SIGNATURE/u.test(code) ? `${code}; name its certificate authority in ${caKey}` : code;
+  const handshake = explainHandshake(code, {
+    ifUnknownAuthority: `name its certificate authority in ${caKey}`,
+    ifNotTls: "check the port",
+  });
+  return handshake === undefined ? code : `${handshake.why}; ${handshake.advice}`;
 }

@@ -6,6 +6,7 @@ import type { Clock } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { followTlsFiles, type CurrentTls } from "../../lib/files/tls-files.ts";
+import { explainHandshake } from "../../lib/handshake.ts";
 import { suggestion } from "../../lib/nearest.ts";
 
 export type ProbeTarget = {
@@ -113,12 +114,6 @@ const CONNECT_CAUSES: Readonly<Record<string, string>> = {
 const CAUSES: Readonly<Record<string, string>> = {
   ...CONNECT_CAUSES,
   ECONNRESET: "the connection broke",
-  ERR_TLS_CERT_ALTNAME_INVALID: "the certificate has another name",
-  CERT_HAS_EXPIRED: "the certificate has expired",
-  DEPTH_ZERO_SELF_SIGNED_CERT: "the certificate is from an unknown authority",
-  SELF_SIGNED_CERT_IN_CHAIN: "the certificate is from an unknown authority",
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: "the certificate is from an unknown authority",
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "the certificate is from an unknown authority",
 };
 
 /** Goes by the error's code, because the message of a foreign error may contain anything. */
@@ -128,7 +123,8 @@ function wordsOf(error: unknown, { timeout }: ProbeTarget): string {
   if (name === "TimeoutError") return `no answer within ${formatDuration(timeout)}`;
   if (typeof code !== "string") return "it failed";
   if (code.startsWith("HPE_")) return "it does not answer in HTTP";
-  return CAUSES[code] ?? `the connection failed (${code})`;
+  const handshake = explainHandshake(code, { certificate: "the certificate" });
+  return handshake?.why ?? CAUSES[code] ?? `the connection failed (${code})`;
 }
 
 function unknownTarget(name: string, names: readonly string[]): FailureError {

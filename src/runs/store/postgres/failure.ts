@@ -1,5 +1,6 @@
 import { DatabaseError } from "pg";
 import { FailureError, type FailureReason } from "../../../lib/failure.ts";
+import { explainHandshake } from "../../../lib/handshake.ts";
 
 type Attempted = { readonly what: string; readonly where: string };
 
@@ -104,33 +105,6 @@ const EXPLANATIONS: readonly Explanation[] = [
     why: "the database is damaged",
     advice: "restore it from its backup",
   },
-  {
-    codes: ["ERR_TLS_CERT_ALTNAME_INVALID"],
-    reason: "denied",
-    retryable: false,
-    why: "the server's certificate has another name",
-    advice: "set store.postgres.tls.serverName to a name that is in it",
-  },
-  {
-    codes: [
-      "DEPTH_ZERO_SELF_SIGNED_CERT",
-      "SELF_SIGNED_CERT_IN_CHAIN",
-      "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
-      "UNABLE_TO_GET_ISSUER_CERT",
-      "UNABLE_TO_GET_ISSUER_CERT_LOCALLY",
-    ],
-    reason: "denied",
-    retryable: false,
-    why: "the server's certificate is from an unknown authority",
-    advice: "set store.postgres.tls.caFile to the authority's certificate",
-  },
-  {
-    codes: ["CERT_HAS_EXPIRED"],
-    reason: "denied",
-    retryable: false,
-    why: "the server's certificate has expired",
-    advice: "renew it",
-  },
 ];
 
 /** The message names the host and the database, and never the password. */
@@ -138,7 +112,7 @@ export function postgresFailure({ what, where }: Attempted, error: unknown): Fai
   if (error instanceof FailureError) return error;
   const code = codeOf(error);
   const explained = EXPLANATIONS.find(({ codes }) => codes.includes(code ?? ""));
-  const { reason, retryable, why, advice } = explained ?? unexplained(error);
+  const { reason, retryable, why, advice } = explained ?? ofHandshake(code ?? "") ?? unexplained(error);
   const suffix = code === undefined ? "" : ` (${code})`;
   const message = `cannot ${what} in ${where}: ${why}${suffix}; ${advice}`;
   return new FailureError({ reason, retryable, message }, { cause: error });
@@ -148,6 +122,19 @@ export function postgresFailure({ what, where }: Attempted, error: unknown): Fai
 export function codeOf(error: unknown): string | undefined {
   const { code } = error as { readonly code?: unknown };
   return typeof code === "string" ? code : undefined;
+}
+
+function ofHandshake(code: string): Omit<Explanation, "codes"> | undefined {
+  const handshake = explainHandshake(code, {
+    certificate: "the server's certificate",
+    ifUnknownAuthority: "set store.postgres.tls.caFile to the authority's certificate",
+    ifOtherName: "set store.postgres.tls.serverName to a name that is in it",
+    ifNotTls: "check the port and store.postgres.tls",
+  });
+  if (handshake === undefined) return undefined;
+  const { obstacle, why, advice } = handshake;
+  const mayPass = obstacle === "certificate-not-yet-valid" || obstacle === "not-tls";
+  return { reason: mayPass ? "unreachable" : "denied", retryable: mayPass, why, advice };
 }
 
 /** An error that does not come from the server means that the connection failed. */
