@@ -11,7 +11,7 @@ groups:
         expr: |
           max by (vault_cluster) (sealwatch_cluster_reachable_nodes) == 0
             unless on (vault_cluster) sealwatch_node_failure_info{reason=~"rate-limited|wrong-cluster"}
-            unless on (vault_cluster) sealwatch_problem{problem=~"certificate-(ended|other-name|unknown-authority)"}
+            unless on (vault_cluster) sealwatch_problem{problem=~"certificate-(ended|not-begun|other-name|unknown-authority)"}
             unless on (vault_cluster) sealwatch_problem{problem=~"client-certificate-refused|hanging-(leader|takeover)"}
         for: 1m
         labels:

@@ -220,6 +220,9 @@ tests:
       - { series: 'sealwatch_cluster_reachable_nodes{vault_cluster="old"}', values: "0x20" }
       - { series: 'sealwatch_cluster_reachable_nodes{vault_cluster="moved"}', values: "0x20" }
       - { series: 'sealwatch_cluster_reachable_nodes{vault_cluster="hung"}', values: "0x20" }
+      - { series: 'sealwatch_cluster_reachable_nodes{vault_cluster="early"}', values: "0x20" }
+      - series: 'sealwatch_problem{vault_cluster="early",vault_node="vault-0",problem="certificate-not-begun"}'
+        values: "1x20"
       - series: 'sealwatch_problem{vault_cluster="old",vault_node="vault-0",problem="certificate-ended"}'
         values: "1x20"
       - series: 'sealwatch_node_failure_info{vault_cluster="moved",vault_node="vault-0",reason="wrong-cluster"}'

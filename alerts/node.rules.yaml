@@ -8,7 +8,7 @@ groups:
         # another cluster's, has an alert that says so.
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_node_up) == 0
-            unless on (vault_cluster, vault_node) sealwatch_problem{problem=~"certificate-ended|certificate-other-name|certificate-unknown-authority|client-certificate-refused|foreign-node"}
+            unless on (vault_cluster, vault_node) sealwatch_problem{problem=~"certificate-ended|certificate-not-begun|certificate-other-name|certificate-unknown-authority|client-certificate-refused|foreign-node"}
         for: 5m
         labels:
           severity: warning

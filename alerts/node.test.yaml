@@ -114,6 +114,15 @@ tests:
                 Next: look at its machine, its process and the network between it and sealwatch, and bring it back with its data. wrong-cluster means that its address leads to another cluster: correct the address. The runbook tells a silent node from a lost one; remove it from raft only when its machine is gone for good.
               runbook_url: "https://sealwatch.example.org/runbooks/lost-peer?cluster=the+lab&node=vault+0"
 
+  - name: "does not fire: a node that runs, and whose certificate is not valid yet"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_node_up{vault_cluster="prod",vault_node="vault-2"}', values: "0x20" }
+      - series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-2",problem="certificate-not-begun"}'
+        values: "1x20"
+    alert_rule_test:
+      - { eval_time: 10m, alertname: VaultNodeUnreachable }
+
   - name: "does not fire: a node that runs, and whose certificate has ended"
     interval: 30s
     input_series:

@@ -73,6 +73,20 @@ groups:
           summary: "The certificate that {{ $labels.vault_node }} of {{ $labels.vault_cluster }} shows ends soon."
           description: "Next: Is a new one on its disk? Send SIGHUP to the process of {{ $labels.vault_node }}: it then shows the new one. Else renew it first. No restart is needed."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/certificate-expiry?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultCertificateNotBegun
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="certificate-not-begun"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultCertificateNotBegun", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="certificate-not-begun"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "By the clock of sealwatch, the certificate of {{ $labels.vault_node }} is not valid yet, so sealwatch learns nothing from it."
+          description: "Next: Check the clock of the machine that runs sealwatch: `chronyc tracking`, or `timedatectl`. If it is right, clients refuse {{ $labels.vault_node }} too: give it a certificate that is valid now, and send SIGHUP to its process."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCertificateOtherName
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="certificate-other-name"}) == 1

@@ -8,7 +8,7 @@ const SOON_MS = 21 * 86_400_000;
 const LAST_PART = 1 / 3;
 
 /** Only the worst flaw of a certificate is reported. */
-type Flaw = "ended" | "other-name" | "unknown-authority" | "ends-soon";
+type Flaw = "not-begun" | "ended" | "other-name" | "unknown-authority" | "ends-soon";
 
 /** Nodes of other clusters are left out. */
 export function withFlaw(
@@ -23,6 +23,7 @@ export function withFlaw(
 
 export function flawOf(certificate: ListenerCertificate, at: Timestamp): Flaw | undefined {
   const { notBefore, notAfter, chainNotAfter, nameMismatch, trusted } = certificate;
+  if (!trusted && notBefore > at) return "not-begun";
   if (chainNotAfter <= at) return "ended";
   if (nameMismatch) return "other-name";
   if (!trusted) return "unknown-authority";
@@ -31,5 +32,13 @@ export function flawOf(certificate: ListenerCertificate, at: Timestamp): Flaw | 
 
 /** The expiry of the chain as `2026-01-31 12:00`, in UTC. */
 export function endOf({ chainNotAfter }: ListenerCertificate): string {
-  return new Date(chainNotAfter).toISOString().slice(0, 16).replace("T", " ");
+  return inMinutes(chainNotAfter);
+}
+
+export function beginOf({ notBefore }: ListenerCertificate): string {
+  return inMinutes(notBefore);
+}
+
+function inMinutes(time: Timestamp): string {
+  return new Date(time).toISOString().slice(0, 16).replace("T", " ");
 }

@@ -1,13 +1,20 @@
 import { describe, expect, it } from "@jest/globals";
 import { certificateEnded } from "../../src/diagnosis/problems/certificate-ended.ts";
 import { certificateEndsSoon } from "../../src/diagnosis/problems/certificate-ends-soon.ts";
+import { certificateNotBegun } from "../../src/diagnosis/problems/certificate-not-begun.ts";
 import { certificateOtherName } from "../../src/diagnosis/problems/certificate-other-name.ts";
 import { certificateUnknownAuthority } from "../../src/diagnosis/problems/certificate-unknown-authority.ts";
 import type { ListenerCertificate } from "../../src/vault/call.ts";
 import { certificate, found, judged, NOW } from "./seen.ts";
 
 const DAY_MS = 86_400_000;
-const PROBLEMS = [certificateEnded, certificateEndsSoon, certificateOtherName, certificateUnknownAuthority];
+const PROBLEMS = [
+  certificateEnded,
+  certificateEndsSoon,
+  certificateNotBegun,
+  certificateOtherName,
+  certificateUnknownAuthority,
+];
 
 const showing = (differs: Partial<ListenerCertificate>) => ({
   nodes: { "vault-1": { view: { certificate: certificate(differs) } } },
@@ -27,6 +34,11 @@ describe("a node's certificate", () => {
       name: "of a week, which is renewed after five days",
       differs: { notBefore: NOW - 4 * DAY_MS, notAfter: NOW + 3 * DAY_MS },
       problems: [],
+    },
+    {
+      name: "that is not valid yet",
+      differs: { notBefore: NOW + 1, trusted: false },
+      problems: ["certificate-not-begun"],
     },
     { name: "of another name", differs: { nameMismatch: true }, problems: ["certificate-other-name"] },
     { name: "of an unknown authority", differs: { trusted: false }, problems: ["certificate-unknown-authority"] },

@@ -98,7 +98,6 @@ function toShown({ node, listener, health, state }: SeenNode, judging: Judging):
 }
 
 function verdictOf(certificate: ListenerCertificate, { now, days }: Judging): Shown["verdict"] {
-  if (!certificate.trusted && certificate.notBefore > now) return "not-begun";
   return flawOf(certificate, now) ?? (certificate.chainNotAfter - now < days * DAY_MS ? "ends-soon" : "good");
 }
 

@@ -40,6 +40,7 @@ export const BY_RULE = {
   certificate: [
     "certificate-ended",
     "certificate-ends-soon",
+    "certificate-not-begun",
     "certificate-other-name",
     "certificate-unknown-authority",
     "client-certificate-refused",
@@ -55,6 +56,7 @@ const ALWAYS_PROBLEMS: ReadonlySet<string> = new Set([
   ...BY_RULE.sealed,
   ...BY_RULE.identity,
   ...BY_RULE.leader,
+  "certificate-not-begun",
   "certificate-other-name",
   "certificate-unknown-authority",
 ]);

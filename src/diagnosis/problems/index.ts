@@ -5,6 +5,7 @@ import { auditDeviceLeftOut } from "./audit-device-left-out.ts";
 import { brokenBackup } from "./broken-backup.ts";
 import { certificateEnded } from "./certificate-ended.ts";
 import { certificateEndsSoon } from "./certificate-ends-soon.ts";
+import { certificateNotBegun } from "./certificate-not-begun.ts";
 import { certificateOtherName } from "./certificate-other-name.ts";
 import { certificateUnknownAuthority } from "./certificate-unknown-authority.ts";
 import { changedCluster } from "./changed-cluster.ts";
@@ -59,6 +60,7 @@ export const PROBLEMS: readonly Problem[] = [
   brokenBackup,
   certificateEnded,
   certificateEndsSoon,
+  certificateNotBegun,
   certificateOtherName,
   certificateUnknownAuthority,
   changedCluster,

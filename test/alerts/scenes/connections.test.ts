@@ -12,6 +12,7 @@ import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
 import { editConfig, openssl, reload, restart, write } from "../../troubles/operator.ts";
+import { createDatedAuthority } from "../../vault/dated-authority.ts";
 import { playScenes } from "./play-scenes.ts";
 import type { Heal, Scene } from "./scene.ts";
 
@@ -32,7 +33,20 @@ async function showOther(
   };
 }
 
+const DAY_MS = 86_400_000;
+
 const OF_TLS: readonly Scene[] = [
+  {
+    alert: "VaultCertificateNotBegun",
+    how: "A standby gets a certificate that begins tomorrow",
+    provoke: async ({ cluster, directory }) =>
+      await showOther(cluster, async (own, { name }) => {
+        const by = { certFile: cluster.caFile, keyFile: join(dirname(cluster.caFile), "ca.key") };
+        const [from, until] = [new Date(Date.now() + DAY_MS), new Date(Date.now() + 2 * DAY_MS)];
+        const early = await (await createDatedAuthority(join(directory, "dated"))).issue({ name, from, until, by });
+        await Promise.all([copyFile(early.certFile, own.certFile), copyFile(early.keyFile, own.keyFile)]);
+      }),
+  },
   {
     alert: "VaultCertificateOtherName",
     how: "A standby gets a certificate without its address",

@@ -1,0 +1,18 @@
+import { beginOf, withFlaw } from "../certificates.ts";
+import { defineProblem } from "../problem.ts";
+
+/** Either the clock of sealwatch is behind, or that of the authority was ahead; sealwatch cannot tell which. */
+export const certificateNotBegun = defineProblem({
+  name: "certificate-not-begun",
+  severity: "warning",
+  says: "By the clock of sealwatch, the certificate of {node} is not valid yet, so sealwatch learns nothing from it.",
+  helps:
+    "Check the clock of the machine that runs sealwatch: `chronyc tracking`, or `timedatectl`. If it is right, clients refuse {node} too: give it a certificate that is valid now, and send SIGHUP to its process.",
+  alert: "VaultCertificateNotBegun",
+  settlesMs: 0,
+  find: ({ nodes, at }) =>
+    withFlaw(nodes, "not-begun", at).map(({ name, certificate }) => ({
+      node: name,
+      detail: `it begins on ${beginOf(certificate)} UTC`,
+    })),
+});
