@@ -271,6 +271,15 @@ tests:
         - "It is `vault-0` alone: the other nodes are fast."
         - Look at the disk of `vault-0`
 
+  - name: the followers' disks are known to be fast when raft has made up the ids, as HashiCorp's chart lets it
+    cluster: { product: vault, renamed: [vault-0, vault-1, vault-2], faults: [{ slow: disk }] }
+    changes: [{ when: repair, after: 1m, do: [{ slow: none }] }]
+    expect:
+      path: [look, measure, requests_before, verdict, repair, again, well, stays_well, still_well, done]
+      failures: [{ step: requests_before, reason: refused }]
+      outcome: resolved
+      says: ["It is `vault-0` alone: the other nodes are fast."]
+
   - name: the leader's disk cannot be repaired tonight, so the leadership is handed over
     cluster: { faults: [{ slow: disk }] }
     changes: [{ when: step_down, is: ended, do: [{ slow: none }] }]

@@ -117,6 +117,7 @@ export const latency = defineCheck({
     { path: "sys/in-flight-req", capabilities: ["read"] },
     { path: "sys/metrics", capabilities: ["read"] },
     { path: "sys/mounts", capabilities: ["read"] },
+    { path: "sys/storage/raft/configuration", capabilities: ["read"] },
   ],
   read: async (context) => {
     const { leader, facts } = await measureLatency(context);

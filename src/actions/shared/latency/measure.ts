@@ -1,10 +1,11 @@
 import { FailureError } from "../../../lib/failure.ts";
+import { matchRaftMembers } from "../../../lib/raft.ts";
 import { sysMounts } from "../../../vault/endpoints/mounts.ts";
 import { sysHostInfo, sysInFlightReq, sysMetrics, type HostInfo } from "../../../vault/endpoints/server.ts";
 import { tokenLookupSelf } from "../../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../../vault/node.ts";
 import type { ActionContext } from "../../action.ts";
-import { nodeRead, pause } from "../calls.ts";
+import { nodeRead, pause, unlessFailed } from "../calls.ts";
 import { hostBetween } from "../host.ts";
 import { readTotals, replicationTo, type Totals } from "../metrics.ts";
 import {
@@ -39,10 +40,11 @@ export async function measureLatency(context: ActionContext): Promise<Measured> 
   const leader = await cluster.activeNode(nodeRead(context));
   const others = cluster.nodes.filter(({ name }) => name !== leader.name);
   const begun = clock.now();
-  const [first, rounds, mounts] = await Promise.all([
+  const [first, rounds, mounts, raftIdOf] = await Promise.all([
     takeReading(context, leader, others),
     askInRounds(context, { leader, others, begun }),
     tryRead(context, async () => await leader.read(sysMounts, nodeRead(context))),
+    readRaftIds(context, leader),
   ]);
   await pause(context, begun + WINDOW_MS - clock.now());
   // Metrics that failed once are not requested again: the failure is the result. The same goes for a follower, which
@@ -60,11 +62,23 @@ export async function measureLatency(context: ActionContext): Promise<Measured> 
       seconds,
       worked: typeof pages === "string" ? pages : metricsBetween(pages),
       own: { health: rounds.health, read: rounds.read },
-      followers: rounds.followers.map(({ node, timed }) => followerOf({ node, timed, first, last, seconds })),
+      followers: rounds.followers.map(({ node, timed }) =>
+        followerOf({ name: node.name, raftId: raftIdOf(node), timed, first, last, seconds }),
+      ),
       crowd: crowdOf(rounds.looks, { paths, perSecond }),
       host: hostBetween(first.host, last.host),
     },
   };
+}
+
+/**
+ * The leader's metrics name followers by their ids in raft, which may be random. Without raft's list (another storage,
+ * or a policy that does not allow the read), the configured id has to do.
+ */
+async function readRaftIds(context: ActionContext, leader: VaultNode): Promise<(node: VaultNode) => string> {
+  const listed = await unlessFailed(context, async () => await leader.raftConfiguration(nodeRead(context)));
+  const { pairs } = matchRaftMembers(context.cluster.nodes, listed?.servers ?? []);
+  return ({ name, raftNodeId }) => pairs.find(({ node }) => node.name === name)?.member.nodeId ?? raftNodeId;
 }
 
 /** The metrics of all nodes that answered, at one moment. */
@@ -182,19 +196,20 @@ class Stopwatch {
 }
 
 type FollowerPages = {
-  readonly node: VaultNode;
+  readonly name: string;
+  readonly raftId: string;
   readonly timed: Timed;
   readonly first: Reading;
   readonly last: Reading;
   readonly seconds: number;
 };
 
-function followerOf({ node: { name, raftNodeId }, timed, first, last, seconds }: FollowerPages): Follower {
+function followerOf({ name, raftId, timed, first, last, seconds }: FollowerPages): Follower {
   const [before, after] = [first.others.get(name), last.others.get(name)];
   const known = before !== undefined && after !== undefined;
   const disk = known ? spentOn({ before, after, seconds }, ["vault_raft_rpc_appendEntries_storeLogs"]) : undefined;
   const pages = bothOf(first.page, last.page, seconds);
-  const trips = typeof pages === "string" ? undefined : spentOn(pages, [replicationTo(raftNodeId)]);
+  const trips = typeof pages === "string" ? undefined : spentOn(pages, [replicationTo(raftId)]);
   return { name, read: timed, disk, trips: trips?.count === 0 ? undefined : trips };
 }
 
