@@ -10,8 +10,8 @@ import { judgeHardening, kindOfDestination, type JudgedPoint } from "../../diagn
 import { POINT_STATES, type Destination, type PointState, type Step } from "../../diagnosis/hardening/point.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { silentLogger, type LogFacts } from "../../lib/logger.ts";
-import { suggestion } from "../../lib/nearest.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
+import { leftOutClusters, whyNoCluster } from "../choose-cluster.ts";
 import { examineBackups, type BackupExam } from "../doctor/examine.ts";
 import { EXIT, table } from "../io.ts";
 import type { Cli } from "../options.ts";
@@ -60,10 +60,6 @@ export async function doctorHardening(cli: Cli, settings: ConfigSettings, flags:
   }
 }
 
-function leftOutClusters({ leftOut = [] }: ConfigSettings): readonly string[] {
-  return leftOut.flatMap(({ cluster }) => cluster ?? []);
-}
-
 function whyRefused(
   chosen: readonly ClusterConfig[],
   settings: ConfigSettings,
@@ -72,10 +68,7 @@ function whyRefused(
   const names = settings.config.clusters.map(({ name }) => name);
   if (chosen.length > 1 && tokenFile !== undefined)
     return `the token of --token-file must go to one cluster only; name it: ${names.join(", ")}`;
-  if (chosen.length > 0) return undefined;
-  return leftOutClusters(settings).includes(cluster)
-    ? `cluster ${cluster} has errors in the configuration; correct the lines listed above`
-    : `there is no cluster "${cluster}"${suggestion(cluster, names)}`;
+  return chosen.length > 0 ? undefined : whyNoCluster(settings, cluster);
 }
 
 /** A shorter walk is not announced. */

@@ -12,8 +12,8 @@ import { createCollectors } from "../../exporter/registry.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { LeftOut } from "../../lib/finding.ts";
 import { silentLogger, type LogFacts } from "../../lib/logger.ts";
-import { suggestion } from "../../lib/nearest.ts";
 import type { BrokenRunbook } from "../../runbook/broken-runbook.ts";
+import { whyNoCluster } from "../choose-cluster.ts";
 import { examineBackups, examineCluster, type ExaminationOptions } from "../doctor/examine.ts";
 import { judgeKmsKeys } from "../doctor/kms-keys.ts";
 import { judgeKubernetes } from "../doctor/kubernetes.ts";
@@ -28,11 +28,9 @@ export type DoctorOptions = { readonly cluster: string | undefined; readonly env
 
 /** Examines all clusters or one; exit code 1 if there is a problem. Ends within 30 s even if nodes hang. */
 export async function doctor(io: Io, settings: Settings, { cluster, env, json }: DoctorOptions): Promise<number> {
-  const configured = settings.config.clusters;
-  const wanted = configured.filter(({ name }) => cluster === undefined || name === cluster);
+  const wanted = settings.config.clusters.filter(({ name }) => cluster === undefined || name === cluster);
   if (wanted.length === 0) {
-    const names = configured.map(({ name }) => name);
-    io.err(`sealwatch doctor: there is no cluster "${cluster}"${suggestion(cluster ?? "", names)}`);
+    io.err(`sealwatch doctor: ${whyNoCluster(settings, cluster ?? "")}`);
     return EXIT.badInput;
   }
   const tell = (message: string, facts?: LogFacts): void =>

@@ -1,7 +1,7 @@
 import type { Core } from "../../app/core.ts";
 import { systemClock } from "../../app/system.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { suggestion } from "../../lib/nearest.ts";
+import { allClusterNames, whyNoCluster } from "../choose-cluster.ts";
 import { EXIT, table } from "../io.ts";
 import { createIdentify, refused, withCore, type RunTerminal } from "../run/run-terminal.ts";
 
@@ -65,10 +65,9 @@ async function agreed({ io, signal }: RunTerminal, lock: HeldLock): Promise<bool
 }
 
 function noLock({ io, settings }: RunTerminal, cluster: string, json: boolean): number {
-  const known = settings.config.clusters.map(({ name }) => name);
-  const why = known.includes(cluster)
+  const why = allClusterNames(settings).includes(cluster)
     ? `cluster "${cluster}" is not locked`
-    : `there is no cluster "${cluster}"${suggestion(cluster, known)}`;
+    : whyNoCluster(settings, cluster);
   return refused(io, { why, code: "not-now" }, json);
 }
 

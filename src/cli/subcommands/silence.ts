@@ -6,8 +6,10 @@ import { formatDuration, parseDuration } from "../../lib/duration.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import { plain } from "../../lib/plain-text.ts";
 import { findSecret } from "../../lib/secret.ts";
+import { silenceStart } from "../../lib/silence-start.ts";
 import { whyNot, type Actor, type Role } from "../../people/access/person.ts";
 import { writeTerminalAuthor } from "../../slack/silences/records.ts";
+import { allClusterNames, whyNoCluster } from "../choose-cluster.ts";
 import { EXIT, table, type Io } from "../io.ts";
 import { createIdentify, refused, type RunTerminal } from "../run/run-terminal.ts";
 
@@ -36,9 +38,6 @@ export async function listSilences(terminal: RunTerminal, json: boolean): Promis
   });
 }
 
-/** Alertmanager would call a silence that begins in its future pending, and our clock may be ahead of its. */
-const BACKDATED_MS = 60_000;
-
 /** The rules of Slack's form: a responder, one cluster, a reason, and at most `maxSilence`. */
 export async function addSilence(terminal: RunTerminal, cluster: string, flags: SilenceFlags): Promise<number> {
   const { io } = terminal;
@@ -57,7 +56,7 @@ export async function addSilence(terminal: RunTerminal, cluster: string, flags: 
       const endsAt = now + (parseDuration(flags.for) ?? 0);
       const created = await alertmanager.create({
         matchers,
-        startsAt: now - BACKDATED_MS,
+        startsAt: silenceStart(now),
         endsAt,
         createdBy: writeTerminalAuthor(by.name),
         comment: reason.trim(),
@@ -80,13 +79,10 @@ export async function addSilence(terminal: RunTerminal, cluster: string, flags: 
   );
 }
 
-function whyNotSilence({ settings: { config } }: RunTerminal, name: string, flags: SilenceFlags): string | undefined {
+function whyNotSilence({ settings }: RunTerminal, name: string, flags: SilenceFlags): string | undefined {
+  const { config } = settings;
   const cluster = config.clusters.find((each) => each.name === name);
-  if (cluster === undefined)
-    return `there is no cluster "${name}"${suggestion(
-      name,
-      config.clusters.map((each) => each.name),
-    )}`;
+  if (cluster === undefined) return whyNoCluster(settings, name);
   const nodes = cluster.nodes.map((node) => node.name);
   if (flags.node !== undefined && cluster.discovery === undefined && !nodes.includes(flags.node))
     return `cluster "${name}" has no node "${flags.node}"${suggestion(flags.node, nodes)}`;
@@ -139,7 +135,7 @@ async function readOurs({ settings }: RunTerminal, alertmanager: AlertmanagerCli
   const namesOurs = (matcher: Matcher): boolean =>
     matcher.name === "vault_cluster" &&
     matcher.operator.startsWith("=") &&
-    settings.config.clusters.some(({ name }) => alertmanager.accepts(matcher, name));
+    allClusterNames(settings).some((name) => alertmanager.accepts(matcher, name));
   return (await alertmanager.list()).filter(({ state, matchers }) => state !== "expired" && matchers.some(namesOurs));
 }
 

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { unescape } from "node:querystring";
+import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import { NotWhole, readSnapshot, type ReadSnapshot, type SnapshotSeal } from "../../backup/read-snapshot.ts";
 import { DEFAULT_CONFIG_FILE } from "../../config/default-file.ts";
@@ -9,6 +10,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 import { plain } from "../../lib/plain-text.ts";
+import { leftOutClusters, whyNoCluster } from "../choose-cluster.ts";
 import { EXIT, table, type Io } from "../io.ts";
 import { defaultConfigFile, type Cli } from "../options.ts";
 import { createProgressLine } from "../progress-line.ts";
@@ -41,7 +43,11 @@ async function openSource(cli: Cli, given: string | undefined, flags: InspectFla
   const { from, cluster, config = defaultConfigFile(cli.env) } = flags;
   if (from !== undefined) {
     const { openDestination } = await import("../snapshot/place-source.ts");
-    return await openDestination(cli, await loadClusters(cli, config), { destination: from, cluster, file: given });
+    return await openDestination(cli, await loadClusters(cli, config, cluster), {
+      destination: from,
+      cluster,
+      file: given,
+    });
   }
   if (given === undefined || given === "")
     throw unreadable("a snapshot", "refused", "none is named; give a file, a URL, - or --from DESTINATION");
@@ -71,14 +77,16 @@ async function openHttp({ env, signal }: Cli, written: string): Promise<Snapshot
 }
 
 /** The cluster may be gone, and its token with it: only the place's own secrets are read, when they are used. */
-async function loadClusters({ io, env }: Cli, file: string): Promise<readonly ClusterConfig[]> {
-  let clusters: readonly ClusterConfig[] | undefined;
-  await withSettings({ io, env, needsSecrets: false }, file, async ({ config }) => {
-    ({ clusters } = config);
+async function loadClusters({ io, env }: Cli, file: string, named?: string): Promise<readonly ClusterConfig[]> {
+  let settings: ConfigSettings | undefined;
+  await withSettings({ io, env, needsSecrets: false }, file, async (loaded) => {
+    settings = loaded;
     return EXIT.fine;
   });
-  if (clusters === undefined) throw unreadable("the destinations", "refused", `${file} cannot be used; correct it`);
-  return clusters;
+  if (settings === undefined) throw unreadable("the destinations", "refused", `${file} cannot be used; correct it`);
+  if (named !== undefined && leftOutClusters(settings).includes(named))
+    throw unreadable("the destinations", "refused", whyNoCluster(settings, named));
+  return settings.config.clusters;
 }
 
 async function inspect({ io, signal }: Cli, source: SnapshotSource, json: boolean): Promise<number> {

@@ -13,7 +13,7 @@ import {
 } from "../../diagnosis/told-cluster.ts";
 import { wait } from "../../lib/clock.ts";
 import { silentLogger } from "../../lib/logger.ts";
-import { suggestion } from "../../lib/nearest.ts";
+import { leftOutClusters, whyNoCluster } from "../choose-cluster.ts";
 import { EXIT, table, type Io } from "../io.ts";
 import type { Env } from "../settings.ts";
 
@@ -27,18 +27,14 @@ type StatusOptions = {
 
 export async function status(io: Io, settings: ConfigSettings, options: StatusOptions): Promise<number> {
   const { cluster, env, json, watchUntil } = options;
-  const { config, leftOut = [] } = settings;
+  const { config } = settings;
   const wanted = config.clusters.filter(({ name }) => cluster === undefined || name === cluster);
   if (wanted.length === 0) {
-    const isLeftOut = leftOut.some((part) => part.cluster === cluster);
-    const names = config.clusters.map(({ name }) => name);
-    if (isLeftOut)
-      io.err(`sealwatch status: cluster ${cluster} has errors in the configuration; correct the lines listed above`);
-    else io.err(`sealwatch status: there is no cluster "${cluster}"${suggestion(cluster ?? "", names)}`);
+    io.err(`sealwatch status: ${whyNoCluster(settings, cluster ?? "")}`);
     return EXIT.badInput;
   }
   // A cluster that was left out of the configuration was not checked, so the result cannot be success.
-  const isWhole = cluster !== undefined || leftOut.every((part) => part.cluster === undefined);
+  const isWhole = cluster !== undefined || leftOutClusters(settings).length === 0;
   const last = await withClusters({ ...config, clusters: wanted }, env, async (look) => {
     if (watchUntil !== undefined) return await watch(io, look, { json, signal: watchUntil });
     const judged = await look();

@@ -1,5 +1,6 @@
 import type { Matcher, Silence } from "../../alerting/silence.ts";
 import { toFailure } from "../../lib/failure.ts";
+import { silenceStart } from "../../lib/silence-start.ts";
 import { claim } from "../admission.ts";
 import type { Bot } from "../bot.ts";
 import { escape, time } from "../draw/mrkdwn.ts";
@@ -51,8 +52,6 @@ function readForm(
 
 /** A silence with the same matchers that covers this much of the wanted time makes a second one needless. */
 const NEARLY = 0.9;
-/** Alertmanager moves a past start to its own present, so the silence holds at once even if our clock is ahead. */
-const BACKDATED_MS = 5 * 60_000;
 
 async function makeSilence(bot: Bot & SilencingBot, request: Request, formId: string): Promise<Outcome> {
   const { silencer, clock, logger } = bot;
@@ -70,7 +69,7 @@ async function makeSilence(bot: Bot & SilencingBot, request: Request, formId: st
   // The form closes from here on, so its second submission is a double click, perhaps on another replica.
   if (!(await claim(bot, [`silence:${formId}`]))) return CLOSED;
   const endsAt = now + milliseconds;
-  const created = await silencer.create({ ...wanted, startsAt: now - BACKDATED_MS, endsAt });
+  const created = await silencer.create({ ...wanted, startsAt: silenceStart(now), endsAt });
   if (created.outcome !== "made") logger.warn("cannot make a silence", { outcome: created.outcome, why: created.why });
   if (created.outcome === "not-made") return { say: `Nothing was silenced: ${escape(created.why)}` };
   const after = await readSilences(bot);

@@ -47,6 +47,21 @@ describeWith(["alertmanager"], "sealwatch silence", () => {
     expect(await silence("add", ...args)).toMatchObject({ code: 2, err: expect.stringContaining(why) });
   });
 
+  it("shows and removes the silences of a cluster that was left out for its errors", async () => {
+    const { id } = JSON.parse((await silence("add", "prod", "--reason=old disk", "--json")).out) as { id: string };
+    await using broken = await startClusterFiles({
+      clusters: [
+        { name: "staging", nodes: [{ name: "vault-0", address: "http://127.0.0.1:1" }] },
+        { name: "prod", nodes: "none" },
+      ],
+      alertmanager: { token: { env: "WEBHOOK" }, api: { urls: [url] } },
+    });
+    const env = { WEBHOOK: "canary-webhook-token-0001" };
+
+    expect((await call(["silence", "list", "--config", broken.config], env)).out).toContain("old disk");
+    expect(await call(["silence", "remove", id, "--config", broken.config], env)).toMatchObject({ code: 0 });
+  });
+
   it("neither shows nor removes another team's silence", async () => {
     const [startsAt, endsAt] = [new Date(), new Date(Date.now() + 3_600_000)];
     const matchers = [{ name: "team", value: "web", isRegex: false }];
