@@ -1,4 +1,5 @@
-import { rmSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { errorCode } from "../../lib/failure.ts";
 import { EXIT } from "../io.ts";
 import type { RemoteTerminal } from "../run/run-access.ts";
 import { noSuchRun, withRuns, type RunTerminal } from "../run/run-terminal.ts";
@@ -32,12 +33,23 @@ export async function writeExport(
   });
 }
 
+const WHY_NOT_WRITTEN: Readonly<Record<string, string>> = {
+  EEXIST: "it exists, and is never overwritten",
+  ENOENT: "its folder does not exist",
+  ENOTDIR: "its folder is a file",
+  EACCES: "this user may not write there",
+  EROFS: "the file system is read-only",
+  ENOSPC: "the disk is full",
+};
+
 /** Never overwrites a file, and removes a partly written one: half an export is no evidence. */
 function writeNew(file: string, text: string): void {
   try {
     writeFileSync(file, text, { flag: "wx", mode: 0o600 });
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "EEXIST") rmSync(file, { force: true });
-    throw error;
+    const code = errorCode(error) ?? "unknown error";
+    if (code !== "EEXIST" && existsSync(file)) rmSync(file, { force: true });
+    const why = WHY_NOT_WRITTEN[code] ?? `the system refused (${code})`;
+    throw new Error(`cannot write the export to ${file}: ${why}; name another file with --output`, { cause: error });
   }
 }

@@ -102,6 +102,10 @@ async function askAction(session: Interview): Promise<ActionTask> {
   const callOf = (wanted: string): Call | undefined => own.calls.find(({ name }) => name === wanted);
   const offered = [...actions.values()].filter(({ name }) => STARTERS.has(name) || callOf(name) !== undefined);
   const choices = offered.map(({ name, summary, danger }) => [name, `${tidy(summary)} (${danger})`] as const);
+  if (flags.action !== undefined && actions.has(flags.action) && !choices.some(([each]) => each === flags.action))
+    throw new Unanswered(
+      `there is no draft for ${flags.action}; start with one of ${offered.map((each) => each.name).join(", ")}, and then change the step as docs/actions.md describes`,
+    );
   const name = await answer(session, { flag: "action", asks: "Which action?", choices });
   const [action, call] = [actions.get(name), callOf(name)];
   if (call === undefined && flags.example !== undefined)

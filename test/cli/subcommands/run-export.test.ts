@@ -98,6 +98,20 @@ describe("sealwatch run export", () => {
     expect(await readFile(output, "utf8")).toBe(first);
   });
 
+  it.each([
+    { name: "sealwatch.yaml", why: "it exists, and is never overwritten" },
+    { name: "missing/night.md", why: "its folder does not exist" },
+    { name: "sealwatch.yaml/night.md", why: "its folder is a file" },
+  ])("says why it cannot write $name, and what to do", async ({ name, why }) => {
+    await using files = await startClusterFiles();
+    await keepRuns(files, { R1: night });
+    const output = join(files.directory, name);
+    expect(await call(["run", "export", "R1", "--output", output, "--config", files.config])).toMatchObject({
+      code: 1,
+      err: `sealwatch: cannot write the export to ${output}: ${why}; name another file with --output`,
+    });
+  });
+
   it("refuses a form that it does not know, and a run that is not there", async () => {
     await using files = await startClusterFiles();
     await keepRuns(files, { R1: night });

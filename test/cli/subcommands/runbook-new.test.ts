@@ -211,7 +211,8 @@ describe("sealwatch runbook new", () => {
     [["a", "--title", "t"], "--kind must be one of look, manual, action"],
     [["a", "--title", "t", "--kind", "manual"], "--work is missing"],
     [["a", "--title", "t", "--kind", "look", "--approvals", "2"], "--approvals is only for the kind action"],
-    [["a", "--title", "t", "--action", "vault.seal-cluster"], "--action must be one of"],
+    [["a", "--title", "t", "--action", "vault.seal-cluster"], "no draft for vault.seal-cluster; start with one of"],
+    [["a", "--title", "t", "--action", "vault.unheard-of"], "--action must be one of"],
     [["a", "--title", "t", "--action", "vault.step-down", "--approvals", "6"], "must be a number from 1 to 5"],
   ])("refuses without a terminal, and writes nothing (%#)", async (args, says) => {
     const { code, err } = await create(...args);
