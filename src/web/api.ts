@@ -34,7 +34,12 @@ const Start = z.object({
 });
 
 const Format = z.enum(["markdown", "json", "postmortem"]);
-const Limit = z.coerce.number().int().min(1).max(10_000).catch(20);
+const MOST_RUNS = 10_000;
+const Limit = z.coerce
+  .number()
+  .min(1)
+  .transform((limit) => Math.min(Math.floor(limit), MOST_RUNS))
+  .catch(20);
 
 /**
  * `/api`, which the terminal uses with `--server`. It takes only a bearer token, never the cookie or the proxy's header,
@@ -91,7 +96,7 @@ function addRunRoutes(router: Router, { signIn, runs, events, exportRun }: ApiOp
     "/runs/:id",
     asViewer(async ({ params: { id }, query }, response) => {
       const loaded = await runs.get(id);
-      if (loaded === undefined) return refuse(response, 404, "there is no such run");
+      if (loaded === undefined) return refuseUnknownRun(response);
       return query["seen"] === String(loaded.version) ? response.status(204).end() : response.json(shownRun(loaded));
     }),
   );
@@ -113,7 +118,7 @@ function addRunRoutes(router: Router, { signIn, runs, events, exportRun }: ApiOp
     "/runs/:id/export",
     asViewer(async ({ params: { id }, query }, response) => {
       const text = await exportRun(id, Format.catch("markdown").parse(query["format"]));
-      return text === undefined ? refuse(response, 404, "there is no such run") : response.json({ text });
+      return text === undefined ? refuseUnknownRun(response) : response.json({ text });
     }),
   );
 }
@@ -143,6 +148,11 @@ function answer(response: Response, told: RunAnswer): void {
 function refuse(response: Response, status: number, error: string): void {
   if (status === 401) response.set("WWW-Authenticate", 'Bearer realm="sealwatch"');
   response.status(status).json({ error });
+}
+
+/** The code tells it from the 404 of a wrong address. */
+function refuseUnknownRun(response: Response): void {
+  response.status(404).json({ error: "there is no such run", code: "no-such-run" });
 }
 
 export const answerFailure: ErrorRequestHandler = (error: unknown, _request, response, next) => {

@@ -53,7 +53,7 @@ export function openServerApi(server: string, env: Env, readToken?: () => Promis
   return { get: async (path) => await ask(path), post: async (path, body) => await ask(path, body) };
 }
 
-const Refusal = z.object({ error: z.string() });
+const Refusal = z.object({ error: z.string(), code: z.string().optional() });
 
 const UNCLEAR = "; it may have taken the request, so look at `sealwatch runs` before you repeat it";
 
@@ -62,8 +62,8 @@ function read({ statusCode, text }: WireResponse, server: string, isChange: bool
   if (statusCode === 204) return undefined;
   const json = parseJson(text);
   if ((statusCode === 200 || statusCode === 409) && json !== undefined) return json;
-  const told = Refusal.safeParse(json).data?.error;
-  if (told === "there is no such run") return undefined;
+  const { error: told, code } = Refusal.safeParse(json).data ?? {};
+  if (code === "no-such-run") return undefined;
   if (statusCode >= 500)
     throw failure(server, "server-error", `${told ?? `it answers HTTP ${statusCode}`}${isChange ? UNCLEAR : ""}`);
   const other = `its answer (HTTP ${statusCode}) is not sealwatch's; check the address, and that a proxy lets /api pass without its own sign-in`;

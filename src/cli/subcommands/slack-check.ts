@@ -1,6 +1,7 @@
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import type { Config } from "../../config/schema.ts";
 import type { SecretSource } from "../../config/sections/values.ts";
+import type { Failure } from "../../lib/failure.ts";
 import { readSecret } from "../../lib/files/read-secret.ts";
 import type { SlackAccount } from "../../people/access/sources.ts";
 import type { Answered, SlackExam, TokenHolder, Told } from "../../slack/setup/examine-slack.ts";
@@ -259,14 +260,15 @@ function judgeGroup(group: string, answer: Told<number> | undefined): Verdict {
   return ok(`${group}: ${answer.value} ${answer.value === 1 ? "person" : "people"}`);
 }
 
-export function judgePeople(config: Configured, { people }: SlackExam): readonly CheckRow[] {
-  return membersOf(config).map(([id, name]) => checkRow("person", name, judgePerson(id, people.get(id))));
+export function judgePeople(config: Configured, { bot, people }: SlackExam): readonly CheckRow[] {
+  const lacksScope = "value" in bot && bot.value.scopes?.includes("users:read") === false;
+  return membersOf(config).map(([id, name]) => checkRow("person", name, judgePerson(id, people.get(id), lacksScope)));
 }
 
 /** Users choose their own names, so the id is printed too. */
-function judgePerson(id: string, answer: Told<SlackAccount> | undefined): Verdict {
+function judgePerson(id: string, answer: Told<SlackAccount> | undefined, lacksScope: boolean): Verdict {
   if (answer === undefined) return problem(`${id}: not checked`, "correct the bot token first");
-  if ("failure" in answer) return unread(id, answer.failure);
+  if ("failure" in answer) return unread(id, answer.failure, lacksScope);
   const { kind, name } = answer.value;
   if (kind === "member") return ok(`${id}: ${name}`);
   const words = {
@@ -278,10 +280,10 @@ function judgePerson(id: string, answer: Told<SlackAccount> | undefined): Verdic
   return warning(`${id}: the account is ${words[kind]} (${name})`, "remove the entry, or correct the member id");
 }
 
-function unread(id: string, { reason, message }: { readonly reason: string; readonly message: string }): Verdict {
+function unread(id: string, { reason, message }: Failure, lacksScope: boolean): Verdict {
   if (reason === "not-found") return problem(`${id}: there is no such account`, "copy the member id from the profile");
   // The row of the missing scope already says what to do.
-  if (message.includes("users:read")) return ok(`${id}: not checked, because the app lacks users:read`);
+  if (reason === "denied" && lacksScope) return ok(`${id}: not checked, because the app lacks users:read`);
   return problem(`${id}: ${message}`, "try again");
 }
 

@@ -62,6 +62,7 @@ describe("sealwatch slack check", () => {
   ])("calls it a $level in $name when accounts cannot be read", async ({ standIn, level }) => {
     const { rows } = await rowsOf({ standIn: { ...standIn, scopes: PLAIN.filter((scope) => scope !== "users:read") } });
     expect(find(rows, "scope", "users:read")).toMatchObject({ level });
+    expect(find(rows, "person")).toMatchObject({ level: "ok", seen: expect.stringContaining("not checked") });
     expect(find(rows, "person", "alice")?.seen).toContain("not checked");
   });
 

@@ -1,0 +1,45 @@
+import { once } from "node:events";
+import type { AddressInfo } from "node:net";
+import { describe, expect, it } from "@jest/globals";
+import express from "express";
+import { openServerApi } from "../../src/cli/remote/server-api.ts";
+import { Secret } from "../../src/lib/secret.ts";
+import { createApiRouter, type ApiOptions } from "../../src/web/api.ts";
+
+/** An API without runs, for a viewer. Its list holds only the limit that it was asked for. */
+async function startApi() {
+  const options = {
+    signIn: {
+      verify: async () => ({}),
+      actorOf: async () => ({ id: "dave", name: "dave", role: "viewer", groups: [] }),
+    },
+    runs: { summaries: async ({ limit }: { readonly limit: number }) => [limit], get: async () => undefined },
+    exportRun: async () => undefined,
+  } as unknown as ApiOptions;
+  const server = express().use("/api", createApiRouter(options)).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const api = openServerApi(address, {}, async () => new Secret("an-id-token"));
+  return { ...api, [Symbol.asyncDispose]: async () => await server[Symbol.asyncDispose]() };
+}
+
+describe("the API, as a terminal asks it", () => {
+  it.each([
+    { query: "", limit: 20 },
+    { query: "?limit=many", limit: 20 },
+    { query: "?limit=10000", limit: 10_000 },
+    { query: "?limit=10001", limit: 10_000 },
+    { query: "?limit=99999999999999999999", limit: 10_000 },
+  ])("lists $limit runs at most for runs$query", async ({ query, limit }) => {
+    await using api = await startApi();
+
+    expect(await api.get(`runs${query}`)).toEqual([limit]);
+  });
+
+  it("tells a run that is not there from an address that is not there", async () => {
+    await using api = await startApi();
+
+    expect([await api.get("runs/R7"), await api.get("runs/R7/export")]).toEqual([undefined, undefined]);
+    await expect(api.get("walks")).rejects.toThrow("there is no such address in the API");
+  });
+});
