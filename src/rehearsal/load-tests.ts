@@ -207,7 +207,7 @@ function ofFile({ runbook, tests }: RunbookTestFile, id: string): readonly Probl
 
 function problemsOf(file: RunbookTestFile, entry: CatalogEntry): readonly Problem[] {
   const cast = [...castOf(file.people).keys()];
-  const common = changeProblems(file.cluster.faults, ["cluster", "faults"], nodeNames(file.cluster));
+  const common = settingProblems(file.cluster, ["cluster"], nodeNames(file.cluster));
   return [
     ...common,
     ...inputProblems(file.inputs, ["inputs"], entry),
@@ -229,10 +229,7 @@ function ofTest(test: Rehearsal, { at, cast, entry, shared }: TestContext): read
     nameProblems(name, cast, { path: [...at, ...rest], rule: "unknown-person", what: "person" });
   const { gates, failures, path, cluster } = test.expect;
   return [
-    ...changeProblems(test.cluster.faults, [...at, "cluster", "faults"], nodes),
-    ...[...(test.cluster.unmatched ?? []), ...(test.cluster.renamed ?? [])].flatMap((name) =>
-      nameProblems(name, nodes, { path: [...at, "cluster"], rule: "unknown-node", what: "node" }),
-    ),
+    ...settingProblems(test.cluster, [...at, "cluster"], nodes),
     ...inputProblems(test.inputs, [...at, "inputs"], entry),
     ...person(test.by, "by"),
     ...test.changes.flatMap(({ when, do: all }, index) => [
@@ -247,13 +244,21 @@ function ofTest(test: Rehearsal, { at, cast, entry, shared }: TestContext): read
     ...path.flatMap((each, index) => step(each, "expect", "path", index)),
     ...gates.flatMap((gate, index) => step(gate.step, "expect", "gates", index, "step")),
     ...failures.flatMap((failure, index) => step(failure.step, "expect", "failures", index, "step")),
-    ...[cluster?.leader ?? "none", ...(cluster?.sealed ?? []), ...(cluster?.members ?? [])].flatMap((name) =>
-      nameProblems(name, ["none", ...nodes], {
-        path: [...at, "expect", "cluster"],
-        rule: "unknown-node",
-        what: "node",
-      }),
+    ...nodeProblems(
+      [cluster?.leader ?? "none", ...(cluster?.sealed ?? []), ...(cluster?.members ?? [])],
+      [...at, "expect", "cluster"],
+      ["none", ...nodes],
     ),
+  ];
+}
+
+function settingProblems(setting: ClusterSetting, at: DocumentPath, nodes: readonly string[]): readonly Problem[] {
+  return [
+    ...changeProblems(setting.faults, [...at, "faults"], nodes),
+    ...(["unmatched", "renamed", "unconfigured"] as const).flatMap((key) =>
+      nodeProblems(setting[key], [...at, key], nodes),
+    ),
+    ...podProblems(setting.kubernetes, [...at, "kubernetes"], nodes),
   ];
 }
 
@@ -262,13 +267,27 @@ function changeProblems(
   at: DocumentPath,
   nodes: readonly string[],
 ): readonly Problem[] {
-  return (changes ?? []).flatMap((change, index) =>
-    NODE_CHANGES.flatMap((what) =>
-      (change[what] ?? []).flatMap((name) =>
-        nameProblems(name, nodes, { path: [...at, index, what], rule: "unknown-node", what: "node" }),
-      ),
+  return (changes ?? []).flatMap((change, index) => [
+    ...NODE_CHANGES.flatMap((key) => nodeProblems(change[key], [...at, index, key], nodes)),
+    ...(["upgrade", "certificate", "reseal"] as const).flatMap((key) =>
+      nodeProblems(Object.keys(change[key] ?? {}), [...at, index, key], nodes),
     ),
+    ...podProblems(change.kubernetes, [...at, index, "kubernetes"], nodes),
+  ]);
+}
+
+function podProblems(given: Change["kubernetes"], at: DocumentPath, nodes: readonly string[]): readonly Problem[] {
+  return (["stranded", "broken", "recreate"] as const).flatMap((key) =>
+    nodeProblems(given?.[key], [...at, key], nodes),
   );
+}
+
+function nodeProblems(
+  names: readonly string[] | undefined,
+  path: DocumentPath,
+  nodes: readonly string[],
+): readonly Problem[] {
+  return (names ?? []).flatMap((name) => nameProblems(name, nodes, { path, rule: "unknown-node", what: "node" }));
 }
 
 function inputProblems(inputs: object, at: DocumentPath, { runbook }: CatalogEntry): readonly Problem[] {

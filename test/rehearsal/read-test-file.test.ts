@@ -26,6 +26,28 @@ describe("readTestFile", () => {
     expect(await findingsOf(await handOverText())).toEqual([]);
   });
 
+  it.each([
+    ...["upgrade: { vault-3: 2.8.0 }", "certificate: { vault-3: ended }", "reseal: { vault-3: transit }"].map((to) => ({
+      from: "stop: vault-2",
+      to,
+    })),
+    ...["stranded", "broken", "recreate"].map((key) => ({
+      from: "stop: vault-2",
+      to: `kubernetes: { ${key}: [vault-3] }`,
+    })),
+    ...[
+      "unmatched: [vault-3]",
+      "renamed: [vault-3]",
+      "unconfigured: [vault-3]",
+      "kubernetes: { broken: [vault-3] }",
+    ].flatMap((setting) => [
+      { from: "tests:", to: `cluster: { ${setting} }\ntests:` },
+      { from: "    changes:", to: `    cluster: { ${setting} }\n    changes:` },
+    ]),
+  ])("refuses a node that is not there in $to", async ({ from, to }) => {
+    expect(await findingsOf(GOOD.replace(from, to))).toEqual([expect.stringContaining('there is no node "vault-3"')]);
+  });
+
   const mistakes: readonly { name: string; from: string; to: string; finding: string }[] = [
     {
       name: "a step in the path that the runbook does not have",
