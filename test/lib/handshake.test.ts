@@ -8,7 +8,15 @@ import { postgresFailure } from "../../src/runs/store/postgres/failure.ts";
 
 const thrown = (code: string): Error => Object.assign(new Error("of the library"), { code });
 const KEYS = { url: "prometheus.url", caFile: "prometheus.caFile" };
-const REQUEST = { method: "POST", url: "https://service.example", headers: {}, timeoutMs: 1000 } as const;
+const REQUEST = {
+  call: "restart",
+  part: "call",
+  caFile: undefined,
+  method: "POST",
+  url: "https://service.example",
+  headers: {},
+  timeoutMs: 1000,
+} as const;
 
 const CLIENTS: readonly { readonly client: string; readonly tell: (error: Error) => string | undefined }[] = [
   { client: "Prometheus and Alertmanager", tell: (error) => explainConnection(error, KEYS).why },
