@@ -6,7 +6,7 @@ import { loadCatalog } from "../../src/runbook/catalog/load.ts";
 
 /*
  * A runbook that is shipped was carried out on a real cluster, in the words in which it is shipped. After a change of a runbook:
- * `npm run drills -- test/runbooks/drills/<runbook>`, then `npm run generate`.
+ * `SEALWATCH_SLOW=1 SEALWATCH_RECORD=1 npm test -- -i test/runbooks/drills/<runbook>`, then `npm run generate`.
  */
 const { runbooks } = await loadCatalog({ directory: builtinRunbooks, declarations });
 const records = await readDrillRecords();
