@@ -130,6 +130,8 @@ export const TOOLS = {
   bwrap: { paths: [], names: ["bwrap"], versionArgs: ["--version"], get: "apt-get install bubblewrap" },
   ip: { paths: [], names: ["ip"], directories: ["/usr/sbin"], versionArgs: ["-V"], get: "apt-get install iproute2" },
   strace: { paths: [], names: ["strace"], versionArgs: ["-V"], get: "apt-get install strace" },
+  zsh: { paths: [], names: ["zsh"], versionArgs: ["--version"], get: "apt-get install zsh" },
+  fish: { paths: [], names: ["fish"], versionArgs: ["--version"], get: "apt-get install fish" },
   etcd: { paths: [], names: ["etcd"], versionArgs: ["--version"], get: "apt-get install etcd-server" },
   "kube-apiserver": {
     paths: [".cache/kubernetes/kube-apiserver"],
