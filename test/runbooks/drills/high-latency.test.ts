@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
@@ -13,6 +14,8 @@ jest.setTimeout(240_000);
 const QUOTA = "sys/quotas/rate-limit/high-latency";
 /** A secret that the server has more to do with than the client. */
 const LARGE = 200_000;
+/** Enough to keep every processor busy. With twice as many, a slow machine answers no measurement within 2 s. */
+const AT_ONCE = 16 * availableParallelism();
 /** TLS costs the machine more than what these drills are about. */
 const THREE = { nodes: 3, tls: false, multiplier: 5 } as const;
 
@@ -50,9 +53,9 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
       method: "GET",
       path: "team/app",
       body: "",
-      parallel: 80,
+      parallel: AT_ONCE,
     });
-    await waitFor("the noise", async () => ((await inFlight(cluster)) > 20 ? true : undefined));
+    await waitFor("the noise", async () => ((await inFlight(cluster)) > 10 ? true : undefined));
     const repaired: Scene = async ({ world: at, loaded }) => {
       const { body } = await cluster.call(active, "GET", QUOTA);
       expect(body).toMatchObject({ data: { path: "team/", interval: 1 } });
@@ -74,7 +77,7 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
     expect(JSON.stringify(world.slack.payloads())).not.toContain(token);
     await endDrill(world, carried, {
       name: "high-latency-one-noisy-client",
-      fault: "one client reads the same large secret 80 times at once, again and again",
+      fault: "one client reads the same large secret dozens of times at once, again and again",
       cluster: "3 nodes",
       begun: "an alert with the label runbook: high-latency",
       verified:
