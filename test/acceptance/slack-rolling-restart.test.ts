@@ -43,7 +43,7 @@ describeWith(["postgresql"], "a rolling restart of two replicas in the middle of
     process.stdout.write(`${summary(world, people, untrue)}\n`);
 
     expect({
-      notStarted: starter.answers().filter((answer) => !/started/iu.test(answer)),
+      notStarted: starter.answers().filter((answer) => !answer.startsWith("Started run")),
       lost: lostOf(people.pressed),
       untrue: untrue.filter((each) => each.ms > allowedMs(world, each)).map(({ what, ms }) => `${what}: ${ms} ms`),
       ...(await judgeRuns(world, people.pressed)),

@@ -49,7 +49,10 @@ const STARTED = /^Started run `(?<runId>[^`]+)`/u;
 export async function startRun(world: RollingWorld, cluster: string): Promise<string> {
   const { slack } = world;
   const before = slack.ephemerals(MEMBERS.alice).length;
-  const { outcome } = await slack.as(MEMBERS.alice).slash("/vault", `runbook ${RUNBOOK} ${cluster}`);
+  const send = async () => await slack.as(MEMBERS.alice).slash("/vault", `runbook ${RUNBOOK} ${cluster}`);
+  // Slack may hand the command to a connection at the moment it closes. It tells alice so, and she sends it again.
+  const first = await send();
+  const { outcome } = first.outcome === "acked" ? first : await send();
   if (outcome !== "acked") return `Slack said of the command: ${outcome}`;
   const answer = async (): Promise<string | undefined> => {
     for (const { text } of slack.ephemerals(MEMBERS.alice).slice(before)) {
@@ -58,7 +61,13 @@ export async function startRun(world: RollingWorld, cluster: string): Promise<st
     }
     return undefined;
   };
-  return await waitFor("the answer to the command", answer, { timeoutMs: PATIENCE_MS }).catch(() => "no answer");
+  return await waitFor("the answer to the command", answer, { timeoutMs: PATIENCE_MS }).catch(() => {
+    const others = slack
+      .ephemerals(MEMBERS.alice)
+      .slice(before)
+      .filter(({ text }) => !STARTED.test(text));
+    return `no run began on ${cluster}; alice read: ${others.map(({ text }) => text).join(" | ")}`;
+  });
 }
 
 /** Puts everybody to work. */
