@@ -25,7 +25,7 @@ export const NOT_RUN: readonly (readonly [form: RegExp, why: string])[] = [
   [/^docker /u, "The CI has no container engine, and no registry to push to."],
   [/^kubectl (?:--namespace \S+ )?exec /u, "It needs a kubelet; the tests have only the API server."],
   [/^useradd /u, "It changes the accounts of the machine."],
-  [/^npm run mutate$/u, "It fetches some 200 packages, and takes 90 minutes."],
+  [/^npm run mutate -- --concurrency 1$/u, "It fetches some 200 packages, and takes 18 minutes."],
   [/^npm run bench -- growth$/u, "Its sizes are fixed, and too large for the CI. Another bench runs in its place."],
   [/^SEALWATCH_SLOW=1 (?:\w+=1 )?npm test -- /u, "It starts the tests that are too slow for the CI."],
 ];
