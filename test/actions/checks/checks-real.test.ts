@@ -515,10 +515,17 @@ const TELL_LESS = [
   "vault.root-generation",
 ];
 
-const GUARDED = CASES.filter(({ name }) => !TELL_LESS.includes(name)).flatMap(({ name, ...rest }) => {
-  const { policy } = checkNamed(name);
+/** Lines whose absence does not deny the check that lists them. */
+const OPTIONAL_LINES = [
   // Static roles are read only for a connection that exists, and this cluster has none.
-  const asked = policy.filter(({ path }) => path !== "database/static-roles/*");
+  { path: "database/static-roles/*" },
+  // The line is newer than the check, and a policy that was printed before it must keep working.
+  { check: "vault.latency", path: "sys/storage/raft/configuration" },
+];
+
+const GUARDED = CASES.filter(({ name }) => !TELL_LESS.includes(name)).flatMap(({ name, ...rest }) => {
+  const optional = OPTIONAL_LINES.filter(({ check = name }) => check === name).map(({ path }) => path);
+  const asked = checkNamed(name).policy.filter(({ path }) => !optional.includes(path));
   return asked.map((missing) => ({ ...rest, name, missing, path: missing.path }));
 });
 
@@ -595,6 +602,12 @@ describeWith(["openbao", "openssl"], "the checks of Vault on a real cluster", ()
     expect(left).toMatchObject({ survivor_names: NODES, complete: false, newest_index: whole(1) });
     const ports = await checkNamed("vault.cluster-ports").read(context, {});
     expect(ports).toMatchObject({ reached_names: [facts.active], closed_names: [] });
+  });
+
+  it("vault.latency still measures without its line for raft's members", async () => {
+    const check = checkNamed("vault.latency");
+    const context = await contextWith(check.policy.filter(({ path }) => path !== "sys/storage/raft/configuration"));
+    expect(await check.read(context, {})).toMatchObject({ node: facts.active, metrics: "read" });
   });
 
   it("vault.answer-time says that it was refused, and suspects nothing, without its line", async () => {
