@@ -22,6 +22,7 @@ import {
   viewRun,
   type GateView,
 } from "../../runs/engine/view.ts";
+import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import { drawLine, drawText } from "./draw-text.ts";
 
 const MARKS: Readonly<Record<StepRecord["status"], string>> = {
@@ -94,7 +95,8 @@ function banner({ dryRun, drill }: OpenRun | FinishedRun): readonly RunLine[] {
   ];
 }
 
-function renderGate({ gate, outcome, text }: GateRecord, runId: string): readonly RunLine[] {
+function renderGate(record: GateRecord, runId: string): readonly RunLine[] {
+  const { gate, outcome, text } = record;
   const view = viewGate(gate);
   const from = gate.groups.length === 0 ? "" : ` of ${gate.groups.join(" or ")}`;
   const who = gate.notTheStarter
@@ -108,9 +110,9 @@ function renderGate({ gate, outcome, text }: GateRecord, runId: string): readonl
       `      sealwatch approve ${runId} ${shellWord(gate.id)} --plan ${gate.planHash.slice(0, SHORT_HASH)}`,
     ],
   };
-  const votes = gate.votes.map((vote) => ({
+  const votes = allVotes(record).map((vote) => ({
     key: `vote:${gate.id}:${vote.by.id}:${vote.at}`,
-    lines: [`    approved by ${vote.by.name}`],
+    lines: [`    approved by ${vote.by.name}${vote.expired ? " (expired)" : ""}`],
   }));
   if (outcome === "open") return [asked, ...votes];
   const loud = outcome === "broken" ? "!!! " : "";

@@ -44,7 +44,7 @@ export type Plan = {
 /** The end of what a program wrote. `cut`: its beginning was not kept. */
 export type Printed = { readonly text: string; readonly cut: boolean };
 
-type Vote = { readonly by: Person; readonly at: Timestamp };
+export type Vote = { readonly by: Person; readonly at: Timestamp };
 
 export type LockHolder = { readonly runId: string; readonly since: Timestamp };
 

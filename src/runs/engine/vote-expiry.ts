@@ -2,7 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { RunEvent } from "./events.ts";
 import { countingVotes } from "./gate-terms.ts";
-import type { Gate, OpenRun } from "./run.ts";
+import type { Gate, GateRecord, OpenRun, Vote } from "./run.ts";
 
 /** When the gate or one of its votes expires, whichever comes first. */
 export function nextExpiry({ expiresAt, votes, votesExpireMs }: Gate): Timestamp {
@@ -11,7 +11,7 @@ export function nextExpiry({ expiresAt, votes, votesExpireMs }: Gate): Timestamp
 
 /** A `Said` and no event of its own, so that an older version can still read the run. */
 export function expireVotes(gate: Gate, at: Timestamp): readonly RunEvent[] {
-  return expiredVotes(gate, at).map(({ by }) => ({
+  return overdueVotes(gate, at).map(({ by }) => ({
     type: "Said",
     at,
     text: `The approval of ${by.name} is ${formatDuration(gate.votesExpireMs)} old and no longer counts. ${by.name} may approve again.`,
@@ -27,10 +27,15 @@ export function afterVotesExpired(run: OpenRun, at: Timestamp): OpenRun {
   const gate = { ...phase.gate, votes: countingVotes(phase.gate, at) };
   const gates = run.gates.map((record) =>
     record.gate.id === gate.id
-      ? { ...record, gate, expiredVotes: [...(record.expiredVotes ?? []), ...expiredVotes(phase.gate, at)] }
+      ? { ...record, gate, expiredVotes: [...(record.expiredVotes ?? []), ...overdueVotes(phase.gate, at)] }
       : record,
   );
   return { ...run, phase: { ...phase, gate }, gates };
+}
+
+/** Every approval that the gate was given, oldest first, for the run's history. */
+export function allVotes({ gate, expiredVotes = [] }: GateRecord): readonly (Vote & { readonly expired?: true })[] {
+  return [...expiredVotes.map((vote) => ({ ...vote, expired: true }) as const), ...gate.votes];
 }
 
 /** How many approvals counted when the last one was given. */
@@ -40,7 +45,7 @@ export function approvalsReached({ gates }: OpenRun, gate: Gate): number {
   return last === undefined ? 0 : countingVotes({ ...gate, votes }, last.at).length;
 }
 
-function expiredVotes(gate: Gate, at: Timestamp): Gate["votes"] {
+function overdueVotes(gate: Gate, at: Timestamp): Gate["votes"] {
   const counting = countingVotes(gate, at);
   return gate.votes.filter((vote) => !counting.includes(vote));
 }

@@ -6,6 +6,7 @@ import type { RunEvent } from "../engine/events.ts";
 import { showValue } from "../engine/program.ts";
 import type { Evidence, FinishedRun, GateRecord, LockHolder, OpenRun, StepRecord } from "../engine/run.ts";
 import { viewRun } from "../engine/view.ts";
+import { allVotes } from "../engine/vote-expiry.ts";
 
 /** Times are in milliseconds since 1970. */
 export type ReportedStep = Omit<StepRecord, "by"> & {
@@ -113,7 +114,8 @@ function reportStep(step: StepRecord): ReportedStep {
   return { ...step, by: step.by?.name, tookMs: between(step.startedAt, step.endedAt) };
 }
 
-function reportGate({ gate, outcome, text, brokenBy, closedAt, expiredVotes = [] }: GateRecord): ReportedGate {
+function reportGate(record: GateRecord): ReportedGate {
+  const { gate, outcome, text, brokenBy, closedAt } = record;
   const { plan } = gate;
   return {
     id: gate.id,
@@ -132,10 +134,7 @@ function reportGate({ gate, outcome, text, brokenBy, closedAt, expiredVotes = []
     differences: gate.differences,
     approvals: gate.approvals,
     groups: gate.groups,
-    votes: [
-      ...expiredVotes.map(({ by, at }) => ({ by: by.name, at, expired: true }) as const),
-      ...gate.votes.map(({ by, at }) => ({ by: by.name, at })),
-    ],
+    votes: allVotes(record).map(({ by, at, expired }) => ({ by: by.name, at, ...(expired && { expired }) })),
     brokenBy: brokenBy?.name,
     openedAt: gate.openedAt,
     closedAt,

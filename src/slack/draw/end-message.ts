@@ -1,5 +1,6 @@
 import { formatDuration } from "../../lib/duration.ts";
 import type { FinishedRun } from "../../runs/engine/run.ts";
+import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import { ACTIONS, KEYS, writeValue } from "../ids.ts";
 import { buttons, context, section, type Block, type Wanted } from "./content.ts";
 import { bold, code, line, link, time } from "./mrkdwn.ts";
@@ -84,10 +85,10 @@ function whoDidWhat(run: FinishedRun): string {
 }
 
 function ofGates({ gates, finishedAt }: FinishedRun): readonly Line[] {
-  const votes = gates.flatMap(({ gate }) =>
-    gate.votes.map((vote) => ({
-      at: vote.at,
-      text: `${bold(vote.by.name)} approved ${code(gate.plan.explain.call, LONGEST)}`,
+  const votes = gates.flatMap((record) =>
+    allVotes(record).map(({ at, by, expired }) => ({
+      at,
+      text: `${bold(by.name)} approved ${code(record.gate.plan.explain.call, LONGEST)}${expired ? " (expired)" : ""}`,
     })),
   );
   const ended = gates.flatMap(({ outcome, brokenBy, text, closedAt }) =>

@@ -7,8 +7,9 @@ import type { Formatted } from "../../runbook/formatting.ts";
 import { listedSteps } from "../../runs/engine/finish.ts";
 import { viewPrinted, type PrintedView } from "../../runs/engine/printed.ts";
 import { showValue } from "../../runs/engine/program.ts";
-import type { Evidence, FinishedRun, OpenRun, Origin, StepRecord } from "../../runs/engine/run.ts";
+import type { Evidence, FinishedRun, GateRecord, OpenRun, Origin, StepRecord } from "../../runs/engine/run.ts";
 import { stepDepth, stepPlace, viewRun, type RunView } from "../../runs/engine/view.ts";
+import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { runCharts } from "./measures.ts";
 import type { Offer } from "./run-forms.ts";
@@ -172,20 +173,28 @@ function timeline(run: OpenRun | FinishedRun): Html {
 }
 
 function entriesOf(run: OpenRun | FinishedRun): Entry[] {
-  const gates = run.gates.flatMap(({ gate, text, closedAt }): Entry[] => [
-    { at: gate.openedAt, who: undefined, text: `Approval asked for ${gate.plan.explain.call}` },
-    ...gate.votes.map(({ at, by }) => ({ at, who: by.name, text: "approved" })),
-    ...(closedAt === undefined
-      ? []
-      : [{ at: closedAt, who: undefined, text: `Gate closed: ${text ?? "no reason given"}` }]),
-  ]);
   return [
     { at: run.startedAt, who: run.startedBy.name, text: "started the run" },
     ...run.notes.map(({ at, text, by }) => ({ at, who: by?.name, text })),
-    ...gates,
+    ...run.gates.flatMap(entriesOfGate),
     ...(run.status === "finished"
       ? [{ at: run.finishedAt, who: undefined, text: formatRunText(run, `Ended, ${run.result}: ${run.text}`) }]
       : []),
+  ];
+}
+
+function entriesOfGate(record: GateRecord): Entry[] {
+  const { gate, text, closedAt } = record;
+  return [
+    { at: gate.openedAt, who: undefined, text: `Approval asked for ${gate.plan.explain.call}` },
+    ...allVotes(record).map(({ at, by, expired }) => ({
+      at,
+      who: by.name,
+      text: expired ? "approved (expired)" : "approved",
+    })),
+    ...(closedAt === undefined
+      ? []
+      : [{ at: closedAt, who: undefined, text: `Gate closed: ${text ?? "no reason given"}` }]),
   ];
 }
 

@@ -1,11 +1,14 @@
 import { describe, expect, it } from "@jest/globals";
+import { renderRun } from "../../../src/cli/run/render-run.ts";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
 import { wakeAt } from "../../../src/runs/engine/effects.ts";
-import type { OpenRun } from "../../../src/runs/engine/run.ts";
+import type { FinishedRun, OpenRun } from "../../../src/runs/engine/run.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import { exportRun } from "../../../src/runs/export/export-file.ts";
 import { exportMarkdown } from "../../../src/runs/export/markdown.ts";
-import { given, MINUTE, play, reading, start, T0, toGate, yes } from "./run-specification.ts";
+import { endMessage } from "../../../src/slack/draw/end-message.ts";
+import { pageOfRun } from "../../web/runs.ts";
+import { actor, given, MINUTE, play, reading, start, T0, toGate, yes } from "./run-specification.ts";
 
 const VOTE_EXPIRY = T0 + 4 + 10 * MINUTE;
 const GATE_EXPIRY = T0 + 3 + 15 * MINUTE;
@@ -49,6 +52,19 @@ describe("an approval that expires while its gate is open", () => {
       "| Yes | 2023-11-14 22:23:21 UTC by bob |",
       "| Yes | 2023-11-14 22:23:22 UTC by carol |",
     ]);
+  });
+
+  it("stays in the history of the terminal, the page and Slack's last message, marked as expired", () => {
+    const { run } = play([...expired, { type: "abort", at: VOTE_EXPIRY + 1, by: actor("alice"), reason: "enough" }]);
+    const finished = run as FinishedRun;
+
+    expect(renderRun(finished).flatMap(({ lines }) => lines)).toContain("    approved by bob (expired)");
+    expect(String(pageOfRun({ run: finished, version: 1, head: "h" }, GATE_EXPIRY).body)).toMatch(
+      /<b>bob<\/b> (?:<p>)?approved \(expired\)/u,
+    );
+    expect(JSON.stringify(endMessage(finished, "h", "https://sealwatch.example"))).toMatch(
+      /bob\* approved `[^`]+` \(expired\)/u,
+    );
   });
 
   it("leaves the record of an earlier gate alone", () => {
