@@ -224,6 +224,12 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
     expected: ["problem: cannot read it: the token is not valid (403) → give a new one"],
   },
   {
+    name: "a lookup that fails without advice",
+    rule: "token",
+    judged: exam({ token: tokenExam({ token: failed("timeout", "cannot read it: no answer in 2s") }) }),
+    expected: ["problem: cannot read it: no answer in 2s → run doctor again, and see the log of the active node"],
+  },
+  {
     name: "a login that fails",
     rule: "token",
     judged: exam({
@@ -375,6 +381,14 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
     judged: exam({ nodes: [activeNode({}, { openMetrics: { value: [] } })] }),
     expected: [
       "warning: vault-0 shows mounts, policies and counts without a token (unauthenticated_metrics_access) → unless this listener is private: unauthenticated_metrics_access = false in listener { telemetry { … } } (on Vault, standbys then show none)",
+    ],
+  },
+  {
+    name: "a node that does not answer a request without a token",
+    rule: "metrics-access",
+    judged: exam({ nodes: [activeNode({}, { openMetrics: failed("timeout", "cannot read them: no answer in 2s") })] }),
+    expected: [
+      "warning vault-0: unknown whether they can be read without a token: cannot read them: no answer in 2s → run doctor again",
     ],
   },
   {

@@ -1,6 +1,7 @@
 import type { NativeSample } from "../../../diagnosis/reads.ts";
 import { formatDuration } from "../../../lib/duration.ts";
-import { ok, warning, type Verdict } from "../../verdict.ts";
+import type { FailureReason } from "../../../lib/failure.ts";
+import { ok, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { failureOf, USAGE_GAUGES, valueOf, type ClusterExam, type NodeExam } from "../examine.ts";
 import { tellProblems, type Rule } from "../rule.ts";
 
@@ -8,7 +9,11 @@ import { tellProblems, type Rule } from "../rule.ts";
 export const metricsAccess: Rule = {
   name: "metrics-access",
   judge: (exam) => {
-    const bad = [...judgeOpen(exam), ...(exam.wantsStandbyMetrics ? exam.nodes.flatMap(judgeStandby) : [])];
+    const bad = [
+      ...judgeOpen(exam),
+      ...exam.nodes.flatMap(judgeUnanswered),
+      ...(exam.wantsStandbyMetrics ? exam.nodes.flatMap(judgeStandby) : []),
+    ];
     if (bad.length > 0) return bad;
     return exam.nodes.some(({ openMetrics }) => openMetrics !== undefined)
       ? [ok("they cannot be read without a token")]
@@ -23,6 +28,24 @@ function judgeOpen({ nodes }: ClusterExam): readonly Verdict[] {
   const fix =
     "unless this listener is private: unauthenticated_metrics_access = false in listener { telemetry { … } } (on Vault, standbys then show none)";
   return [warning(`${names} shows mounts, policies and counts without a token (unauthenticated_metrics_access)`, fix)];
+}
+
+/** A request that ends in one of these was neither served nor refused. */
+const UNANSWERED: readonly FailureReason[] = [
+  "timeout",
+  "unreachable",
+  "aborted",
+  "rate-limited",
+  "server-error",
+  "too-large",
+  "invalid-answer",
+];
+
+function judgeUnanswered({ probe, openMetrics }: NodeExam): readonly Verdict[] {
+  const failure = failureOf(openMetrics);
+  if (failure === undefined || !UNANSWERED.includes(failure.reason)) return [];
+  const [why, fix] = splitAdvice(failure.message, "run doctor again");
+  return [warning(`unknown whether they can be read without a token: ${why}`, fix, probe.node.name)];
 }
 
 function judgeStandby({ probe: { node, state }, tokenMetrics, openMetrics }: NodeExam): readonly Verdict[] {

@@ -4,7 +4,7 @@ import { mergePolicy, renderPolicyRule, type PolicyRule } from "../../../lib/vau
 import { DR_SECONDARY } from "../../../vault/endpoints/health.ts";
 import type { Capabilities } from "../../../vault/endpoints/tokens.ts";
 import { missingCapabilities } from "../../../vault/held-capabilities.ts";
-import { ok, problem, warning, type Verdict } from "../../verdict.ts";
+import { ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { failureOf, hasToken, valueOf, type ClusterExam, type OperatorTrial } from "../examine.ts";
 import type { Rule } from "../rule.ts";
 
@@ -141,6 +141,5 @@ function together({ verdict }: Judged, alike: readonly Judged[]): Verdict {
 }
 
 function judgeFailure({ message }: Failure): Verdict {
-  const at = message.lastIndexOf("; ");
-  return problem(message.slice(0, at), message.slice(at + 2));
+  return problem(...splitAdvice(message, "run doctor again, and see the log of the active node"));
 }
