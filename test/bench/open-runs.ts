@@ -4,10 +4,10 @@
  */
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import { fileURLToPath } from "node:url";
 import { startSlackStandIn } from "../../src/sandbox/slack/stand-in.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { buildSide } from "./built.ts";
 import { IMAGE_SETTINGS } from "./image-settings.ts";
 import type { OpenRunsResult } from "./open-runs-side.ts";
 import { tellLimit } from "./report.ts";
@@ -38,8 +38,8 @@ const setup = {
     nodes: nodes.map(({ name, address }) => ({ name, address })),
   })),
 };
-const child = fork(fileURLToPath(new URL("open-runs-side.ts", import.meta.url)), [JSON.stringify(setup)], {
-  env: { PATH: process.env["PATH"], NODE_OPTIONS: IMAGE_SETTINGS["NODE_OPTIONS"] },
+const child = fork(await buildSide("open-runs-side.ts"), [JSON.stringify(setup)], {
+  env: { PATH: process.env["PATH"], ...IMAGE_SETTINGS },
 });
 const [result] = (await once(child, "message")) as [OpenRunsResult];
 const from = result.measuredFrom;

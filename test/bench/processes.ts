@@ -7,6 +7,7 @@ import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { serveProcess, type ServedProcess } from "../acceptance/served-process.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { buildProgram } from "./built.ts";
 import type { Measured } from "./report.ts";
 
 export const TOKEN = "a token of the bench";
@@ -34,12 +35,13 @@ export async function startServer(file: string, ...args: readonly Argument[]) {
   return { said, [Symbol.dispose]: () => void child.kill() };
 }
 
-/** Starts `sealwatch serve` for clusters with these addresses. `more` replaces keys of its configuration. */
+/** Starts the built `sealwatch serve` for clusters with these addresses. `more` replaces keys of its configuration. */
 export async function serveWith(
   clusters: readonly (readonly string[])[],
   more: object = {},
   env = {},
 ): Promise<ServedProcess> {
+  await buildProgram();
   await using stack = new AsyncDisposableStack();
   const { path } = stack.use(await temporaryDirectory());
   const config = {
@@ -53,7 +55,9 @@ export async function serveWith(
     ...more,
   };
   await writeFile(join(path, "sealwatch.json"), JSON.stringify(config));
-  const served = stack.use(await serveProcess(join(path, "sealwatch.json"), { ...env, TOKEN }));
+  const served = stack.use(
+    await serveProcess(join(path, "sealwatch.json"), { ...env, TOKEN }, { program: "dist/main.js" }),
+  );
   const owned = stack.move();
   return { ...served, [Symbol.asyncDispose]: async () => await owned.disposeAsync() };
 }

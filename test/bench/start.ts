@@ -4,7 +4,7 @@
  * start of a version compiles everything and keeps what it compiled; later ones use it: both are measured, with the memory settings of the Dockerfile.
  * At the end a start that says which packages it loaded. Run with `npm run bench -- start`.
  */
-import { execFile, spawn, type ChildProcess } from "node:child_process";
+import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer, type AddressInfo } from "node:net";
@@ -12,8 +12,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
+import { buildProgram, buildSide } from "./built.ts";
 import { IMAGE_SETTINGS } from "./image-settings.ts";
 import { median, tell } from "./report.ts";
 
@@ -21,8 +21,7 @@ const TURNS = 7;
 const SCRAPES = 20;
 const POLL_MS = 2;
 const PAUSE_MS = 5000;
-/** 400 ms and 90 MB, on a quiet machine on which the floor takes 149 ms and 92 MB. */
-const TARGET = { ready: 2.7, rss: 0.98 };
+const TARGET = { readyMs: 400, rssMb: 90 };
 /** What an exporter alone has no use for. */
 const UNWANTED = /^@(?:slack|kubernetes|aws-sdk|smithy|azure|google-cloud)\//u;
 
@@ -148,7 +147,9 @@ const side = (): Side => ({ readyMs: [], cpuMs: [], rssMb: [] });
 const [floor, built, sources, first] = [side(), side(), side(), side()];
 const cache = join(directory, "cache");
 let emptyCaches = 0;
-const floorProgram: Program = async (port) => ({ args: [fileOf("start-floor.ts"), String(port)], cache });
+await buildProgram();
+const floorFile = await buildSide("start-floor.ts");
+const floorProgram: Program = async (port) => ({ args: [floorFile, String(port)], cache, settings: IMAGE_SETTINGS });
 const serveProgram =
   (main: string): Program =>
   async (port) => ({ args: await serveArgs(main, port), cache, settings: IMAGE_SETTINGS });
@@ -158,7 +159,6 @@ const firstProgram: Program = async (port) => ({
   settings: IMAGE_SETTINGS,
 });
 
-await promisify(execFile)(process.execPath, [fileOf("../../build.js")]);
 // So that the first turn finds a cache, and a store.
 for (const program of [floorProgram, serveProgram(BUILT), serveProgram(SOURCES)]) await turn(program, side(), false);
 for (let each = 0; each < TURNS; each++) {
@@ -193,12 +193,12 @@ process.exitCode = unwanted.length === 0 ? 0 : 1;
 
 const ready = (what: string, { readyMs }: Side) =>
   ({ what, unit: "ms", ours: median(readyMs), floor: median(floor.readyMs) }) as const;
-tell({ ...ready("start until /-/ready, as installed", built), target: { atMost: TARGET.ready } });
+tell({ ...ready("start until /-/ready, as installed", built), target: { atMost: TARGET.readyMs, of: "ours" } });
 tell(ready("start until /-/ready, from the sources", sources));
 tell({
   what: `memory after ${SCRAPES} scrapes, as installed`,
   unit: "MB",
   ours: median(built.rssMb),
   floor: median(floor.rssMb),
-  target: { atMost: TARGET.rss },
+  target: { atMost: TARGET.rssMb, of: "ours" },
 });
