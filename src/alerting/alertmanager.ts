@@ -2,6 +2,7 @@ import { z } from "zod";
 import { formatDuration } from "../lib/duration.ts";
 import { FailureError, type FailureReason } from "../lib/failure.ts";
 import { followTlsFiles, type TlsFiles } from "../lib/files/tls-files.ts";
+import { parseJson } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
 import { redact, type Secret } from "../lib/secret.ts";
 import type { Dispatcher } from "../lib/wire/dispatcher.ts";
@@ -176,14 +177,6 @@ function explainError(error: unknown, timeoutMs: number): Failed {
   }
   const { reason, why, isUnsent } = explainConnection(error, { url: `${SECTION}.urls`, caFile: `${SECTION}.caFile` });
   return { reason, why, hadNoEffect: isUnsent };
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 const Id = z.string().regex(/^[\w-]{1,64}$/u);

@@ -3,6 +3,7 @@ import type { PrometheusApi, Series, SeriesPoint } from "../actions/services.ts"
 import { formatDuration } from "../lib/duration.ts";
 import { FailureError, type Failure, type FailureReason } from "../lib/failure.ts";
 import { followTlsFiles } from "../lib/files/tls-files.ts";
+import { parseJson } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { Dispatcher } from "../lib/wire/dispatcher.ts";
@@ -151,14 +152,6 @@ function toSeries(labels: Series["labels"], points: readonly z.infer<typeof Poin
 /** Prometheus sends numbers as text, because JSON has no infinity. */
 function toNumber(text: string): number {
   return Number(text.replace(/^(?<sign>[+-]?)Inf$/u, "$<sign>Infinity"));
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 type Call = Pick<WireRequest, "timeoutMs" | "maxBytes"> & {

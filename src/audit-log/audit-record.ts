@@ -1,4 +1,5 @@
 import type { Timestamp } from "../lib/clock.ts";
+import { parseJson } from "../lib/json.ts";
 import { TAIL_BYTES } from "./split-lines.ts";
 
 /** The prefix of a value that an audit device has hashed. */
@@ -159,11 +160,7 @@ function givesAway(text: string): boolean {
 export function parseWhole(text: string): object | undefined {
   // A parse that throws is slow, and a container's log may be mostly other text.
   if (!text.startsWith("{")) return undefined;
-  try {
-    return JSON.parse(text) as object;
-  } catch {
-    return undefined;
-  }
+  return parseJson(text) as object | undefined;
 }
 
 /** The caller. In the response to a login, `auth` is the new token, and the caller had none. */

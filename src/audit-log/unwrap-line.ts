@@ -1,3 +1,4 @@
+import { isRecord } from "../lib/json.ts";
 import { recordOf, type AuditRecord } from "./audit-record.ts";
 import { createLineBuffer, type Line, type LineBuffer } from "./split-lines.ts";
 
@@ -46,7 +47,7 @@ const MAX_DEPTH = 3;
 export function unwrapJson(wrapper: object, depth = 1): Unwrapped | undefined {
   const fields = wrapper as Fields;
   const payloads = PAYLOAD_KEYS.map((key) => fields[key]);
-  const objects = depth < MAX_DEPTH ? payloads.filter(isObject) : [];
+  const objects = depth < MAX_DEPTH ? payloads.filter(isRecord) : [];
   const record = objects.map(recordOf).find((each) => each !== undefined);
   if (record !== undefined) return { record };
   const text = payloads.find((each) => typeof each === "string");
@@ -90,12 +91,8 @@ function isMarkedPartial(fields: Fields): boolean | undefined {
 const STREAM_KEYS = ["stream", "source", "container_id", "CONTAINER_ID", "PRIORITY", "_STREAM_ID"];
 
 function streamOf(fields: Fields): string {
-  const pod = isObject(fields["kubernetes"]) ? fields["kubernetes"]["pod_name"] : undefined;
+  const pod = isRecord(fields["kubernetes"]) ? fields["kubernetes"]["pod_name"] : undefined;
   return [pod, ...STREAM_KEYS.map((key) => fields[key])].filter((each) => typeof each === "string").join(" ");
-}
-
-function isObject(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** A line of an audit device, and where it was in the shipped file. */

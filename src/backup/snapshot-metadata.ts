@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Timestamp } from "../lib/clock.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
+import { parseJson } from "../lib/json.ts";
 import { NoSuchObject, type BackupStorage } from "./place.ts";
 import type { ReadSnapshot } from "./read-snapshot.ts";
 
@@ -112,13 +113,5 @@ export async function writeMetadata(
     if (held.sha256 === metadata.sha256) return;
     await storage.remove(metadataKey(key), options);
     await storage.write(metadataKey(key), content(), options);
-  }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
   }
 }

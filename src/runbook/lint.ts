@@ -3,6 +3,7 @@ import { parseYaml } from "../lib/document/parse-yaml.ts";
 import type { DocumentPath } from "../lib/document/positions.ts";
 import { firstFindings, sortFindings } from "../lib/document/read-document.ts";
 import type { Finding } from "../lib/finding.ts";
+import { isRecord } from "../lib/json.ts";
 import { redact } from "../lib/secret.ts";
 import { compileSteps } from "./compile-step.ts";
 import { createGivesCompiler } from "./gives.ts";
@@ -142,7 +143,7 @@ export function lintRest(
 ): readonly Finding[] {
   const { file, text, findings } = refused;
   const yaml = parseYaml(file, text, MAX_CHARACTERS);
-  if (!yaml.ok || !isMap(yaml.value) || checkSize(yaml.value).length > 0) return findings;
+  if (!yaml.ok || !isRecord(yaml.value) || checkSize(yaml.value).length > 0) return findings;
   const damage: Damage = { paths: [], names: [] };
   const runbook = Runbook.safeParse(soundPart(yaml.value, damage)).data;
   if (runbook === undefined) return findings;
@@ -165,7 +166,7 @@ function mayFollow({ path, message }: RunbookProblem, { paths, names }: Damage):
 }
 
 function soundPart({ inputs, names, gives, steps, onCancel }: YamlMap, damage: Damage): unknown {
-  const cancelSteps = isMap(onCancel) ? soundSteps(onCancel["steps"], ["onCancel", "steps"], damage) : [];
+  const cancelSteps = isRecord(onCancel) ? soundSteps(onCancel["steps"], ["onCancel", "steps"], damage) : [];
   return {
     ...HEADER,
     inputs: soundInputs(inputs, damage),
@@ -177,8 +178,8 @@ function soundPart({ inputs, names, gives, steps, onCancel }: YamlMap, damage: D
 }
 
 function soundInputs(inputs: unknown, damage: Damage): YamlMap {
-  if (!isMap(inputs)) damage.names.push("inputs");
-  const sound = Object.entries(isMap(inputs) ? inputs : {}).filter(([name, input]) => {
+  if (!isRecord(inputs)) damage.names.push("inputs");
+  const sound = Object.entries(isRecord(inputs) ? inputs : {}).filter(([name, input]) => {
     const isSound = Runbook.shape.inputs.safeParse({ [name]: input }).success;
     if (!isSound) damage.names.push(name);
     return isSound;
@@ -187,7 +188,7 @@ function soundInputs(inputs: unknown, damage: Damage): YamlMap {
 }
 
 function soundNames(names: unknown, damage: Damage): YamlMap {
-  const all = Object.entries(isMap(names) ? names : {});
+  const all = Object.entries(isRecord(names) ? names : {});
   const sound = all.filter(([name, expression]) => Runbook.shape.names.safeParse({ [name]: expression }).success);
   damage.names.push(...all.filter((entry) => !sound.includes(entry)).map(([name]) => name));
   return Object.fromEntries(sound);
@@ -201,7 +202,7 @@ function soundSteps(steps: unknown, at: DocumentPath, damage: Damage): readonly 
  * An invalid step loses its unknown keys or is replaced by a no-op. It keeps its index, so findings keep their lines.
  */
 function soundStep(given: unknown, at: DocumentPath, damage: Damage): unknown {
-  const written = isMap(given) ? given : {};
+  const written = isRecord(given) ? given : {};
   const step =
     "forEach" in written ? { ...written, steps: soundSteps(written["steps"], [...at, "steps"], damage) } : written;
   const schema = chooseStepSchema(at[0] === "onCancel" ? CancelStep : Step, step);
@@ -219,8 +220,4 @@ function withKnownKeys(step: YamlMap, schema: z.ZodObject): YamlMap | undefined 
 /** It keeps the step's id if that is valid, because messages list the ids that are known. */
 function standIn({ id }: YamlMap, { paths }: Damage): YamlMap {
   return Step.safeParse({ id, say: "-" }).success ? { id, say: "-" } : { id: `refused_${paths.length}`, say: "-" };
-}
-
-function isMap(value: unknown): value is YamlMap {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,6 +1,7 @@
 import type { client as Client } from "node-vault";
 import { apiBaseOf } from "../lib/address.ts";
 import { followTlsFiles, type TlsFiles } from "../lib/files/tls-files.ts";
+import { parseJson } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
 import { Secret } from "../lib/secret.ts";
 import type { ConnectOptions, Dispatcher } from "../lib/wire/dispatcher.ts";
@@ -69,7 +70,7 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
       const vault = await (client ??= openNodeVault(address));
       const sent = { ...wire, ...body, path: `/${pathWithQuery(asked)}`, dispatcher: await dispatcher() };
       const answer = (await vault.request(sent)) as WireResponse;
-      const response = { ...answer, body: parseJson(answer.text) };
+      const response = { ...answer, body: parseBody(answer.text) };
       if (isAnswer(asked, response)) return response;
       throw refusal(known, token, response);
     } catch (error) {
@@ -85,7 +86,7 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
       const { statusCode, headers, body } = await openStream(await dispatcher(), { ...wire, url });
       if (statusCode >= 200 && statusCode < 300) return { headers, body: explained(body, known, limits) };
       const text = await readAtMost(body, MAX_ERROR_BYTES);
-      throw refusal(known, token, { statusCode, headers, text, body: parseJson(text) });
+      throw refusal(known, token, { statusCode, headers, text, body: parseBody(text) });
     } catch (error) {
       throw connectionFailure(known, limits, error);
     }
@@ -171,7 +172,7 @@ function refusal(known: Call, token: CallToken | undefined, response: VaultRespo
 function withoutToken(response: VaultResponse, token: string): VaultResponse {
   if (!response.text.includes(token)) return response;
   const text = response.text.replaceAll(token, "<redacted Vault token>");
-  return { ...response, text, body: parseJson(text) };
+  return { ...response, text, body: parseBody(text) };
 }
 
 /** Turns the error of a stream that breaks off into the usual failure of a call. */
@@ -228,12 +229,8 @@ function isAnswer({ accept }: VaultRequest, { statusCode, body }: VaultResponse)
   return accept?.includes(statusCode) === true && errorText(body) === undefined;
 }
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text.replace(/^\uFEFF/u, ""));
-  } catch {
-    return undefined;
-  }
+function parseBody(text: string): unknown {
+  return parseJson(text.replace(/^\uFEFF/u, ""));
 }
 
 export type Tokens = { readonly read?: TokenSource; readonly operate?: TokenSource };

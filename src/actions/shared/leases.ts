@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
+import { parseJson } from "../../lib/json.ts";
 import { leasesLookup } from "../../vault/endpoints/leases.ts";
 import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -172,14 +173,6 @@ function namesIn(text: string, where: string): readonly string[] {
     const name = parseJson(key);
     return typeof name === "string" ? [name] : [];
   });
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 function notAList(where: string): FailureError {

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { parseJson } from "../../lib/json.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Secret } from "../../lib/secret.ts";
 import type { Observations, SettingNames } from "./scratch-server.ts";
@@ -97,12 +98,4 @@ function setupAdvice(error: string, { auditDirectories, plugins }: SettingNames)
 /** Shorter values, such as `true` or `1`, would be found in every other word. */
 function hide(text: string, secret: string): string {
   return secret.length < 4 ? text : text.replaceAll(secret, "<redacted>");
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,4 +1,5 @@
 import { FailureError } from "../../lib/failure.ts";
+import { parseJson } from "../../lib/json.ts";
 import { leasesLookup } from "../../vault/endpoints/leases.ts";
 import type { VaultNode } from "../../vault/node.ts";
 
@@ -61,7 +62,7 @@ export async function scanKeys(
       // Nearly every key is a plain lease, which need not be parsed.
       const end = KEY.lastIndex;
       if (!hasEscapes && text[end - 2] === '"' && text[end - 3] !== "/") list.leases += 1;
-      else count(parseJson(text.slice(from, end - 1)));
+      else count(parseLatin1Json(text.slice(from, end - 1)));
     }
     return text.slice(from);
   };
@@ -99,18 +100,14 @@ function findKeys(text: string, searched: number): number | undefined {
 }
 
 function keysOf(text: string): unknown[] | undefined {
-  const keys = (parseJson(text) as { readonly data?: { readonly keys?: unknown } | null } | null | undefined)?.data
-    ?.keys;
+  const keys = (parseLatin1Json(text) as { readonly data?: { readonly keys?: unknown } | null } | null | undefined)
+    ?.data?.keys;
   return Array.isArray(keys) ? keys : undefined;
 }
 
 /** Takes latin1, one character per byte of UTF-8. Undefined if it is not JSON. */
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(Buffer.from(text, "latin1").toString());
-  } catch {
-    return undefined;
-  }
+function parseLatin1Json(text: string): unknown {
+  return parseJson(Buffer.from(text, "latin1").toString());
 }
 
 function invalidAnswer(what: string): FailureError {

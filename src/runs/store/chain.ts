@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
-import { canonicalJson, type Json } from "../../lib/json.ts";
+import { canonicalJson, parseJson, type Json } from "../../lib/json.ts";
 import type { RunEvent } from "../engine/events.ts";
 import type { StoredEvent } from "../runner/ports.ts";
 
@@ -74,14 +74,6 @@ export function readEvent(runId: string, entry: ChainEntry, where: string): Stor
       `cannot read event ${entry.sequence} of run ${runId} in ${where}: ${what} is not what sealwatch writes ` +
       `(${issue?.message ?? "no JSON"}); run "sealwatch run verify ${runId}" and restore the store from its backup if it was damaged`,
   });
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /*

@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { parseJson } from "../../lib/json.ts";
 import { errors, type SimulatedAnswer } from "./route.ts";
 
 export type SimulatedRequest = {
@@ -87,12 +88,8 @@ async function readRequest(incoming: IncomingMessage): Promise<SimulatedRequest>
 }
 
 function parseBody(text: string): Readonly<Record<string, unknown>> {
-  try {
-    const body: unknown = JSON.parse(text);
-    return body !== null && typeof body === "object" ? (body as Record<string, unknown>) : {};
-  } catch {
-    return {};
-  }
+  const body = parseJson(text);
+  return body !== null && typeof body === "object" ? (body as Record<string, unknown>) : {};
 }
 
 function sendAnswer(response: ServerResponse, { statusCode, body, headers }: SimulatedAnswer): void {

@@ -1,6 +1,7 @@
 import { isValidSlackRequest, type App } from "@slack/bolt";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
+import { isRecord, parseJson } from "../../lib/json.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { redact, type Secret } from "../../lib/secret.ts";
 import type { SlackObserver, SlackRefusal } from "../observer.ts";
@@ -194,10 +195,6 @@ function readPayload(body: string): Payload | undefined {
 }
 
 function parse(text: string): Payload | undefined {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Payload) : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = parseJson(text);
+  return isRecord(value) ? value : undefined;
 }

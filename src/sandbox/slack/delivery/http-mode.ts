@@ -1,4 +1,5 @@
 import { createHmac } from "node:crypto";
+import { parseJson } from "../../../lib/json.ts";
 import { isPart, textAt, type Part } from "../part.ts";
 import { failed, firstAcked, type Attempt, type Envelope, type Retry, type Transport } from "./delivery.ts";
 
@@ -84,12 +85,8 @@ async function send({ url, headers, body }: SentRequest, ackMs: number): Promise
 /** The body of an ack is empty, JSON, or the text of a message. */
 function readAck(text: string): Part {
   if (text.trim() === "") return {};
-  try {
-    const parsed: unknown = JSON.parse(text);
-    return isPart(parsed) ? parsed : { text };
-  } catch {
-    return { text };
-  }
+  const parsed = parseJson(text);
+  return isPart(parsed) ? parsed : { text };
 }
 
 export function holdsMessage(ack: Part): boolean {
