@@ -1,7 +1,14 @@
-/** Awaits work that takes no signal. When the signal aborts, throws its reason and ignores what the work does later. */
-export async function abortable<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+/**
+ * Awaits work that takes no signal. When the signal aborts, throws `reason()`, by default the signal's, and ignores
+ * what the work does later.
+ */
+export async function abortable<T>(
+  work: Promise<T>,
+  signal: AbortSignal,
+  reason = (): unknown => signal.reason,
+): Promise<T> {
   const { promise: ended, reject } = Promise.withResolvers<never>();
-  const end = (): void => reject(signal.reason);
+  const end = (): void => reject(reason());
   if (signal.aborted) end();
   signal.addEventListener("abort", end, { once: true });
   try {
