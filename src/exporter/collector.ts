@@ -87,13 +87,20 @@ export function counter(name: Family["name"], help: string, labels: readonly str
   return { name, help, type: "counter", labels };
 }
 
-export function withSamples({ name, help, type }: FamilyDeclaration, samples: readonly Sample[]): Family {
+type Header = { readonly name: string; readonly help: string; readonly type: string };
+type Sampled<D extends Header> = Pick<D, keyof Header> & Pick<Family, "samples">;
+
+export function withSamples<D extends Header>({ name, help, type }: D, samples: readonly Sample[]): Sampled<D> {
   return { name, help, type, samples };
 }
 
 /** One sample without labels, or none if the value is unknown. */
-export function withValue(declaration: FamilyDeclaration, value: number | undefined): Family {
+export function withValue<D extends Header>(declaration: D, value: number | undefined): Sampled<D> {
   return withSamples(declaration, value === undefined ? [] : [{ value }]);
+}
+
+export function inSeconds(milliseconds: number | undefined): number | undefined {
+  return milliseconds === undefined ? undefined : milliseconds / 1000;
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { Counter, Histogram, Registry } from "prom-client";
-import type { Sample } from "../exporter/collector.ts";
+import { withSamples, type Sample } from "../exporter/collector.ts";
 import type { ExposedFamily } from "../exporter/expose.ts";
+import { openRegistry, type OwnFamily } from "../exporter/instruments.ts";
 import { readRegistry } from "../exporter/self.ts";
 import type { Clock, Timers } from "../lib/clock.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
@@ -11,13 +12,6 @@ import type { RunResult } from "./engine/run.ts";
 import type { ClusterLocks, ListedRun, RunStore } from "./runner/ports.ts";
 import type { RunObserver } from "./runner/run-service.ts";
 import type { Appended } from "./runner/timeline.ts";
-
-type RunFamily = Pick<ExposedFamily, "name" | "help" | "type"> & {
-  readonly name: `sealwatch_${string}`;
-  readonly labels: readonly string[];
-  /** Upper bounds of a histogram's buckets, in seconds. Few, because every one is a series for every pair of labels. */
-  readonly buckets?: readonly number[];
-};
 
 /** Gauges are read from the store and survive a restart; counters and histograms count what this process did. */
 export const RUN_FAMILIES = {
@@ -89,7 +83,7 @@ export const RUN_FAMILIES = {
     type: "counter",
     labels: [],
   },
-} as const satisfies Readonly<Record<string, RunFamily>>;
+} as const satisfies Readonly<Record<string, OwnFamily>>;
 
 export type RunMetricsOptions = RunGaugeOptions & {
   /** Every reason for which an approval can be refused. */
@@ -141,7 +135,7 @@ async function readStored(
   read: () => Promise<readonly ExposedFamily[]>,
   { timers, logger }: Pick<RunMetricsOptions, "timers" | "logger">,
 ): Promise<readonly ExposedFamily[]> {
-  const readable = (value: number): ExposedFamily => family(RUN_FAMILIES.readable, [{ value }]);
+  const readable = (value: number): ExposedFamily => withSamples(RUN_FAMILIES.readable, [{ value }]);
   let cancel = (): void => {};
   const late = new Promise<never>((_resolve, reject) => {
     cancel = timers.after(STORE_WITHIN_MS, () => reject(new FailureError(LATE)));
@@ -219,14 +213,8 @@ type RunInstruments = {
   readonly breakGlass: Counter;
 };
 
-/** prom-client pulls in OpenTelemetry's API, so it is loaded with the first event or scrape, not at the start. */
 async function openRunInstruments(reasons: readonly string[]): Promise<RunInstruments> {
-  const prometheus = await import("prom-client");
-  const registry = new prometheus.Registry();
-  const counter = ({ name, help, labels }: RunFamily): Counter =>
-    new prometheus.Counter({ name, help, labelNames: [...labels], registers: [registry] });
-  const histogram = ({ name, help, labels, buckets = [] }: RunFamily): Histogram =>
-    new prometheus.Histogram({ name, help, labelNames: [...labels], buckets: [...buckets], registers: [registry] });
+  const { registry, counter, histogram } = await openRegistry();
   const { finished, stepDuration, gateWait, refused, breakGlass } = RUN_FAMILIES;
   const instruments: RunInstruments = {
     registry,
@@ -276,13 +264,13 @@ function createRunGauges({ clusters, drills, clock }: RunGaugeOptions): ReadRunG
       drillSamples(source),
     ]);
     return [
-      family(RUN_FAMILIES.open, countOpen(open)),
-      family(RUN_FAMILIES.unknown, countUnknown(open, clusters())),
-      family(
+      withSamples(RUN_FAMILIES.open, countOpen(open)),
+      withSamples(RUN_FAMILIES.unknown, countUnknown(open, clusters())),
+      withSamples(
         RUN_FAMILIES.lockSince,
         locks.map(({ cluster, since }) => ({ labels: { vault_cluster: cluster }, value: since / 1000 })),
       ),
-      family(RUN_FAMILIES.lastDrill, last),
+      withSamples(RUN_FAMILIES.lastDrill, last),
     ];
   };
 }
@@ -291,11 +279,7 @@ function drillIntervals(drills: readonly DrillRule[]): ExposedFamily {
   const samples = drills.flatMap(({ runbook, drillEveryMs }) =>
     drillEveryMs === undefined ? [] : [{ labels: { runbook }, value: drillEveryMs / 1000 }],
   );
-  return family(RUN_FAMILIES.drillInterval, samples);
-}
-
-function family({ name, help, type }: RunFamily, samples: readonly Sample[]): ExposedFamily {
-  return { name, help, type, samples };
+  return withSamples(RUN_FAMILIES.drillInterval, samples);
 }
 
 function countOpen(open: readonly ListedRun[]): readonly Sample[] {

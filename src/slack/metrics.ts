@@ -1,6 +1,7 @@
 import type { Counter, Histogram, Registry } from "prom-client";
-import type { Sample } from "../exporter/collector.ts";
+import { inSeconds, withValue } from "../exporter/collector.ts";
 import type { ExposedFamily } from "../exporter/expose.ts";
+import { openRegistry, type OwnFamily } from "../exporter/instruments.ts";
 import { readRegistry } from "../exporter/self.ts";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
@@ -8,12 +9,7 @@ import type { Logger } from "../lib/logger.ts";
 import type { SlackObserver } from "./observer.ts";
 import type { SlackBot } from "./start-bot.ts";
 
-type SlackFamily = Pick<ExposedFamily, "name" | "help" | "type"> & {
-  readonly name: `sealwatch_slack_${string}`;
-  readonly labels: readonly string[];
-  /** Upper bounds of a histogram's buckets, in seconds. */
-  readonly buckets?: readonly number[];
-};
+type SlackFamily = OwnFamily & { readonly name: `sealwatch_slack_${string}` };
 
 /** Exposed if Slack is configured. All but the outbox describe this replica only. */
 export const SLACK_FAMILIES = {
@@ -133,9 +129,9 @@ export function createSlackMetrics(options: SlackMetricsOptions): SlackMetrics {
     families: async (bot) => {
       const [{ registry }, sending] = await Promise.all([open(), readSending(bot, options)]);
       return [
-        one(SLACK_FAMILIES.connected, Number(bot?.state() === "connected")),
-        one(SLACK_FAMILIES.connections, bot?.connections()),
-        one(SLACK_FAMILIES.lastHeard, inSeconds(heardAt)),
+        withValue(SLACK_FAMILIES.connected, Number(bot?.state() === "connected")),
+        withValue(SLACK_FAMILIES.connections, bot?.connections()),
+        withValue(SLACK_FAMILIES.lastHeard, inSeconds(heardAt)),
         ...sending,
         ...(await readRegistry(registry)),
       ];
@@ -152,14 +148,8 @@ type SlackInstruments = {
   readonly calls: Counter;
 };
 
-/** prom-client pulls in OpenTelemetry's API, so it is loaded only at the first count or scrape. */
 async function openSlackInstruments({ kinds, reasons }: SlackLabels): Promise<SlackInstruments> {
-  const prometheus = await import("prom-client");
-  const registry = new prometheus.Registry();
-  const counter = ({ name, help, labels }: SlackFamily): Counter =>
-    new prometheus.Counter({ name, help, labelNames: [...labels], registers: [registry] });
-  const histogram = ({ name, help, labels, buckets = [] }: SlackFamily): Histogram =>
-    new prometheus.Histogram({ name, help, labelNames: [...labels], buckets: [...buckets], registers: [registry] });
+  const { registry, counter, histogram } = await openRegistry();
   const instruments: SlackInstruments = {
     registry,
     reconnects: counter(SLACK_FAMILIES.reconnects),
@@ -193,19 +183,6 @@ function recorder(record: (write: (instruments: SlackInstruments) => void) => vo
   };
 }
 
-function family({ name, help, type }: SlackFamily, samples: readonly Sample[]): ExposedFamily {
-  return { name, help, type, samples };
-}
-
-/** A family with one sample, or with none if the value is unknown. */
-function one(of: SlackFamily, value: number | undefined): ExposedFamily {
-  return family(of, value === undefined ? [] : [{ value }]);
-}
-
-function inSeconds(at: Timestamp | undefined): number | undefined {
-  return at === undefined ? undefined : at / 1000;
-}
-
 /** If the store does not answer, only these samples are missing from the page. */
 async function readSending(
   bot: SlackSource | undefined,
@@ -219,10 +196,10 @@ async function readSending(
   try {
     const { depth, oldestAt, awaySince, isSender } = await Promise.race([bot.status(), late]);
     return [
-      one(SLACK_FAMILIES.sender, Number(isSender)),
-      one(SLACK_FAMILIES.away, Number(awaySince !== undefined)),
-      one(SLACK_FAMILIES.outbox, depth),
-      one(SLACK_FAMILIES.oldest, inSeconds(oldestAt)),
+      withValue(SLACK_FAMILIES.sender, Number(isSender)),
+      withValue(SLACK_FAMILIES.away, Number(awaySince !== undefined)),
+      withValue(SLACK_FAMILIES.outbox, depth),
+      withValue(SLACK_FAMILIES.oldest, inSeconds(oldestAt)),
     ];
   } catch (error) {
     logger.error("cannot read slack's outbox for its metrics", { why: toFailure(error).message });

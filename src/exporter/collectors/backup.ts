@@ -2,7 +2,15 @@ import type { BackupListing, BackupReport, Doubt, Ignored } from "../../backup/l
 import type { BackupWatch } from "../../backup/watch.ts";
 import { DRILL_FAMILIES, drillFamilies } from "../backup/restore-drills.ts";
 import { VERIFICATION_FAMILIES, verificationFamilies } from "../backup/verification.ts";
-import { counter, gauge, withSamples, type Collector, type Family, type FamilyDeclaration } from "../collector.ts";
+import {
+  counter,
+  gauge,
+  inSeconds,
+  withSamples,
+  type Collector,
+  type Family,
+  type FamilyDeclaration,
+} from "../collector.ts";
 
 const DOUBTS: readonly Doubt[] = ["unreadable", "unknown-format", "budget"];
 
@@ -60,7 +68,7 @@ const MEASURES: readonly Measure[] = [
       "How long the last listing took, also one that failed. No sample until the first has ended.",
       LABELS,
     ),
-    (watch) => toSeconds(watch.state().durationMs),
+    (watch) => inSeconds(watch.state().durationMs),
   ),
   measure(
     counter(
@@ -77,7 +85,7 @@ const MEASURES: readonly Measure[] = [
       LABELS,
     ),
     ({ newest }) => (newest?.modifiedMs ?? 0) / 1000,
-    ({ lastSuccess }) => (lastSuccess === "unknown" ? undefined : toSeconds(lastSuccess === "never" ? 0 : lastSuccess)),
+    ({ lastSuccess }) => (lastSuccess === "unknown" ? undefined : inSeconds(lastSuccess === "never" ? 0 : lastSuccess)),
   ),
   found(
     gauge(
@@ -85,7 +93,7 @@ const MEASURES: readonly Measure[] = [
       "When the oldest finished backup was written, as a Unix time; 0 when there is none at all.",
       LABELS,
     ),
-    ({ newest, oldest }) => (newest === undefined ? 0 : toSeconds(oldest?.modifiedMs)),
+    ({ newest, oldest }) => (newest === undefined ? 0 : inSeconds(oldest?.modifiedMs)),
   ),
   found(
     gauge(
@@ -228,8 +236,4 @@ function reportedTroubleFamily(watches: readonly BackupWatch[]): Family {
     }));
   });
   return withSamples(REPORTED_TROUBLE, samples);
-}
-
-function toSeconds(milliseconds: number | undefined): number | undefined {
-  return milliseconds === undefined ? undefined : milliseconds / 1000;
 }

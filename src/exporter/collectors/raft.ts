@@ -13,6 +13,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import {
   activeProbe,
   gauge,
+  inSeconds,
   orNoted,
   withSamples,
   withValue,
@@ -270,8 +271,4 @@ function judgePeer(peer: Peer, autopilot: AutopilotState, last: Progress["nodes"
 function indexLag({ autopilot }: Peer, leaderIndex: number | undefined): number | undefined {
   if (autopilot === undefined || leaderIndex === undefined) return undefined;
   return Math.max(0, leaderIndex - autopilot.lastIndex);
-}
-
-function inSeconds(milliseconds: number | undefined): number | undefined {
-  return milliseconds === undefined ? undefined : milliseconds / 1000;
 }
