@@ -64,6 +64,12 @@ export const ListedRunRow = RunRow.transform((row): ListedRun => ({
   },
 }));
 
+export const LISTED_COLUMNS = ["id", "version", ...SUMMARY_COLUMNS].join(", ");
+
+export const EntryRow = z.object({ sequence: z.number(), text: z.string(), hash: z.string() });
+
+export const DiagnosisRow = z.object({ cluster: z.string(), memory: z.string() });
+
 const Status = z.enum(["firing", "resolved"]);
 const Texts = z.record(z.string(), z.string());
 

@@ -58,3 +58,11 @@ export function lockOfEndedRun(cluster: string, runId: string): FailureError {
     message: `cannot take the lock of cluster ${cluster} for run ${runId}: the run has ended; start another run`,
   });
 }
+
+export function cannotOpen(where: string, why: string, advice: string): FailureError {
+  return new FailureError({
+    reason: "refused",
+    retryable: false,
+    message: `cannot open the store in ${where}: ${why}; ${advice}`,
+  });
+}

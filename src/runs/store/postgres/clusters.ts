@@ -5,6 +5,7 @@ import { toFailure } from "../../../lib/failure.ts";
 import type { Logger } from "../../../lib/logger.ts";
 import type { ClusterIdentity, IdentityMemory } from "../../../vault/cluster.ts";
 import type { MessageStore } from "../../runner/ports.ts";
+import { DiagnosisRow } from "../rows.ts";
 import type { SeenClusters } from "../store.ts";
 import type { PostgresOptions } from "./connection.ts";
 import { openDatabase, type Database } from "./database.ts";
@@ -86,8 +87,6 @@ export async function readIdentities(database: Database): Promise<Map<string, Cl
 function identitiesOf(rows: readonly unknown[]): Map<string, ClusterIdentity> {
   return new Map(rows.map((row) => IdentityRow.parse(row)).map(({ cluster, ...identity }) => [cluster, identity]));
 }
-
-const DiagnosisRow = z.object({ cluster: z.string(), memory: z.string() });
 
 const SAVE_DIAGNOSIS = `
   INSERT INTO sealwatch.diagnoses (cluster, memory) VALUES ($1, $2)

@@ -1,8 +1,9 @@
 import type { PoolClient } from "pg";
 import { z } from "zod";
-import { FailureError } from "../../../lib/failure.ts";
+import type { FailureError } from "../../../lib/failure.ts";
 import { programFile } from "../../../lib/package/files.ts";
 import { readMigrations, type Migration } from "../read-migrations.ts";
+import { cannotOpen } from "../store.ts";
 import type { Database } from "./database.ts";
 
 const FOLDER = programFile("runs/store/postgres/migrations/");
@@ -48,7 +49,7 @@ async function readApplied(client: PoolClient, where: string): Promise<z.infer<t
   const { rows } = await client.query(READ_HEADER);
   const header = Header.parse(rows[0]);
   if (header.encoding !== "UTF8")
-    throw refusal(where, `its encoding is ${header.encoding}`, "make the database with ENCODING 'UTF8'");
+    throw cannotOpen(where, `its encoding is ${header.encoding}`, "make the database with ENCODING 'UTF8'");
   if (header.is_ours)
     return Applied.parse((await client.query("SELECT number, name FROM sealwatch.migrations ORDER BY number")).rows);
   if (header.relations > 0) throw foreign(where);
@@ -76,7 +77,7 @@ const CREATE_MIGRATIONS = `
 
 function refuseForeign(applied: z.infer<typeof Applied>, migrations: readonly Migration[], where: string): void {
   if (applied.length > migrations.length)
-    throw refusal(
+    throw cannotOpen(
       where,
       `its schema ${applied.length} is newer than this sealwatch knows (${migrations.length})`,
       "run the version that wrote it, or a later one",
@@ -85,17 +86,9 @@ function refuseForeign(applied: z.infer<typeof Applied>, migrations: readonly Mi
 }
 
 function foreign(where: string): FailureError {
-  return refusal(
+  return cannotOpen(
     where,
     "its schema sealwatch belongs to another program",
     "make a database for sealwatch alone, and name it in store.postgres.database",
   );
-}
-
-function refusal(where: string, why: string, advice: string): FailureError {
-  return new FailureError({
-    reason: "refused",
-    message: `cannot open the store in ${where}: ${why}; ${advice}`,
-    retryable: false,
-  });
 }

@@ -4,14 +4,12 @@ import { ConcurrencyError } from "../../engine/concurrency-error.ts";
 import type { RunEvent } from "../../engine/events.ts";
 import type { RunFilter, RunStore, RunSummary } from "../../runner/ports.ts";
 import { CHAIN_START, firstBreak, readEvent, sharedParts, writeEvent } from "../chain.ts";
-import { columnsOf, ListedRunRow, SUMMARY_COLUMNS } from "../rows.ts";
+import { columnsOf, EntryRow, LISTED_COLUMNS, ListedRunRow, SUMMARY_COLUMNS } from "../rows.ts";
 import type { Statement } from "./database.ts";
 import type { PostgresOutboxDeps } from "./notifications.ts";
 
 const Appended = z.object({ appended: z.boolean(), version: z.number() });
-const Entry = z.object({ sequence: z.number(), text: z.string(), hash: z.string() });
 const Head = z.object({ version: z.number().nullable(), head: z.string().nullable() });
-const LISTED = ["id", "version", ...SUMMARY_COLUMNS].join(", ");
 
 /** Each append writes to the outbox in the same transaction. */
 export function createPostgresRuns({ database, instance, notifier }: PostgresOutboxDeps): Omit<RunStore, "watch"> {
@@ -29,7 +27,7 @@ export function createPostgresRuns({ database, instance, notifier }: PostgresOut
         { what: `read run ${runId}`, again: "once" },
         { text: READ, values: [runId, from] },
       );
-      return rows.map((row) => readEvent(runId, Entry.parse(row), where));
+      return rows.map((row) => readEvent(runId, EntryRow.parse(row), where));
     },
     async list(filter) {
       const rows = await database.ask({ what: "list runs", again: "once" }, listStatement(filter));
@@ -42,7 +40,7 @@ export function createPostgresRuns({ database, instance, notifier }: PostgresOut
       );
       const { version, head } = Head.parse(rows[0]);
       // A run without events gives one row whose event columns are null.
-      const entries = rows.flatMap((row) => Entry.safeParse(row).data ?? []);
+      const entries = rows.flatMap((row) => EntryRow.safeParse(row).data ?? []);
       return firstBreak(runId, entries, { version: version ?? 0, head: head ?? CHAIN_START });
     },
   };
@@ -85,7 +83,7 @@ function listStatement({ limit, open, cluster, runbook }: RunFilter): Statement 
   const given = Object.entries({ open, cluster, runbook }).filter(([, value]) => value !== undefined);
   const conditions = given.map(([name], index) => `${name} = $${index + 2}`).join(" AND ");
   return {
-    text: `SELECT ${LISTED} FROM sealwatch.runs ${conditions === "" ? "" : `WHERE ${conditions}`} ORDER BY number DESC LIMIT $1`,
+    text: `SELECT ${LISTED_COLUMNS} FROM sealwatch.runs ${conditions === "" ? "" : `WHERE ${conditions}`} ORDER BY number DESC LIMIT $1`,
     values: [limit, ...given.map(([, value]) => value)],
   };
 }

@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { DiagnosisStore } from "../../../diagnosis/stored-memory.ts";
 import type { IdentityMemory } from "../../../vault/cluster.ts";
 import type { MessageStore } from "../../runner/ports.ts";
+import { DiagnosisRow } from "../rows.ts";
 import type { SeenClusters } from "../store.ts";
 import { attempt, DatabaseSync, type Database } from "./database.ts";
 import { refuseForeign } from "./migrate.ts";
@@ -30,8 +31,6 @@ export function createSqliteIdentities({ path, sqlite }: Database): IdentityMemo
     },
   };
 }
-
-const DiagnosisRow = z.object({ cluster: z.string(), memory: z.string() });
 
 /** Stores the latest diagnosis of each cluster. */
 export function createSqliteDiagnoses({ path, sqlite }: Database): DiagnosisStore {

@@ -3,6 +3,7 @@ import { FailureError } from "../../../lib/failure.ts";
 import { programFile } from "../../../lib/package/files.ts";
 import { readMigrations, type Migration } from "../read-migrations.ts";
 import { alertGroupId } from "../rows.ts";
+import { cannotOpen } from "../store.ts";
 import { DatabaseSync, transact, type Database } from "./database.ts";
 
 /** "SEAL" in ASCII: tells our files from other SQLite databases. */
@@ -58,21 +59,13 @@ function refuseDamaged(database: Database): void {
 export function refuseForeign(database: Database, latest = readMigrations(FOLDER).length): void {
   const { application_id: application, user_version: version, tables } = readHeader(database);
   if (application !== APPLICATION_ID && tables > 0)
-    throw refusal(database, "it belongs to another program", "check store.path in the configuration");
+    throw cannotOpen(database.path, "it belongs to another program", "check store.path in the configuration");
   if (version > latest)
-    throw refusal(
-      database,
+    throw cannotOpen(
+      database.path,
       `its schema ${version} is newer than this sealwatch knows (${latest})`,
       "run the version that wrote it, or a later one",
     );
-}
-
-function refusal({ path }: Database, why: string, advice: string): FailureError {
-  return new FailureError({
-    reason: "refused",
-    message: `cannot open the store in ${path}: ${why}; ${advice}`,
-    retryable: false,
-  });
 }
 
 function readHeader({ sqlite }: Database): z.infer<typeof Header> {

@@ -15,14 +15,12 @@ import {
   type ChainEntry,
   type ChainHead,
 } from "../chain.ts";
-import { columnsOf, ListedRunRow, runSubject, SUMMARY_COLUMNS } from "../rows.ts";
+import { columnsOf, EntryRow, LISTED_COLUMNS, ListedRunRow, runSubject, SUMMARY_COLUMNS } from "../rows.ts";
 import type { Notifier } from "../store.ts";
 import { attempt, transact, type Database } from "./database.ts";
 import { prepareNote } from "./notifications.ts";
 
 const Head = z.object({ version: z.number(), head: z.string() }).default({ version: 0, head: CHAIN_START });
-const LISTED = ["id", "version", ...SUMMARY_COLUMNS].join(", ");
-const Entry = z.object({ sequence: z.number(), text: z.string(), hash: z.string() });
 const Shared = z.object({ text: z.string() }).optional();
 
 /**
@@ -38,7 +36,7 @@ export function createSqliteRuns(database: Database, notifier: Notifier): RunSto
   const { partOf, storePart } = prepareParts(database);
   const readEntries = (runId: string, from = 1): ChainEntry[] =>
     sql.entries.all(runId, from).map((row) => {
-      const entry = Entry.parse(row);
+      const entry = EntryRow.parse(row);
       return { ...entry, text: expand(entry.text, partOf) };
     });
   return {
@@ -120,7 +118,8 @@ function prepareList({ sqlite }: Database) {
   return ({ limit, ...filter }: RunFilter) => {
     const { where, values } = whereOf(filter);
     const statement =
-      statements.get(where) ?? sqlite.prepare(`SELECT ${LISTED} FROM runs ${where} ORDER BY number DESC LIMIT :limit`);
+      statements.get(where) ??
+      sqlite.prepare(`SELECT ${LISTED_COLUMNS} FROM runs ${where} ORDER BY number DESC LIMIT :limit`);
     statements.set(where, statement);
     return statement.all({ ...values, limit });
   };
