@@ -1,7 +1,7 @@
 import type * as Sdk from "@aws-sdk/client-kms";
-import { Judged, type Verdict } from "../backup/places/cloud-failure.ts";
+import { Judged, TRANSIENT, type Verdict } from "../backup/places/cloud-failure.ts";
 import { createS3Login, type S3Login } from "../backup/places/s3-login.ts";
-import { FailureError, type FailureReason } from "../lib/failure.ts";
+import { FailureError } from "../lib/failure.ts";
 import { explainHandshake } from "../lib/handshake.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import { limitBody } from "../lib/wire/limit-body.ts";
@@ -216,8 +216,6 @@ function verdictOnLogin(error: unknown, { roleArn }: AwsKeyOptions): Verdict {
   const advice = "check the credentials' source and the way to STS (aws.stsEndpoint)";
   return [reason === "server-error" ? "unreachable" : reason, `${login} failed at STS: ${why}`, advice];
 }
-
-const TRANSIENT: ReadonlySet<FailureReason> = new Set(["rate-limited", "timeout", "unreachable", "server-error"]);
 
 function cannot({ verb }: Task, { keyId, region, endpoint }: AwsKeyOptions, [reason, why, advice]: Verdict) {
   const place = endpoint === undefined ? region : `${region} at ${new URL(endpoint).host}`;

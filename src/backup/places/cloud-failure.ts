@@ -49,7 +49,12 @@ export type Attempt = {
   readonly explain: (refusal: Refusal) => Verdict | undefined;
 };
 
-const TRANSIENT: ReadonlySet<FailureReason> = new Set(["rate-limited", "timeout", "unreachable", "server-error"]);
+export const TRANSIENT: ReadonlySet<FailureReason> = new Set([
+  "rate-limited",
+  "timeout",
+  "unreachable",
+  "server-error",
+]);
 
 /**
  * Explains an error of Google's or Azure's storage in our own words. NEVER keep an SDK's message, or its error as a
@@ -69,7 +74,7 @@ export function cloudFailure(error: unknown, attempt: Attempt): FailureError {
   return new FailureError({ reason, message, retryable: TRANSIENT.has(reason) });
 }
 
-const NETWORK = "check that the endpoint is right and can be reached from here";
+export const NETWORK = "check that the endpoint is right and can be reached from here";
 export const WRONG_SERVER = "check the endpoint, and what stands between sealwatch and it";
 
 function verdictOn(error: unknown, { signal, explain }: Attempt): Verdict {

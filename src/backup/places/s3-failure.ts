@@ -1,13 +1,12 @@
-import { FailureError, type FailureReason } from "../../lib/failure.ts";
+import { FailureError } from "../../lib/failure.ts";
 import { explainHandshake } from "../../lib/handshake.ts";
-
-type S3Verdict = readonly [reason: FailureReason, why: string, advice: string];
+import { NETWORK, NO_SUCH_OBJECT, TRANSIENT, type Verdict } from "./cloud-failure.ts";
 
 /** The server answered, but the answer cannot be used. */
 export class UnusableAnswer extends Error {
-  readonly verdict: S3Verdict;
+  readonly verdict: Verdict;
 
-  constructor(...verdict: S3Verdict) {
+  constructor(...verdict: Verdict) {
     super(verdict[1]);
     this.name = "UnusableAnswer";
     this.verdict = verdict;
@@ -15,18 +14,16 @@ export class UnusableAnswer extends Error {
 }
 
 const KEYS = "configure valid keys";
-const NETWORK = "check that the endpoint is right and can be reached from here";
 export const WRONG_SERVER = "check that the endpoint is an S3 server";
 const REGION = "set s3.region to the bucket's own";
 const ROOM = "make room there";
-const STOPPED: S3Verdict = ["aborted", "it was stopped", "nothing needs to be done"];
-const MISSING: S3Verdict = ["not-found", "there is no such object", "check its name"];
+const STOPPED: Verdict = ["aborted", "it was stopped", "nothing needs to be done"];
 
 /** By the error names of S3-compatible servers and of the SDK. */
-const BY_NAME: Readonly<Record<string, S3Verdict>> = {
+const BY_NAME: Readonly<Record<string, Verdict>> = {
   NoSuchBucket: ["not-found", "there is no such bucket", "correct s3.bucket or s3.endpoint"],
-  NoSuchKey: MISSING,
-  NotFound: MISSING,
+  NoSuchKey: NO_SUCH_OBJECT,
+  NotFound: NO_SUCH_OBJECT,
   InvalidBucketName: ["not-found", "no bucket can have this name", "correct s3.bucket"],
   AccessDenied: ["denied", "these credentials may not {do}", "allow them {rights} on the bucket"],
   InvalidAccessKeyId: ["denied", "the server does not know this access key id", KEYS],
@@ -48,7 +45,7 @@ const BY_NAME: Readonly<Record<string, S3Verdict>> = {
 };
 
 /** By Node's error codes. */
-const BY_CODE: Readonly<Record<string, S3Verdict>> = {
+const BY_CODE: Readonly<Record<string, Verdict>> = {
   ECONNREFUSED: ["unreachable", "nothing listens there (ECONNREFUSED)", NETWORK],
   ECONNRESET: ["unreachable", "the server broke the connection (ECONNRESET)", NETWORK],
   EPIPE: ["unreachable", "the server broke the connection (EPIPE)", NETWORK],
@@ -60,8 +57,6 @@ const HANDSHAKE_ADVICE = {
   ifUnknownAuthority: "add its authority to the system's or name it in NODE_EXTRA_CA_CERTS or s3.caFile",
   ifNotTls: "check http or https in s3.endpoint",
 };
-
-const TRANSIENT: ReadonlySet<FailureReason> = new Set(["rate-limited", "timeout", "unreachable", "server-error"]);
 
 type Bucket = { readonly bucket: string; readonly prefix: string; readonly endpoint?: string | undefined };
 
@@ -134,7 +129,7 @@ function placeOf({ bucket, prefix, endpoint }: Bucket): string {
   return endpoint === undefined ? place : `${place} at ${new URL(endpoint).host}`;
 }
 
-function verdictOn(error: unknown): S3Verdict {
+function verdictOn(error: unknown): Verdict {
   if (error instanceof UnusableAnswer) return error.verdict;
   const { name, code, status } = factsOf(error);
   // The SDK also reports a reset connection as TimeoutError, so the code is checked before that name.
@@ -156,7 +151,7 @@ function saidBy(status: number, name: string): string {
   return /^[A-Z][A-Za-z]+$/u.test(name) ? `${status} ${name}` : String(status);
 }
 
-function verdictOnAnswer(status: number, said: string): S3Verdict {
+function verdictOnAnswer(status: number, said: string): Verdict {
   if (status < 300) return ["invalid-answer", "the answer is not {answer}", WRONG_SERVER];
   if (status === 401 || status === 403) return ["denied", `the server said ${said}`, "{access}"];
   if (status === 429 || status === 503) return ["rate-limited", `the server said ${said}`, "{relief}"];
