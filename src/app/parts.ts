@@ -1,6 +1,7 @@
 import type { ExposedFamily } from "../exporter/expose.ts";
 import { wait, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
+import { formatMinute } from "../lib/iso-time.ts";
 import type { Logger } from "../lib/logger.ts";
 
 /**
@@ -200,7 +201,7 @@ export function partLines(parts: readonly PartStatus[]): readonly string[] {
 export function whyNoRuns(parts: readonly PartStatus[]): string | undefined {
   const store = parts.find(({ name }) => name === "store");
   if (store === undefined || store.state === "ready") return undefined;
-  const since = new Date(store.since).toISOString().replace("T", " ").slice(0, 16);
+  const since = formatMinute(store.since);
   return `Runs and alerts have been unavailable since ${since} UTC, because sealwatch cannot use its store. It tries again by itself; \`/-/ready\` says why. The terminal and the web page need the same store.`;
 }
 

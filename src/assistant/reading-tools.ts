@@ -1,10 +1,11 @@
 import { z } from "zod";
+import { toIso } from "../lib/iso-time.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { whyMissing } from "../runbook/broken-runbook.ts";
 import { changesSomething } from "../runbook/steps.ts";
 import { flatten, flowOf } from "../runs/engine/flow.ts";
 import { tellRun } from "./tell-run.ts";
-import { defineTool, isoTime, type Reach } from "./tool.ts";
+import { defineTool, type Reach } from "./tool.ts";
 
 export const Name = z.string().max(200);
 
@@ -31,7 +32,7 @@ const clusters = defineTool({
       }));
       return {
         ...told,
-        at: isoTime(told.at),
+        at: toIso(told.at),
         vitals: vitals ?? NO_EXPORTER,
         backups: measures?.backups ?? NO_EXPORTER,
       };
@@ -54,7 +55,7 @@ const alerts = defineTool({
     if (firing === undefined) return "the alerts are not known: Alertmanager does not notify sealwatch";
     const shown = firing
       .slice(0, MOST_ALERTS)
-      .map(({ group: _group, since, ...alert }) => ({ ...alert, since: isoTime(since) }));
+      .map(({ group: _group, since, ...alert }) => ({ ...alert, since: toIso(since) }));
     return { firing: firing.length, alerts: shown };
   },
 });
@@ -69,7 +70,7 @@ const runs = defineTool({
   }),
   answer: async (reach, filter) =>
     (await reach.runs.summaries(filter)).map(({ id, summary: { runbook, cluster, state, startedAt, startedBy } }) => {
-      return { id, runbook, cluster, state, startedAt: isoTime(startedAt), startedBy };
+      return { id, runbook, cluster, state, startedAt: toIso(startedAt), startedBy };
     }),
 });
 

@@ -1,7 +1,7 @@
+import { toIso } from "../lib/iso-time.ts";
 import { listedSteps } from "../runs/engine/finish.ts";
 import { viewRun } from "../runs/engine/view.ts";
 import type { LoadedRun } from "../runs/runner/ports.ts";
-import { isoTime } from "./tool.ts";
 
 /** What the run's page shows, without what an approval needs: the gate's id, its plan's hash and the command. */
 export function tellRun({ run }: LoadedRun, publicUrl: string | undefined): object {
@@ -16,7 +16,7 @@ export function tellRun({ run }: LoadedRun, publicUrl: string | undefined): obje
     inputs: run.inputs,
     dryRun,
     drill,
-    startedAt: isoTime(run.startedAt),
+    startedAt: toIso(run.startedAt),
     startedBy: run.startedBy.name,
     inCharge: assignee,
     state,
@@ -35,7 +35,7 @@ export function tellRun({ run }: LoadedRun, publicUrl: string | undefined): obje
     steps: listedSteps(run)
       .filter(({ attempts, status }) => attempts > 0 || status === "planned")
       .map(({ title: step, status, text, printed }) => ({ step, status, text, printed: printed?.text })),
-    notes: run.notes.map(({ at, by, text }) => ({ at: isoTime(at), by: by?.name, text })),
+    notes: run.notes.map(({ at, by, text }) => ({ at: toIso(at), by: by?.name, text })),
     evidence: run.evidence.map(({ name, by, text }) => ({ name, by: by.name, text })),
     page: publicUrl && `${publicUrl}/runs/${encodeURIComponent(id)}`,
   };

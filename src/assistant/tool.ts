@@ -35,7 +35,3 @@ export type Tool<Input extends z.ZodObject = z.ZodObject> = {
 export function defineTool<Input extends z.ZodObject>(tool: Tool<Input>): Tool {
   return tool;
 }
-
-export function isoTime(at: number): string {
-  return new Date(at).toISOString();
-}

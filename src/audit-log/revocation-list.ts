@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { Timestamp } from "../lib/clock.ts";
+import { toIso } from "../lib/iso-time.ts";
 import { REVOCATION_LIST_NAME } from "../lib/revocation-list.ts";
 import type { Resolved } from "./living-tokens.ts";
 import type { Found } from "./search-log.ts";
@@ -89,7 +90,7 @@ export function makeRevocationList(parts: ListParts): RevocationList {
     format: REVOCATION_LIST_FORMAT,
     cluster,
     name,
-    madeAt: iso(madeAt),
+    madeAt: toIso(madeAt),
     source: { files: [...found.sources], from: isoOrNull(from), to: isoOrNull(to), device },
     items: alive
       .slice(0, MOST_ITEMS)
@@ -102,8 +103,8 @@ function listed({ displayName, entityId, first, last, requests, errors, mounts, 
   return {
     displayName,
     entityId,
-    first: iso(first),
-    last: iso(last),
+    first: toIso(first),
+    last: toIso(last),
     requests,
     errors,
     mounts: { ...mounts },
@@ -111,10 +112,6 @@ function listed({ displayName, entityId, first, last, requests, errors, mounts, 
   };
 }
 
-function iso(at: Timestamp): string {
-  return new Date(at).toISOString();
-}
-
 function isoOrNull(at: Timestamp | undefined): string | null {
-  return at === undefined ? null : iso(at);
+  return at === undefined ? null : toIso(at);
 }

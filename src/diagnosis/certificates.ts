@@ -1,4 +1,5 @@
 import type { Timestamp } from "../lib/clock.ts";
+import { formatMinute } from "../lib/iso-time.ts";
 import type { ListenerCertificate } from "../vault/call.ts";
 import type { NodeView } from "./picture.ts";
 
@@ -32,13 +33,9 @@ export function flawOf(certificate: ListenerCertificate, at: Timestamp): Flaw | 
 
 /** The expiry of the chain as `2026-01-31 12:00`, in UTC. */
 export function endOf({ chainNotAfter }: ListenerCertificate): string {
-  return inMinutes(chainNotAfter);
+  return formatMinute(chainNotAfter);
 }
 
 export function beginOf({ notBefore }: ListenerCertificate): string {
-  return inMinutes(notBefore);
-}
-
-function inMinutes(time: Timestamp): string {
-  return new Date(time).toISOString().slice(0, 16).replace("T", " ");
+  return formatMinute(notBefore);
 }

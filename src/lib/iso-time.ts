@@ -17,3 +17,13 @@ export function parseIsoTime(text: string): Timestamp | undefined {
 export function formatIsoTime(time: Timestamp): string {
   return new Date(time).toISOString().replace(/[.]\d+Z$/u, "Z");
 }
+
+/** In UTC, to the millisecond: `2026-12-26T03:05:00.000Z`. */
+export function toIso(time: Timestamp): string {
+  return new Date(time).toISOString();
+}
+
+/** In UTC, which it does not say: `2026-12-26 03:05`. */
+export function formatMinute(time: Timestamp): string {
+  return toIso(time).slice(0, 16).replace("T", " ");
+}

@@ -4,6 +4,7 @@ import type { Flaw, FlawKind } from "../../audit-log/read-records.ts";
 import type { RecordFilter } from "../../audit-log/record-filter.ts";
 import type { Found, LeftOut } from "../../audit-log/search-log.ts";
 import type { Actor } from "../../audit-log/touch-tally.ts";
+import { toIso } from "../../lib/iso-time.ts";
 import { table } from "../io.ts";
 
 /** Characters shown of a plain accessor. NEVER show all of it: an accessor is enough to revoke its token. */
@@ -33,7 +34,7 @@ export function foundJson(answer: SearchResult): unknown {
   const { span } = found;
   return {
     ...found,
-    span: span === undefined ? null : { first: iso(span.first), last: iso(span.last) },
+    span: span === undefined ? null : { first: toIso(span.first), last: toIso(span.last) },
     values:
       values === undefined
         ? null
@@ -44,9 +45,9 @@ export function foundJson(answer: SearchResult): unknown {
       accessor: shownAccessor(actor.accessor, Infinity),
       // Left out: it may be a plain accessor.
       madeBy: undefined,
-      first: iso(first),
-      last: iso(last),
-      issued: issued === undefined ? null : { ...issued, at: iso(issued.at) },
+      first: toIso(first),
+      last: toIso(last),
+      issued: issued === undefined ? null : { ...issued, at: toIso(issued.at) },
     })),
   };
 }
@@ -64,8 +65,8 @@ function rowOf(actor: Actor): readonly string[] {
     clean(entityId) || "-",
     String(requests),
     String(errors),
-    iso(first),
-    iso(last),
+    toIso(first),
+    toIso(last),
     counts(mounts),
     counts(operations),
   ];
@@ -74,7 +75,7 @@ function rowOf(actor: Actor): readonly string[] {
 function detailOf({ accessor, issued, paths }: Actor): readonly string[] {
   const name = shownAccessor(accessor, SHOWN_HASH);
   const by = issued?.by === undefined || issued.by === "" ? "" : ` by ${clean(issued.by)}`;
-  const made = issued === undefined ? [] : [`${name} was made at ${clean(issued.path)}${by}, ${iso(issued.at)}`];
+  const made = issued === undefined ? [] : [`${name} was made at ${clean(issued.path)}${by}, ${toIso(issued.at)}`];
   const listed = Object.entries(paths);
   const shown = listed.slice(0, MOST_PATHS).map(([path, count]) => `${name} ${count} × ${clean(path)}`);
   const rest =
@@ -124,9 +125,9 @@ function notesOf({ found, filter, values }: SearchResult): readonly string[] {
 function spanNote({ records, span }: Found, { from, to }: RecordFilter): string {
   if (span === undefined) return "the log is empty: it says nothing about what happened";
   const { first, last } = span;
-  const covers = `the log has ${records} records from ${iso(first)} to ${iso(last)}`;
-  if (from !== undefined && from > last) return `${covers}; it ends before --from ${iso(from)}: give the newer files`;
-  if (to !== undefined && to <= first) return `${covers}; it begins after --to ${iso(to)}: give the older files`;
+  const covers = `the log has ${records} records from ${toIso(first)} to ${toIso(last)}`;
+  if (from !== undefined && from > last) return `${covers}; it ends before --from ${toIso(from)}: give the newer files`;
+  if (to !== undefined && to <= first) return `${covers}; it begins after --to ${toIso(to)}: give the older files`;
   const beyond = [
     ...(from !== undefined && from < first ? ["--from is earlier"] : []),
     ...(to !== undefined && to > last ? ["--to is later"] : []),
@@ -196,8 +197,4 @@ export function saltAdvice(otherDevices: readonly string[] | undefined): string 
   const renewed = "check that the log is of this cluster, and that its device has not been re-enabled since";
   if (otherDevices === undefined) return "is it the log of another device? Vault did not name them (sys/audit)";
   return otherDevices.length === 0 ? renewed : `the salt of ${otherDevices.join(", ")} finds none either: ${renewed}`;
-}
-
-function iso(at: number): string {
-  return new Date(at).toISOString();
 }

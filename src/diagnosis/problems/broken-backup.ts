@@ -1,4 +1,5 @@
 import { mayBeUnfinished } from "../../lib/backups.ts";
+import { formatMinute } from "../../lib/iso-time.ts";
 import { tellFlaw } from "../backup-words.ts";
 import type { BackupPlace } from "../facts/backups.ts";
 import { defineProblem } from "../problem.ts";
@@ -28,10 +29,6 @@ export function whyBroken({ destination, found }: BackupPlace, at: number): stri
   const good =
     found.newestAt === undefined
       ? "there is no good one"
-      : `the last good one is of ${minuteOf(found.newestAt)} UTC, ${broken.length} came since`;
+      : `the last good one is of ${formatMinute(found.newestAt)} UTC, ${broken.length} came since`;
   return `${newest.name} at ${destination} ${tellFlaw(newest)}; ${good}`;
-}
-
-function minuteOf(at: number): string {
-  return new Date(at).toISOString().slice(0, 16).replace("T", " ");
 }
