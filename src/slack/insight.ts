@@ -62,3 +62,9 @@ export type Insight = {
   readonly leases: (cluster: string) => Promise<LeaseFacts>;
   readonly drills: () => Promise<readonly DrillFacts[]>;
 };
+
+const WORST_FIRST: readonly BackupFacts["state"][] = ["missing", "stale", "unknown", "fresh"];
+
+export function worstFirst(backups: readonly BackupFacts[]): readonly BackupFacts[] {
+  return backups.toSorted((left, right) => WORST_FIRST.indexOf(left.state) - WORST_FIRST.indexOf(right.state));
+}

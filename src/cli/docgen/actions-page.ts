@@ -4,7 +4,7 @@ import { gateDemand } from "../../lib/danger.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { renderPolicyRule, type PolicyRule } from "../../lib/vault-policy.ts";
 import { describeType, zodValueType } from "../../runbook/expression/types.ts";
-import { generatedNote, markdownTable } from "./markdown.ts";
+import { generatedNote, inCode, markdownTable } from "./markdown.ts";
 
 /** Writes `docs/actions.md`: what runbooks may read and change. */
 export function actionsPage(checks: readonly Check[], actions: readonly Action[]): string {
@@ -163,8 +163,4 @@ function keyLists(output: z.ZodObject, repeated: Readonly<Record<string, string>
 
 function shapeOf(field: unknown): Readonly<Record<string, z.ZodType>> {
   return field instanceof z.ZodObject ? field.shape : {};
-}
-
-function inCode(words: readonly string[]): string {
-  return words.map((word) => `\`${word}\``).join(", ");
 }

@@ -39,3 +39,7 @@ function wrapLine(line: string): readonly string[] {
   }
   return lines;
 }
+
+export function inCode(words: readonly string[]): string {
+  return words.map((word) => `\`${word}\``).join(", ");
+}

@@ -1,6 +1,6 @@
 import type { MetricsSection } from "../../app/metric-sections.ts";
 import type { Collector } from "../../exporter/collector.ts";
-import { generatedNote, markdownTable } from "./markdown.ts";
+import { generatedNote, inCode, markdownTable } from "./markdown.ts";
 
 /** Writes `docs/metrics.md`: every family of every collector, and every other. */
 export function metricsPage(collectors: readonly Collector[], others: readonly MetricsSection[]): string {
@@ -26,7 +26,7 @@ ${sections.map(sectionText).join("\n\n")}
 }
 
 function sectionText({ title, help, families }: MetricsSection): string {
-  const rows = families.map(({ name, type, labels, help: says }) => [`\`${name}\``, type, labelsOf(labels), says]);
+  const rows = families.map(({ name, type, labels, help: says }) => [`\`${name}\``, type, inCode(labels), says]);
   return `## ${title}
 
 ${help}
@@ -36,8 +36,4 @@ ${markdownTable(["metric", "type", "labels", "what it says"], rows)}`;
 
 function withCluster(labels: readonly string[]): readonly string[] {
   return ["vault_cluster", ...labels.filter((label) => label !== "vault_cluster")];
-}
-
-function labelsOf(labels: readonly string[]): string {
-  return labels.map((label) => `\`${label}\``).join(", ");
 }

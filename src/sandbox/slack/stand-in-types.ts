@@ -2,6 +2,7 @@ import type { Clock } from "../../lib/clock.ts";
 import type { EventOptions } from "./delivery/courier.ts";
 import type { Delivery } from "./delivery/delivery.ts";
 import type { SentRequest, SignedHeaders } from "./delivery/http-mode.ts";
+import type { SocketMode } from "./delivery/socket-mode.ts";
 import type { Rate } from "./limits.ts";
 import type { Part } from "./part.ts";
 import type { StandInPerson } from "./people/act-as.ts";
@@ -88,7 +89,10 @@ type Waits = {
 };
 
 /** How the app is reached, and the faults that a test can inject. */
-type Wires = {
+type Wires = Pick<
+  SocketMode,
+  "connections" | "warnAll" | "disconnectAll" | "dropAll" | "freeze" | "thaw" | "mute" | "unmute"
+> & {
   /** Switches to signed HTTP requests to this URL. */
   readonly http: (requestUrl: string) => void;
   /** Switches back to Socket Mode. */
@@ -109,14 +113,6 @@ type Wires = {
   readonly undelivered: () => number;
   /** Signs a body for HTTP mode with the current time. */
   readonly sign: (body: string) => SignedHeaders;
-  readonly connections: () => number;
-  readonly warnAll: () => void;
-  readonly disconnectAll: () => void;
-  readonly dropAll: () => void;
-  readonly freeze: () => void;
-  readonly thaw: () => void;
-  readonly mute: () => void;
-  readonly unmute: () => void;
   /** An outage, until `up`: calls and connections are cut, and nothing is delivered. The page stays reachable. */
   readonly down: () => void;
   readonly up: () => void;

@@ -2,11 +2,8 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { context, say, type Content } from "../draw/content.ts";
 import { code, line, time } from "../draw/mrkdwn.ts";
-import { isTroubled, type BackupFacts } from "../insight.ts";
+import { isTroubled, worstFirst, type BackupFacts } from "../insight.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
-
-/** Worst first. */
-const ORDER: readonly BackupFacts["state"][] = ["missing", "stale", "unknown", "fresh"];
 const SIGNS: Readonly<Record<BackupFacts["state"], string>> = {
   missing: ":red_circle: *none*",
   stale: ":red_circle: *too old*",
@@ -37,7 +34,7 @@ const NONE = "No backup location is configured (`clusters[].backups`), so backup
 type Shown = { readonly without: readonly string[]; readonly now: Timestamp; readonly page: string };
 
 function draw(found: readonly BackupFacts[], { without, now, page }: Shown): Content {
-  const sorted = found.toSorted((left, right) => ORDER.indexOf(left.state) - ORDER.indexOf(right.state));
+  const sorted = worstFirst(found);
   const unwatched = without.map((name) => `:grey_question: ${code(name, 80)} has no backup location configured`);
   const lines = [...sorted.map((each) => backupLine(each, now)), ...unwatched];
   return {

@@ -13,7 +13,7 @@ import { bold, code, line, link, mentions, time } from "../draw/mrkdwn.ts";
 import { markWords, stepTitle } from "../draw/run-words.ts";
 import { headerLine } from "../draw/runbook-text.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
-import { isTroubled, type BackupFacts, type DrillFacts } from "../insight.ts";
+import { isTroubled, worstFirst, type BackupFacts, type DrillFacts } from "../insight.ts";
 import { couldApprove, couldMoveOn, type HomeState, type WaitingRun } from "./home-state.ts";
 
 type HomePage = {
@@ -180,16 +180,13 @@ const SIGNS: Readonly<Record<BackupFacts["state"], string>> = {
   unknown: ":grey_question:",
   fresh: ":white_check_mark:",
 };
-const ORDER: readonly BackupFacts["state"][] = ["missing", "stale", "unknown", "fresh"];
 
 function backupLines(backups: readonly BackupFacts[]): readonly string[] {
-  return backups
-    .toSorted((left, right) => ORDER.indexOf(left.state) - ORDER.indexOf(right.state))
-    .map((backup) => {
-      const { state, cluster, name, report } = backup;
-      const sign = SIGNS[state === "fresh" && isTroubled(backup) ? "stale" : state];
-      return `${sign} ${bold(cluster)} ${code(name)} ${report === undefined ? backupWords(backup) : reportWords(backup)}`;
-    });
+  return worstFirst(backups).map((backup) => {
+    const { state, cluster, name, report } = backup;
+    const sign = SIGNS[state === "fresh" && isTroubled(backup) ? "stale" : state];
+    return `${sign} ${bold(cluster)} ${code(name)} ${report === undefined ? backupWords(backup) : reportWords(backup)}`;
+  });
 }
 
 function reportWords({ state, newest, maxAgeMs, report }: BackupFacts): string {
