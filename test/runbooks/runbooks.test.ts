@@ -10,7 +10,7 @@ import { lintRunbook } from "../../src/runbook/lint.ts";
 import { parseRunbook } from "../../src/runbook/parse.ts";
 import { Runbook, type Step } from "../../src/runbook/schema.ts";
 import { allSteps } from "../../src/runbook/steps.ts";
-import { countConditionsInTexts } from "../../src/runbook/upgrade/texts.ts";
+import { countConditionsInTexts } from "../runbook/upgrade/count-conditions.ts";
 
 const folder = new URL("../../runbooks/", import.meta.url);
 const files = readdirSync(folder)

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode } from "../../src/sandbox/openbao/openbao.ts";
-import { disableTransitKey, enableTransitKey } from "../../src/sandbox/openbao/seals.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { isRunning } from "../support/is-running.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
+import { disableTransitKey, enableTransitKey } from "../support/transit-key.ts";
 import { healthOf, threeNodes } from "./three-nodes.ts";
 
 describeWith(["openbao", "openssl"], "a cluster of three with a Shamir seal", () => threeNodes("openbao"));

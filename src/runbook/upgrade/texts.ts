@@ -54,11 +54,6 @@ export function textsWithConditions(source: string): readonly WrittenText[] {
   });
 }
 
-/** The number of `? :` in the texts, titles and commands of a runbook file. */
-export function countConditionsInTexts(source: string): number {
-  return textsWithConditions(source).reduce((sum, { conditions }) => sum + conditions, 0);
-}
-
 /** The number of `? :` in the expressions of a template. */
 export function countConditions(template: string): number {
   if (!template.includes("?")) return 0;

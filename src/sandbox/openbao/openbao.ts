@@ -3,7 +3,7 @@ import type { RaftLink } from "./raft-link.ts";
 
 export type ServerProduct = "openbao" | "vault";
 
-/** Only OpenBao has `static`. With `transit`, another cluster is the KMS: stop it, or call `disableTransitKey`. */
+/** Only OpenBao has `static`. With `transit`, another cluster is the KMS. */
 export type OpenBaoSeal =
   | { readonly type: "shamir"; readonly shares?: number; readonly threshold?: number }
   | { readonly type: "static" }

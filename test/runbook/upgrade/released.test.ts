@@ -3,8 +3,8 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "@jest/globals";
 import { actions, checks } from "../../../src/actions/registry.ts";
 import { loadCatalog } from "../../../src/runbook/catalog/load.ts";
-import { countConditionsInTexts } from "../../../src/runbook/upgrade/texts.ts";
 import { upgradeRunbook } from "../../../src/runbook/upgrade/upgrade.ts";
+import { countConditionsInTexts } from "./count-conditions.ts";
 
 /** Byte for byte the runbooks of 7653b10. People have copied and changed them, so never edit these files. */
 const directory = fileURLToPath(new URL("../../fixtures/released", import.meta.url));

@@ -6,9 +6,9 @@ import type { CompiledStep } from "../../../src/runbook/compiled.ts";
 import type { ExpressionValues } from "../../../src/runbook/expression/evaluate.ts";
 import { parseRunbook } from "../../../src/runbook/parse.ts";
 import { writeCommands, writeText } from "../../../src/runbook/render-text.ts";
-import { countConditionsInTexts } from "../../../src/runbook/upgrade/texts.ts";
 import { upgradeRunbook } from "../../../src/runbook/upgrade/upgrade.ts";
 import { declarations } from "../declarations.ts";
+import { countConditionsInTexts } from "./count-conditions.ts";
 import { runbookWith } from "./runbook-with.ts";
 
 /** Each of these means something to YAML, to templates, to a shell, or to the search for a sentence's end. */

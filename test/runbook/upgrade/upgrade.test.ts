@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { parse } from "yaml";
-import { countConditionsInTexts } from "../../../src/runbook/upgrade/texts.ts";
 import { upgradeRunbook } from "../../../src/runbook/upgrade/upgrade.ts";
+import { countConditionsInTexts } from "./count-conditions.ts";
 import { runbookWith } from "./runbook-with.ts";
 
 type Step = Readonly<Record<string, unknown>>;

@@ -1,8 +1,8 @@
 import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
-import { disableTransitKey, enableTransitKey } from "../../../src/sandbox/openbao/seals.ts";
 import { isReady } from "../../support/kubernetes/objects.ts";
 import { slowOnBoth, slowOnOpenBao } from "../../support/real.ts";
+import { disableTransitKey, enableTransitKey } from "../../support/transit-key.ts";
 import { AUTO_UNSEALED, isSealed, startKms } from "./auto-unsealed.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, mended, type Scene } from "./carry-out.ts";
 import { runKubectl } from "./kubectl.ts";

@@ -30,8 +30,6 @@ const FILES: ReadonlyMap<string, { readonly file: string; readonly type: string 
   ...SCRIPTS.map((file) => [`/${file}`, { file, type: "text/javascript" }] as const),
 ]);
 
-export const PAGE_PATHS: readonly string[] = [...FILES.keys()];
-
 /**
  * Serves the browser page: its files, the state as one person sees it, changes as server-sent events, uploaded files,
  * and what people do on it.

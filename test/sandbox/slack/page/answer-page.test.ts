@@ -1,7 +1,11 @@
+import { readdirSync } from "node:fs";
 import { request } from "node:http";
 import { describe, expect, it } from "@jest/globals";
-import { PAGE_PATHS } from "../../../../src/sandbox/slack/page/answer-page.ts";
+import { programFile } from "../../../../src/lib/package/files.ts";
 import { startSlackStandIn, type SlackStandIn } from "../../../../src/sandbox/slack/stand-in.ts";
+
+const ASSETS = readdirSync(programFile("sandbox/slack/page")).filter((file) => /[.](?:css|js)$/u.test(file));
+const PAGE_PATHS = ["/", ...ASSETS.map((file) => `/${file}`)];
 
 async function open(): Promise<SlackStandIn> {
   return await startSlackStandIn({
