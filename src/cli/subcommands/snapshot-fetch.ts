@@ -3,7 +3,7 @@ import { openLastGood } from "../../app/last-good.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock } from "../../app/system.ts";
 import type { GoodSnapshot, LastGood, LastGoodSearch } from "../../backup/last-good.ts";
-import { createDirectoryStorage } from "../../backup/places/directory.ts";
+import { createDirectoryStorage } from "../../backup/places/directory-storage.ts";
 import { writeVerified } from "../../backup/stored-snapshots.ts";
 import { formatBytes } from "../../lib/bytes.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
