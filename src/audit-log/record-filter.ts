@@ -1,4 +1,5 @@
 import type { Timestamp } from "../lib/clock.ts";
+import { parseJson } from "../lib/json.ts";
 import { HASHED, type AuditRecord, type NamedToken } from "./audit-record.ts";
 
 /** An omitted field matches everything. Of several values in a field, one must match. */
@@ -136,7 +137,7 @@ export function spellingsOf({ namespace, path, mount, mountType }: AuditRecord):
   return namespace === "" ? paths : [...paths, ...paths.map((each) => each.slice(namespace.length))];
 }
 
-/** The returned function lists the wanted values in a record. It scans the line once, from one hash to the next. */
+/** The returned function lists the wanted values in a record. A plain value must be the whole of a string. */
 export function createValueFinder({ plain, hashes }: LookedFor): (record: AuditRecord, text: string) => string[] {
   const lengths = [...new Set([...hashes].map(({ length }) => length))];
   return ({ actor, clientTokens, issued, issuedToken }, text) => {
@@ -144,6 +145,8 @@ export function createValueFinder({ plain, hashes }: LookedFor): (record: AuditR
     const found = [actor.accessor, issued?.accessor ?? "", issuedToken, ...clientTokens].filter((each) =>
       plain.has(each),
     );
+    // So is data, with `log_raw=true` or under the keys that a mount exempts from hashing.
+    if (plain.size > 0) for (const value of stringValuesOf(text)) if (plain.has(value)) found.push(value);
     for (let at = text.indexOf(HASHED); at !== -1; at = text.indexOf(HASHED, at + HASHED.length))
       for (const length of lengths) {
         const hash = text.slice(at, at + length);
@@ -151,4 +154,20 @@ export function createValueFinder({ plain, hashes }: LookedFor): (record: AuditR
       }
     return found;
   };
+}
+
+/** A JSON string, with its colon if it names a field. One that was cut matches too, so that no text is scanned twice. */
+const JSON_STRING = /"([^"\\]*(?:\\.[^"\\]*)*)(")?(\s*:)?/gsu;
+
+/** Scans the line instead of parsing it, because it may be cut or have a prefix. */
+function stringValuesOf(text: string): readonly string[] {
+  const start = text.indexOf("{");
+  if (start === -1) return [];
+  const values: string[] = [];
+  for (const [whole, inner = "", end, colon] of text.slice(start).matchAll(JSON_STRING)) {
+    if (end === undefined || colon !== undefined) continue;
+    const value = inner.includes("\\") ? parseJson(whole) : inner;
+    if (typeof value === "string") values.push(value);
+  }
+  return values;
 }

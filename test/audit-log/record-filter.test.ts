@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import type { AuditRecord, NamedToken } from "../../src/audit-log/audit-record.ts";
-import { createRecordMatcher, type Match } from "../../src/audit-log/record-filter.ts";
+import { createRecordMatcher, createValueFinder, type Match } from "../../src/audit-log/record-filter.ts";
 
 const tokenOf = (accessor: string): NamedToken => ({ accessor, displayName: "app", entityId: "" });
 
@@ -57,6 +57,23 @@ describe("a search for values", () => {
     };
     expect(looksFor(1)).toBeGreaterThan(0);
     expect(looksFor(1000)).toBe(looksFor(1));
+  });
+
+  it.each([
+    { name: "in the data", value: "hunter2", line: '{"data":{"password":"hunter2"}}' },
+    { name: "in a list", value: "hunter2", line: '{"keys": ["", "a\\\\", "b\\"", "hunter2"]}' },
+    { name: "with the escapes of Go", value: 'a&"b\\', line: '{"password":"a\\u0026\\"b\\\\"}' },
+    { name: "in a line that was cut", value: "hunter2", line: '{"password":"hunter2","more":"ab' },
+    { name: "behind a prefix with a quote", value: "hunter2", line: 'a" {"password":"hunter2"}' },
+  ])("finds a value that stands unhashed $name", ({ value, line }) => {
+    const values = { plain: new Set([value]), hashes: new Set([hash("aa")]) };
+    expect(createValueFinder(values)(recordOf({}), line)).toEqual([value]);
+    expect(createRecordMatcher({ values })(recordOf({}), line)).toBe("mention");
+  });
+
+  it("takes neither the name of a field nor a part of a text for the value", () => {
+    const find = createValueFinder({ plain: new Set(["password"]), hashes: new Set() });
+    expect(find(recordOf({}), '{"password":"my password","a":{"password" : "\\x"},"cut":"password')).toEqual([]);
   });
 
   it("finds what looking for each value in the whole line finds", () => {
