@@ -123,31 +123,60 @@ async function* joined(first: Buffer, rest: AsyncGenerator<Buffer>): AsyncGenera
   yield* rest;
 }
 
-async function* unpacked(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+/** zlib takes a NUL byte after a gzip member for the end of the file. A crash or padding may leave more behind it. */
+async function* unpacked(pieces: AsyncGenerator<Buffer>): AsyncGenerator<Buffer> {
+  try {
+    let first = await skipNuls(Buffer.alloc(0), pieces);
+    while (first !== undefined) first = await skipNuls(yield* unpackedUpToNul(first, pieces), pieces);
+  } finally {
+    // Not awaited: it queues behind a read of standard input that may never end.
+    pieces.return(undefined).catch(() => {});
+  }
+}
+
+/** Returns the rest of the piece that holds the next other byte; undefined if there is none. */
+async function skipNuls(first: Buffer, pieces: AsyncGenerator<Buffer>): Promise<Buffer | undefined> {
+  for (let piece: Buffer | undefined = first; piece !== undefined; piece = await nextOf(pieces)) {
+    const at = piece.findIndex((byte) => byte !== 0);
+    if (at !== -1) return piece.subarray(at);
+  }
+  return undefined;
+}
+
+async function nextOf(pieces: AsyncGenerator<Buffer>): Promise<Buffer | undefined> {
+  const next = await pieces.next();
+  return next.done === true ? undefined : next.value;
+}
+
+/** Returns what zlib left of the last piece that it was given. */
+async function* unpackedUpToNul(first: Buffer, pieces: AsyncGenerator<Buffer>): AsyncGenerator<Buffer, Buffer> {
   const gunzip = createGunzip({ chunkSize: PIECE_BYTES });
   const fed = (async () => {
-    for await (const piece of pieces) {
-      if (!gunzip.write(piece)) await drained(gunzip);
-      if (gunzip.destroyed) return;
+    for (let piece: Buffer | undefined = first; piece !== undefined; piece = await nextOf(pieces)) {
+      const before = gunzip.bytesWritten;
+      await written(gunzip, piece);
+      const left = piece.subarray(gunzip.bytesWritten - before);
+      if (left.length > 0 || gunzip.destroyed) return left;
     }
     gunzip.end();
+    return Buffer.alloc(0);
   })();
   // Pass errors of the source on to the reader, which is waiting on `gunzip`.
   fed.catch((error: unknown) => gunzip.destroy(error instanceof Error ? error : new Error("unknown")));
   try {
     yield* gunzip as AsyncIterable<Buffer>;
-    await fed;
+    return await fed;
   } finally {
     gunzip.destroy();
   }
 }
 
-async function drained(gunzip: ReturnType<typeof createGunzip>): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
-  gunzip.once("drain", resolve);
+/** A stream that closes may never call back. Its errors go to its reader. */
+async function written(gunzip: ReturnType<typeof createGunzip>, piece: Buffer): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<unknown>();
   gunzip.once("close", resolve);
+  gunzip.write(piece, resolve);
   await promise;
-  gunzip.off("drain", resolve);
   gunzip.off("close", resolve);
 }
 

@@ -266,7 +266,23 @@ describe("a search", () => {
     expect(found.sources.map(({ bytes }) => bytes)).toEqual(Object.values(files).map(({ length }) => length));
   });
 
+  it.each([1, 97, Infinity])("reads on behind NUL bytes in a packed file, in pieces of %d bytes", async (size) => {
+    const packed = (records: number): Buffer => gzipSync(`${record()}\n`.repeat(records));
+    const nuls = Buffer.alloc(512);
+    const file = Buffer.concat([packed(1), nuls, packed(10_000), packed(1), Buffer.alloc(1), packed(2), nuls]);
+    expect(await searchBytes(file, size)).toMatchObject({
+      records: 10_004,
+      flaws: [],
+      sources: [{ bytes: file.length }],
+    });
+  });
+
   it.each([
+    {
+      name: "has something else behind NUL bytes",
+      spoil: (packed: Buffer) => Buffer.concat([packed, Buffer.alloc(512), Buffer.from(record())]),
+      says: "is damaged",
+    },
     { name: "ends in the middle", spoil: (packed: Buffer) => packed.subarray(0, 40), says: "is truncated" },
     {
       name: "is damaged",
@@ -295,5 +311,13 @@ describe("a search", () => {
     });
   });
 });
+
+async function searchBytes(file: Buffer, size: number): Promise<Found> {
+  const stdin = (async function* () {
+    for (let at = 0; at < file.length; at += size) yield await Promise.resolve(file.subarray(at, at + size));
+  })();
+  const { signal } = new AbortController();
+  return await search([], { logs: [async () => await openLog(STDIN, { stdin, signal })] });
+}
 
 async function* nobody(): AsyncGenerator<Buffer> {}
