@@ -2,7 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { rateLimitQuotas } from "../../vault/endpoints/quotas.ts";
 import { callBudget } from "../call-budget.ts";
-import { defineFact, followSurge, type Surge } from "../fact.ts";
+import { defineFact, followSurge, type Dated, type Surge } from "../fact.ts";
 import type { NativeSample } from "../reads.ts";
 
 /** The leader's totals of responses and of server errors at one moment. */
@@ -74,7 +74,7 @@ export const limits = defineFact<Limits>({
     const { at } = reads.look;
     const { name: leader, read } = await reads.active();
     const [names, samples] = await Promise.all([read(rateLimitQuotas, callBudget(reads, SHARE)), reads.native()]);
-    const last = before?.value.leader === leader ? before.value : undefined;
+    const last = comparable(before, { leader, at, gapMs: LIMIT_GAP_MS });
     const refused: Record<string, number> = {};
     for (const { name, labels, value } of samples)
       if (name === VIOLATIONS) refused[labels["name"] ?? ""] = (refused[labels["name"] ?? ""] ?? 0) + value;
@@ -96,7 +96,7 @@ type Revocations = {
   readonly lately: Surge | undefined;
   /** The current number of leases, including those of tokens; undefined if the leader does not report it. */
   readonly leases: number | undefined;
-  /** There was no earlier look to compare with. */
+  /** There was no recent look to compare with. */
   readonly isFirst?: boolean;
 };
 
@@ -121,13 +121,21 @@ export const revocations = defineFact<Revocations>({
   read: async ({ active, native, look }, before) => {
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
     const { children, leases } = countRevocations(samples);
-    const last = before?.value.leader === leader ? before.value : undefined;
+    const last = comparable(before, { leader, at: look.at, gapMs: REVOCATION_GAP_MS });
     const more = last === undefined ? 0 : children - last.children;
     const lately = followSurge(last?.lately, more, { at: look.at, gapMs: REVOCATION_GAP_MS });
     return { leader, children, lately, leases, ...(last === undefined ? { isFirst: true } : {}) };
   },
   isFirst: ({ isFirst = false, children }) => isFirst && children >= MANY_TOKENS,
 });
+
+/** Another leader has other counters, and what has grown since a look long ago may have grown at any time. */
+function comparable<T extends { readonly leader: string }>(
+  before: Dated<T> | undefined,
+  { leader, at, gapMs }: { readonly leader: string; readonly at: Timestamp; readonly gapMs: number },
+): T | undefined {
+  return before?.value.leader === leader && at - before.at <= gapMs ? before.value : undefined;
+}
 
 export function countRevocations(samples: readonly NativeSample[]): Pick<Revocations, "children" | "leases"> {
   const leases = samples.find(({ name }) => name === LEASES)?.value;
