@@ -4,7 +4,7 @@ import { sysHostInfo, type HostInfo } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { nodeRead, pause } from "../shared/calls.ts";
-import { hostBetween } from "../shared/host.ts";
+import { hostBetween, type Host } from "../shared/host.ts";
 
 const Names = z.array(z.string());
 const BETWEEN_MS = 2000;
@@ -66,13 +66,14 @@ export const host = defineCheck({
     if (told.length === 0 && forbidden !== undefined) throw forbidden;
     await pause(context, BETWEEN_MS);
     const after = await Promise.all(nodes.map(async (node) => await hostOf(context, node)));
-    const numbers = nodes.flatMap(({ name }, at) => toNumbers(name, before[at], after[at]));
-    return judge(numbers, nodes);
+    const loads = nodes.flatMap(({ name }, at) => toLoads(name, before[at], after[at]));
+    return { ...judge(loads.map(toNumbers), nodes), words: loads.map(toWords) };
   },
 });
 
 type Answer = HostInfo | FailureError;
-type Numbers = ReturnType<typeof toNumbers>[number];
+type Load = Host & { readonly name: string };
+type Numbers = ReturnType<typeof toNumbers>;
 
 async function hostOf(context: ActionContext, node: VaultNode): Promise<Answer> {
   try {
@@ -87,20 +88,20 @@ function isInfo(answer: Answer | undefined): answer is HostInfo {
   return answer !== undefined && !(answer instanceof FailureError);
 }
 
-function toNumbers(name: string, before: Answer | undefined, after: Answer | undefined) {
+function toLoads(name: string, before: Answer | undefined, after: Answer | undefined): readonly Load[] {
   const did = isInfo(before) && isInfo(after) ? hostBetween(before, after) : undefined;
-  if (did === undefined) return [];
-  const { busyPercent, ioWaitPercent, availableMemoryPercent, fullestDisk } = did;
-  return [
-    {
-      name,
-      disk_percent: round(fullestDisk?.usedPercent ?? 0),
-      disk_path: fullestDisk?.path ?? "",
-      memory_percent: round(100 - (availableMemoryPercent ?? 100)),
-      cpu_percent: round(busyPercent ?? 0),
-      iowait_percent: round(ioWaitPercent ?? 0),
-    },
-  ];
+  return did === undefined ? [] : [{ ...did, name }];
+}
+
+function toNumbers({ name, busyPercent, ioWaitPercent, availableMemoryPercent, fullestDisk }: Load) {
+  return {
+    name,
+    disk_percent: round(fullestDisk?.usedPercent ?? 0),
+    disk_path: fullestDisk?.path ?? "",
+    memory_percent: round(100 - (availableMemoryPercent ?? 100)),
+    cpu_percent: round(busyPercent ?? 0),
+    iowait_percent: round(ioWaitPercent ?? 0),
+  };
 }
 
 function judge(numbers: readonly Numbers[], nodes: readonly VaultNode[]) {
@@ -119,7 +120,6 @@ function judge(numbers: readonly Numbers[], nodes: readonly VaultNode[]) {
     waiting_names: waiting,
     odd_names: namesOf(({ name }) => odd.includes(name)),
     alone_name: aloneOf(numbers),
-    words: numbers.map(toWords),
   };
 }
 
@@ -138,9 +138,14 @@ function worst(each: Numbers): number {
   );
 }
 
-function toWords(each: Numbers): string {
-  const disk = each.disk_path === "" ? "disk unknown" : `disk ${each.disk_percent} % of ${each.disk_path}`;
-  return `${each.name}: ${disk}, memory ${each.memory_percent} %, CPU ${each.cpu_percent} %, waiting for the disk ${each.iowait_percent} %`;
+function toWords({ name, busyPercent, ioWaitPercent, availableMemoryPercent: available, fullestDisk }: Load): string {
+  const disk = fullestDisk === undefined ? "unknown" : `${share(fullestDisk.usedPercent)} of ${fullestDisk.path}`;
+  const memory = share(available === undefined ? undefined : 100 - available);
+  return `${name}: disk ${disk}, memory ${memory}, CPU ${share(busyPercent)}, waiting for the disk ${share(ioWaitPercent)}`;
+}
+
+function share(percent: number | undefined): string {
+  return percent === undefined ? "unknown" : `${round(percent)} %`;
 }
 
 function round(value: number): number {

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
+import type { Host } from "../shared/host.ts";
 import { SLOW, whole } from "../shared/latency/causes.ts";
 import { diagnose, type Diagnosis } from "../shared/latency/diagnosis.ts";
 import { averageMs, medianMs, metricsBetween, type LatencyFacts, type LeaderMetrics } from "../shared/latency/facts.ts";
@@ -226,12 +227,16 @@ function numbersOf(facts: LatencyFacts): string {
       ? `the server's metrics were ${worked === "unanswered" ? "not answered within 2 s" : "not available"}`
       : `${whole(worked.requests.count)} requests, ${whole(averageMs(worked.requests))} ms each; a commit ${whole(averageMs(worked.commits))} ms (own disk ${whole(averageMs(worked.disk))}), a read of the storage ${whole(averageMs(worked.reads))} ms; ${whole(worked.leases.count)} leases, ${whole(worked.leases.queue)} revocations waiting`;
   const served = crowd === undefined ? "" : `; ${whole(crowd.atOnce)} served at a time`;
-  const { busyPercent, ioWaitPercent, availableMemoryPercent } = host ?? {};
-  const machine =
-    busyPercent === undefined
-      ? ""
-      : `; machine ${whole(busyPercent)} % busy, ${whole(ioWaitPercent ?? 0)} % waiting for disks, ${whole(availableMemoryPercent ?? 0)} % of memory left`;
+  const machine = host === undefined ? "" : `; machine ${loadOf(host)}`;
   return `${health}; ${work}${served}${machine}`;
+}
+
+function loadOf({ busyPercent: busy, ioWaitPercent: waiting, availableMemoryPercent: available }: Host): string {
+  const cpu =
+    busy === undefined || waiting === undefined
+      ? "CPU unknown"
+      : `${whole(busy)} % busy, ${whole(waiting)} % waiting for disks`;
+  return `${cpu}, ${available === undefined ? "memory unknown" : `${whole(available)} % of memory left`}`;
 }
 
 function ms(value: number | undefined): string {

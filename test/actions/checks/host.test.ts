@@ -78,9 +78,9 @@ describe("vault.host", () => {
     const fake = createFakeCluster(["active"]);
     fake.answers.set("sys/host-info", { data: { cpu_times: null } });
     expect(await host.read(contextOf(fake), {})).toMatchObject({
-      nodes: [{ disk_percent: 0, disk_path: "", cpu_percent: 0 }],
+      nodes: [{ disk_percent: 0, disk_path: "", memory_percent: 0, cpu_percent: 0 }],
       odd_names: [],
-      words: ["vault-0: disk unknown, memory 0 %, CPU 0 %, waiting for the disk 0 %"],
+      words: ["vault-0: disk unknown, memory unknown, CPU unknown, waiting for the disk unknown"],
     });
   });
 });

@@ -1,0 +1,22 @@
+import { expect, it } from "@jest/globals";
+import { latency } from "../../../src/actions/checks/latency.ts";
+import { contextOf } from "../../contracts/action.contract.ts";
+import { createFakeCluster } from "../fake-cluster.ts";
+
+const cpu = (user: number, idle: number) => ({ cpu_times: [{ user, system: 0, idle, iowait: 0 }] });
+const memory = { total: 100, available: 70 };
+
+it.each([
+  { lacks: "memory", last: cpu(3, 7), says: "; machine 30 % busy, 0 % waiting for disks, memory unknown" },
+  { lacks: "CPU", last: { memory }, says: "; machine CPU unknown, 70 % of memory left" },
+])("says that $lacks is unknown when the server does not report it", async ({ last, says }) => {
+  const fake = createFakeCluster(["active"]);
+  fake.answers.set("sys/host-info", { data: cpu(0, 0) });
+  const pause = async () => {
+    fake.answers.set("sys/host-info", { data: last });
+    await Promise.resolve();
+  };
+  const { numbers } = await latency.read({ ...contextOf(fake), services: { pause } }, {});
+
+  expect(numbers).toContain(says);
+});
