@@ -16,6 +16,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact } from "../fact.ts";
 import { viewOf } from "../lead.ts";
+import { hasRecoveryKeys } from "./seal.ts";
 
 /** Generating a root token, new key shares, or new recovery keys (auto-unseal only). */
 export type CeremonyName = "root-token" | "rekey" | "recovery-rekey";
@@ -41,9 +42,9 @@ export const ceremonies = defineFact<readonly OpenCeremony[]>({
   read: async (reads) => {
     const active = await reads.active();
     const budget = callBudget(reads, SHARE);
-    const { version = "", seal } = viewOf(reads.look.nodes, active.name)?.word ?? {};
+    const { version = "" } = viewOf(reads.look.nodes, active.name)?.word ?? {};
     const product = await reads.cluster.product(budget);
-    const server = { product, version, hasRecoveryKeys: seal?.recoverySeal === true };
+    const server = { product, version, hasRecoveryKeys: hasRecoveryKeys(reads.look, active.name) };
     const all = await Promise.all(
       ceremoniesOf(server).map(async (name) => ({ name, ...(await readCeremony(active, name, server, budget)) })),
     );
@@ -58,8 +59,8 @@ export function ceremonyPolicy(names: readonly CeremonyName[]): readonly PolicyR
   return names.flatMap((name) => Object.values(ENDPOINTS[name])).map(({ path }) => ({ path, capabilities: ["read"] }));
 }
 
-export function ceremoniesOf({ hasRecoveryKeys }: Server): readonly CeremonyName[] {
-  return hasRecoveryKeys ? ["root-token", "rekey", "recovery-rekey"] : ["root-token", "rekey"];
+export function ceremoniesOf(server: Server): readonly CeremonyName[] {
+  return server.hasRecoveryKeys ? ["root-token", "rekey", "recovery-rekey"] : ["root-token", "rekey"];
 }
 
 /** `node` must be the active one. Throws reason `not-found` if its version has no such endpoint. */
@@ -78,10 +79,14 @@ export async function readCeremony(
     }
   }
   const paths = endpoints.map(({ path }) => path).join(" nor ");
+  const why =
+    endpoints.length === 1
+      ? `it does not serve ${paths}; see whether a proxy or its listener blocks that path`
+      : `it has neither ${paths}; upgrade it (OpenBao 2.6 and later have the first)`;
   throw new FailureError({
     reason: "not-found",
     retryable: false,
-    message: `cannot see key ceremonies on ${node.name}: it has neither ${paths}; upgrade it (OpenBao 2.6 and later have the first), or leave ceremonies out of exporter.collectors`,
+    message: `cannot see key ceremonies on ${node.name}: ${why}, or leave ceremonies out of exporter.collectors`,
   });
 }
 

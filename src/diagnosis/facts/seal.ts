@@ -73,11 +73,21 @@ export const keyService = defineFact<KeyService>({
   read: async (reads) => {
     const active = await reads.active();
     const { name: leader } = active;
-    const seal = viewOf(reads.look.nodes, leader)?.word?.seal;
-    if (seal?.recoverySeal !== true) return { leader, isUsable: true, lastUsedAt: undefined };
+    if (!hasRecoveryKeys(reads.look, leader)) return { leader, isUsable: true, lastUsedAt: undefined };
     return { leader, ...((await readStatus(reads, active)) ?? (await readGauge(reads, leader))) };
   },
 });
+
+/** Whether a key service unseals the node. Throws if the node did not tell its seal. */
+export function hasRecoveryKeys({ nodes }: Look, node: string): boolean {
+  const seal = viewOf(nodes, node)?.word?.seal;
+  if (seal !== undefined) return seal.recoverySeal;
+  throw new FailureError({
+    reason: "not-found",
+    retryable: true,
+    message: `cannot see how ${node} is unsealed: it did not answer sys/seal-status; look again`,
+  });
+}
 
 type Usability = Omit<KeyService, "leader">;
 
@@ -101,7 +111,7 @@ async function readGauge({ native, look }: FactReads, leader: string): Promise<U
     throw new FailureError({
       reason: "not-found",
       retryable: true,
-      message: `cannot see whether ${leader} reaches its key service: it looks 10 minutes after it began to lead; wait`,
+      message: `cannot see whether ${leader} reaches its key service: a leader first tests its key service 10 minutes after it begins to lead; wait`,
     });
   return { isUsable: milliseconds === 0, lastUsedAt: milliseconds === 0 ? undefined : look.at - milliseconds };
 }

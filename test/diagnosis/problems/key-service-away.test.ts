@@ -1,5 +1,6 @@
 import { expect, it } from "@jest/globals";
-import { canUnseal, unreachableMs } from "../../../src/diagnosis/facts/seal.ts";
+import type { FactReads } from "../../../src/diagnosis/fact.ts";
+import { canUnseal, keyService, unreachableMs } from "../../../src/diagnosis/facts/seal.ts";
 import { keyServiceAway } from "../../../src/diagnosis/problems/key-service-away.ts";
 import { found, judged, NOW } from "../seen.ts";
 
@@ -8,6 +9,15 @@ const away = { facts: { keyService: { leader: "vault-0", isUsable: false, lastUs
 it("says when the key service could last be used, and lets no node be restarted", () => {
   expect(found(keyServiceAway, away)).toEqual([["", "it could last use it 1m 35s ago"]]);
   expect(judged(away, { problem: keyServiceAway }).problems).toMatchObject([{ forbids: [{ remedy: "restart" }] }]);
+});
+
+it("is unknown, not absent, if the leader did not tell how it is unsealed", async () => {
+  const reads = {
+    active: async () => ({ name: "vault-0" }),
+    look: { nodes: [{ name: "vault-0", contact: "answers", word: { state: "active", seal: undefined } }] },
+  } as unknown as FactReads;
+
+  await expect(keyService.read(reads, undefined)).rejects.toThrow("it did not answer sys/seal-status");
 });
 
 it("goes by the series of all seals: that of a single one tells an outage that is over", () => {
