@@ -22,6 +22,7 @@ export const FEWEST_ERRORS = 10;
 
 const CODES = "core_response_status_code";
 const SPAN_MS = 60_000;
+const ANSWERS_GAP_MS = 600_000;
 
 export const answers = defineFact<Answers>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
@@ -36,7 +37,8 @@ export const answers = defineFact<Answers>({
     }
     const count = (counted: typeof codes): number => counted.reduce((sum, { value }) => sum + value, 0);
     const failed = codes.filter(({ labels }) => labels["type"] === "5xx");
-    return followAnswers(leader, { at: look.at, all: count(codes), failed: count(failed) }, before?.value);
+    const last = comparable(before, { leader, at: look.at, gapMs: ANSWERS_GAP_MS });
+    return followAnswers(leader, { at: look.at, all: count(codes), failed: count(failed) }, last);
   },
   isFirst: ({ now, from }) => now.at === from.at && now.failed >= FEWEST_ERRORS,
 });

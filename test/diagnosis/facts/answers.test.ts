@@ -1,5 +1,6 @@
 import { expect, it } from "@jest/globals";
-import { followAnswers, type Answers } from "../../../src/diagnosis/facts/requests.ts";
+import type { FactReads } from "../../../src/diagnosis/fact.ts";
+import { answers, followAnswers, type Answers } from "../../../src/diagnosis/facts/requests.ts";
 
 /** Looks every ten seconds at a leader that gives ten answers between two looks. */
 function answersAfter(looks: number): Answers {
@@ -22,4 +23,19 @@ it("begins anew with another leader, and with one that was restarted", () => {
 
   expect(followAnswers("vault-1", { ...now, all: 900 }, answersAfter(30)).from.all).toBe(900);
   expect(followAnswers("vault-0", now, answersAfter(30)).from).toEqual(now);
+});
+
+it.each([
+  { ago: "ten minutes", gapMs: 600_000, errors: 500 },
+  { ago: "three days", gapMs: 3 * 86_400_000, errors: 0 },
+])("takes $errors of 500 errors since a look $ago ago for recent", async ({ gapMs, errors }) => {
+  const reads = {
+    look: { at: gapMs },
+    active: async () => ({ name: "vault-0" }),
+    native: async () => [{ name: "core_response_status_code", labels: { type: "5xx" }, value: 500 }],
+  } as unknown as FactReads;
+
+  const { now, from } = await answers.read(reads, { at: 0, value: answersAfter(0) });
+
+  expect(now.failed - from.failed).toBe(errors);
 });
