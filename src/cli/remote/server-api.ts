@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { errorCode, FailureError, toFailure, type FailureReason } from "../../lib/failure.ts";
 import { explainHandshake } from "../../lib/handshake.ts";
+import { parseJson } from "../../lib/json.ts";
 import type { Secret } from "../../lib/secret.ts";
 import { createDispatcher } from "../../lib/wire/dispatcher.ts";
 import { CutOff, send, type WireResponse } from "../../lib/wire/send.ts";
@@ -68,14 +69,6 @@ function read({ statusCode, text }: WireResponse, server: string, isChange: bool
     throw failure(server, "server-error", `${told ?? `it answers HTTP ${statusCode}`}${isChange ? UNCLEAR : ""}`);
   const other = `its answer (HTTP ${statusCode}) is not sealwatch's; check the address, and that a proxy lets /api pass without its own sign-in`;
   throw failure(server, told === undefined ? "invalid-answer" : "denied", told ?? other);
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 function unreachable(error: unknown, server: string, isChange: boolean): FailureError {
