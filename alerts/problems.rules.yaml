@@ -327,7 +327,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "Somebody has begun to make a root token or new keys for {{ $labels.vault_cluster }}."
-          description: "Next: Ask the key holders whether it is theirs, and give no share to an attempt that you did not see begin. If it is nobody's, cancel it: `vault operator generate-root -cancel`, or `vault operator rekey -cancel -nonce=…` with the nonce that `-status` shows."
+          description: "Next: Ask the key holders whether it is theirs, and give no share to an attempt that you did not see begin. If it is nobody's, cancel it: `vault operator generate-root -cancel`, or `vault operator rekey -cancel -nonce=…` with the nonce that `-status` shows (for recovery keys, both with `-target=recovery`)."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultKeySharesRejected
         expr: |

@@ -197,34 +197,38 @@ export function inSentences(objections: readonly Objection[]): string {
 }
 
 /** Vault before 2.0 also reports ceremonies without a token. */
-export const CEREMONY_POLICY = ceremonyPolicy(["root-token", "rekey"]);
+export const CEREMONY_POLICY = ceremonyPolicy(["root-token", "rekey", "recovery-rekey"]);
 
 /**
  * Fails while key holders are rekeying or generating a root token, because the keys should not change under them. If a
  * ceremony cannot be seen (an older server, a policy without the path), it passes and says so.
  */
 export async function readCeremonyPrecondition(context: ActionContext, active: VaultNode): Promise<Precondition> {
-  const [product, { version }] = await Promise.all([
+  const [product, { version }, { recoverySeal }] = await Promise.all([
     context.cluster.product(nodeRead(context)),
     active.health(nodeRead(context)),
+    active.sealStatus(nodeRead(context)),
   ]);
-  const server = { product, version, hasRecoveryKeys: false };
-  const [root, shares] = await Promise.all([
+  const server = { product, version, hasRecoveryKeys: recoverySeal };
+  const [root, shares, recovery] = await Promise.all([
     readIfVisible(context, active, { name: "root-token", server }),
     readIfVisible(context, active, { name: "rekey", server }),
+    recoverySeal ? readIfVisible(context, active, { name: "recovery-rekey", server }) : undefined,
   ]);
-  const fact = { name: "ceremony", value: { root_token: wordOf(root), key_shares: wordOf(shares) } };
-  const open = [
-    ...(root?.started === true ? ["a root token"] : []),
-    ...(shares?.started === true ? ["key shares"] : []),
+  const kinds = [
+    { key: "root_token", made: "a root token", word: wordOf(root) },
+    { key: "key_shares", made: "key shares", word: wordOf(shares) },
+    ...(recoverySeal ? [{ key: "recovery_keys", made: "recovery keys", word: wordOf(recovery) }] : []),
   ];
+  const fact = { name: "ceremony", value: Object.fromEntries(kinds.map(({ key, word }) => [key, word])) };
+  const open = kinds.filter(({ word }) => word === "started").map(({ made }) => made);
   if (open.length > 0)
     return {
       ...fact,
       ok: false,
       text: `key holders are making ${open.join(" and ")} now: let them end or cancel it first`,
     };
-  if (root === undefined || shares === undefined)
+  if (kinds.some(({ word }) => word === "unseen"))
     return {
       ...fact,
       ok: true,

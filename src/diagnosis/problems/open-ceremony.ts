@@ -15,7 +15,7 @@ export const openCeremony = defineProblem({
   severity: "warning",
   says: "Somebody has begun to make a root token or new keys for {cluster}.",
   helps:
-    "Ask the key holders whether it is theirs, and give no share to an attempt that you did not see begin. If it is nobody's, cancel it: `vault operator generate-root -cancel`, or `vault operator rekey -cancel -nonce=…` with the nonce that `-status` shows.",
+    "Ask the key holders whether it is theirs, and give no share to an attempt that you did not see begin. If it is nobody's, cancel it: `vault operator generate-root -cancel`, or `vault operator rekey -cancel -nonce=…` with the nonce that `-status` shows (for recovery keys, both with `-target=recovery`).",
   alert: "VaultCeremonyOpen",
   settlesMs: 0,
   needs: ["ceremonies"],

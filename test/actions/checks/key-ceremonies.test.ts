@@ -7,11 +7,13 @@ import { createFakeCluster } from "../fake-cluster.ts";
 const STARTED = { started: true, progress: 1, required: 3 };
 const NONE = { started: false, progress: 0, required: 3 };
 
-function fakeOf(root: unknown, shares: unknown) {
+function fakeOf(root: unknown, shares: unknown, recovery?: unknown) {
   const fake = createFakeCluster(["active", "standby", "standby"]);
   fake.answers.set("sys/generate-root-token/attempt", root);
   fake.answers.set("sys/rotate/root/init", shares);
   fake.answers.set("sys/generate-root/attempt", undefined);
+  fake.answers.set("sys/rotate/recovery/init", recovery);
+  fake.answers.set("sys/rekey-recovery-key/init", undefined);
   return contextOf(fake);
 }
 
@@ -25,6 +27,24 @@ describe("vault.key-ceremonies", () => {
     const answer = await keyCeremonies.read(fakeOf(root, shares), {});
     expect(answer).toMatchObject({ under_way, migrating_names: [] });
     expect(answer["summary"]).toContain(says);
+  });
+
+  it.each([
+    { name: "that are being made", recovery: STARTED, under_way: true, says: "making recovery keys now" },
+    { name: "that are not", recovery: NONE, under_way: false, says: "no key ceremony is under way" },
+    { name: "that it may not see", recovery: undefined, under_way: false, says: "ask the key holders" },
+  ])("tells, under auto-unseal, of recovery keys $name", async ({ recovery, under_way, says }) => {
+    const context: ActionContext = fakeOf(NONE, NONE, recovery);
+    const active = context.cluster.node("vault-0");
+    const sealStatus: typeof active.sealStatus = async (options) => ({
+      ...(await active.sealStatus(options)),
+      recoverySeal: true,
+    });
+    const cluster = { ...context.cluster, activeNode: async () => ({ ...active, sealStatus }) };
+
+    const answer = await keyCeremonies.read({ ...context, cluster }, {});
+
+    expect(answer).toMatchObject({ under_way, summary: expect.stringContaining(says) });
   });
 
   it("tells of a seal migration on any node", async () => {
