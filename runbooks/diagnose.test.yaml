@@ -17,6 +17,15 @@ tests:
       outcome: resolved
       says: ["Too few nodes of prod run with their data"]
 
+  - name: a problem that can no longer be checked is not gone
+    cluster: { faults: [{ ceremony: root token }] }
+    changes:
+      - { when: mend, after: 20s, do: [{ deny: reading }] }
+    people: [{ at: mend, after: 5m, abort: the token must be replaced first }]
+    expect:
+      path: [look, mend]
+      outcome: aborted
+
   - name: what helps is left out, or the run is given up
     cluster: { faults: [{ stop: [vault-0, vault-1] }] }
     people: [{ at: mend, skip: the machines come back tomorrow }]

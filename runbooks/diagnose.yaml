@@ -16,7 +16,7 @@ verify: >-
 escalate: >-
   If the advice does not help, or needs a right that you do not have, wake the owner of the cluster.
 owner: the maintainers of sealwatch
-reviewed: 2026-12-26
+reviewed: 2026-12-28
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   alert: { type: string, label: alertname, default: "", description: "The name of the alert that fires, if one does" }
@@ -62,10 +62,15 @@ steps:
         say: The alert `${inputs.alert}` comes next.
     watch:
       check: cluster.problems
-      until: result.count == 0 || (found.critical > 0 && result.critical == 0)
+      # A problem that can no longer be checked is not gone.
+      until: >-
+        (result.count == 0 || (found.critical > 0 && result.critical == 0))
+        && !found.worst_names.exists(name, name in result.unknown_names)
       progress:
         - when: result.count > 0
           say: ${result.says}
+        - elseWhen: found.worst_names.exists(name, name in result.unknown_names)
+          say: "It cannot see whether the problem is gone. It could not check: ${result.unknown_names}."
         - else: No problem is left.
   - id: follow
     title: Do what the alert says

@@ -34,6 +34,9 @@ export const clusterProblems = defineCheck({
       .int()
       .describe("How many problems are there, without consequences of others and without those that have no alert."),
     critical: z.int().describe("How many of them are critical."),
+    worst_names: z
+      .array(z.string())
+      .describe("The critical ones by their names with hyphens; if none is critical, all that `count` counts."),
     says: z
       .string()
       .describe("One line for each problem that `count` counts, the worst first; empty if there is none."),
@@ -79,9 +82,11 @@ function toOutput(judgement: Judgement, node: string | undefined) {
   const of = (wanted: string): readonly FoundProblem[] => every.filter(({ name }) => name === wanted);
   const verdict = (name: string): z.infer<typeof Verdict> =>
     of(name).length > 0 ? "there" : unknown.some((each) => each.name === name) ? "unknown" : "not-there";
+  const critical = found.filter(({ severity }) => severity === "critical");
   return {
     count: found.length,
-    critical: found.filter(({ severity }) => severity === "critical").length,
+    critical: critical.length,
+    worst_names: [...new Set((critical.length > 0 ? critical : found).map(({ name }) => name))],
     says: found.map(problemSentence).join("\n"),
     helps: [...new Set(found.map(({ helps }) => helps))].join("\n"),
     forbidden: forbiddenWords(every),
