@@ -138,7 +138,7 @@ tests:
       failures: [{ step: revoke_tokens, reason: refused }, { step: revoke_tokens, reason: refused }]
       outcome: resolved
       says:
-        - "2 tokens: 1: leaked-1, 2: leaked-2. The list leaves out 1 accessor of the log. Such tokens have ended, or belong to another namespace."
+        - "2 tokens: 1: leaked-1, 2: leaked-2. The list leaves out 1 accessor of the log. Such tokens have ended, belong to another namespace, or are batch tokens"
         - "The smaller measure was enough, and `prod` goes on: 2 of 3 nodes are unsealed."
       cluster: { leader: vault-1, sealed: [vault-0] }
 

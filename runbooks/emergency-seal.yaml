@@ -26,7 +26,7 @@ rollback: >-
   The runbook reopen-after-seal unseals the cluster, and revokes what was misused before clients come back. A revoked
   token or lease does not come back, and a disabled auth method has lost its roles.
 owner: the maintainers of sealwatch
-reviewed: 2026-12-26
+reviewed: 2026-12-28
 drillEvery: 180d
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -128,8 +128,9 @@ steps:
         - else: There is no list of this name.
         - when: result.unresolved > 0
           say: >-
-            The list leaves out ${count(result.unresolved, "accessor")} of the log. Such tokens have ended, or belong to
-            another namespace.
+            The list leaves out ${count(result.unresolved, "accessor")} of the log. Such tokens have ended, belong to
+            another namespace, or are batch tokens, which cannot be revoked and work until they expire or their parent
+            is revoked.
     otherwise:
       say: There is no token in a list `${list_name}` of `${inputs.cluster}`.
   - id: revoke_tokens

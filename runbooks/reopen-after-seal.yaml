@@ -21,7 +21,7 @@ rollback: >-
   The runbook emergency-seal closes the cluster again at any time. What was revoked does not come back: its owners log
   in again. A rotation of the keyring cannot be undone, and does no harm.
 owner: the maintainers of sealwatch
-reviewed: 2026-12-26
+reviewed: 2026-12-28
 drillEvery: 180d
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -325,8 +325,9 @@ steps:
         - '${count(result.count, "token")}: ${result.names}.'
         - when: result.unresolved > 0
           say: >-
-            The list leaves out ${count(result.unresolved, "accessor")} of the log. Such tokens have ended, or belong to
-            another namespace.
+            The list leaves out ${count(result.unresolved, "accessor")} of the log. Such tokens have ended, belong to
+            another namespace, or are batch tokens, which cannot be revoked and work until they expire or their parent
+            is revoked.
       no:
         - when: result.found
           say: The list holds no token. Make it anew and try again, or skip this step.
