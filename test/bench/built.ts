@@ -1,4 +1,4 @@
-/* Node's reader of TypeScript costs a process about 25 MB and slows its start. People run the built program, so the benches do too. */
+/* Node's reader of TypeScript costs a process about 20 MB and slows its start. People run the built program, so the benches do too. */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
