@@ -33,6 +33,33 @@ describe("judgePolicy", () => {
     expect(judgePolicy(declared, needed).uncovered).toEqual(needed);
   });
 
+  it.each([
+    { rule: "auth/+/tidy", path: "auth/token/tidy", covers: true },
+    { rule: "+/roles/*", path: "database/roles/team/app", covers: true },
+    { rule: "auth/+/tidy", path: "auth/team/token/tidy", covers: false },
+    { rule: "auth/+", path: "auth/token/tidy", covers: false },
+    { rule: "auth/+/*", path: "auth/token", covers: false },
+    { rule: "auth/to+/tidy", path: "auth/token/tidy", covers: false },
+  ])("takes + for one whole segment: that $rule covers $path is $covers", ({ rule, path, covers }) => {
+    const { uncovered } = judgePolicy([{ path: rule, capabilities: READ }], [{ path, capabilities: READ }]);
+    expect(uncovered.length === 0).toBe(covers);
+  });
+
+  it.each([
+    { why: "has no wildcard", winner: "a/b/c/d", loser: "a/b/c/+" },
+    { why: "has its first wildcard later", winner: "a/b/*", loser: "a/+/c/d" },
+    { why: "does not end in *", winner: "a/+/c/d", loser: "a/*" },
+    { why: "has fewer +", winner: "a/+/c/d", loser: "a/+/+/d" },
+    { why: "is longer", winner: "a/+/c/*", loser: "a/+/*" },
+    { why: "sorts later", winner: "a/+/c/+", loser: "a/+/+/d" },
+  ])("of two rules that fit, obeys the one that $why", ({ winner, loser }) => {
+    const declared = [winner, loser].map((path) => ({ path, capabilities: READ }));
+    expect(judgePolicy(declared, [{ path: "a/b/c/d", capabilities: READ }])).toEqual({
+      uncovered: [],
+      unused: [{ path: loser, capabilities: READ }],
+    });
+  });
+
   it("finds a rule that no call needs, and a capability too much", () => {
     const declared = [
       { path: "sys/audit", capabilities: ["read", "sudo"] },

@@ -21,6 +21,38 @@ export function judgePolicy(declared: readonly PolicyRule[], needed: readonly Po
 
 function ruleFor(declared: readonly PolicyRule[], path: string): PolicyRule | undefined {
   const exact = declared.find((rule) => rule.path === path);
-  const prefixes = declared.filter((rule) => rule.path.endsWith("*") && path.startsWith(rule.path.slice(0, -1)));
-  return exact ?? prefixes.toSorted((left, right) => right.path.length - left.path.length)[0];
+  const fitting = declared.filter((rule) => fits(rule.path, path));
+  return exact ?? fitting.toSorted((left, right) => byPriority(left.path, right.path)).at(-1);
+}
+
+/** `+` is a wildcard only as a whole segment, and `*` only at the end. */
+function fits(pattern: string, path: string): boolean {
+  const isPrefix = pattern.endsWith("*");
+  const wanted = (isPrefix ? pattern.slice(0, -1) : pattern).split("/");
+  const given = path.split("/");
+  if (!isPrefix && given.length !== wanted.length) return false;
+  return wanted.every((segment, at) => {
+    const actual = given[at];
+    if (actual === undefined) return false;
+    return segment === "+" || (isPrefix && at === wanted.length - 1 ? actual.startsWith(segment) : actual === segment);
+  });
+}
+
+/** The lowest first: https://developer.hashicorp.com/vault/docs/concepts/policies#priority-matching */
+function byPriority(left: string, right: string): number {
+  const differences = [
+    firstWildcard(left) - firstWildcard(right),
+    Number(right.endsWith("*")) - Number(left.endsWith("*")),
+    countPluses(right) - countPluses(left),
+    left.length - right.length,
+  ];
+  return differences.find((difference) => difference !== 0) ?? (left < right ? -1 : 1);
+}
+
+function firstWildcard(pattern: string): number {
+  return pattern.search(/[+*]/u);
+}
+
+function countPluses(pattern: string): number {
+  return pattern.split("/").filter((segment) => segment === "+").length;
 }
