@@ -36,6 +36,8 @@ export type RollingWorld = AsyncDisposable & {
   readonly replace: (place: 0 | 1) => Promise<void>;
   /** When each replica was asked to end, how many milliseconds that took, and how many its successor took to begin. */
   readonly took: readonly { readonly at: number; readonly end: number; readonly begin: number }[];
+  /** True from a replica's SIGTERM until its process has ended. */
+  readonly isEnding: () => boolean;
   /** What all replicas wrote, those that ended too. */
   readonly output: () => string;
 };
@@ -71,8 +73,8 @@ async function buildWorld(cleanup: Cleanup): Promise<RollingWorld> {
   const readPassword = async () => new Secret(ROLE.password);
   const store = await openPostgresStore({ ...place, readPassword, tls: { mode: "disable" }, timers: systemTimers });
   cleanup.add(store.close);
-  const { replace, took, output } = replicas;
-  return { slack, store, clusters, replace, took, output, [Symbol.asyncDispose]: cleanup.run };
+  const { replace, took, isEnding, output } = replicas;
+  return { slack, store, clusters, replace, took, isEnding, output, [Symbol.asyncDispose]: cleanup.run };
 }
 
 async function startSlack(env: { readonly SLACK_BOT: string; readonly SLACK_APP: string }): Promise<SlackStandIn> {
@@ -89,6 +91,7 @@ function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn
   const ended: ServedProcess[] = [];
   const living: ServedProcess[] = [];
   const took: { at: number; end: number; begin: number }[] = [];
+  let isEnding = false;
   /** A new replica is in its place with its first connection; the second comes some seconds later. */
   const connected = async (count: number): Promise<void> =>
     void (await waitFor(`${count} connections`, async () => (slack.connections() >= count ? true : undefined)));
@@ -102,7 +105,9 @@ function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn
       if (old === undefined) throw new Error(`there is no replica ${place}`);
       const at = Date.now();
       const asked = performance.now();
+      isEnding = true;
       await old.kill("SIGTERM");
+      isEnding = false;
       const gone = performance.now();
       ended.push(old);
       const others = slack.connections();
@@ -111,6 +116,7 @@ function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn
       took.push({ at, end: Math.round(gone - asked), begin: Math.round(performance.now() - gone) });
     },
     took,
+    isEnding: () => isEnding,
     output: () => [...ended, ...living].map((replica) => replica.output()).join("\n"),
     end: async () => void (await Promise.all(living.map(async ({ kill }) => await kill("SIGKILL")))),
   };

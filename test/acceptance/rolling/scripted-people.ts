@@ -49,10 +49,8 @@ const STARTED = /^Started run `(?<runId>[^`]+)`/u;
 export async function startRun(world: RollingWorld, cluster: string): Promise<string> {
   const { slack } = world;
   const before = slack.ephemerals(MEMBERS.alice).length;
-  const send = async () => await slack.as(MEMBERS.alice).slash("/vault", `runbook ${RUNBOOK} ${cluster}`);
-  // Slack may hand the command to a connection at the moment it closes. It tells alice so, and she sends it again.
-  const first = await send();
-  const { outcome } = first.outcome === "acked" ? first : await send();
+  const command = `runbook ${RUNBOOK} ${cluster}`;
+  const { outcome } = await send(world, async () => await slack.as(MEMBERS.alice).slash("/vault", command));
   if (outcome !== "acked") return `Slack said of the command: ${outcome}`;
   const answer = async (): Promise<string | undefined> => {
     for (const { text } of slack.ephemerals(MEMBERS.alice).slice(before)) {
@@ -68,6 +66,16 @@ export async function startRun(world: RollingWorld, cluster: string): Promise<st
       .filter(({ text }) => !STARTED.test(text));
     return `no run began on ${cluster}; alice read: ${others.map(({ text }) => text).join(" | ")}`;
   });
+}
+
+/**
+ * Slack may hand something to a connection whose close frame is already on its way, and no app can acknowledge that.
+ * Slack then tells the person, who tries once more. What was sent before the SIGTERM or after the end gets no second try.
+ */
+async function send<T extends { readonly outcome: string }>(world: RollingWorld, act: () => Promise<T>): Promise<T> {
+  const mayMeetClose = world.isEnding();
+  const first = await act();
+  return first.outcome === "dispatch_failed" && mayMeetClose ? await act() : first;
 }
 
 /** Puts everybody to work. */
@@ -145,7 +153,7 @@ async function press(world: RollingWorld, { who, message, action, value, clicked
   const { slack } = world;
   const { runId, what } = readValue(value);
   const told = refusalsFor(world, who);
-  const click = slack.as(MEMBERS[who]).click(message, action, value);
+  const click = send(world, async () => await slack.as(MEMBERS[who]).click(message, action, value));
   clicked();
   const { outcome } = await click;
   if (outcome !== "acked") return `Slack said of the click: ${outcome}`;
@@ -153,7 +161,8 @@ async function press(world: RollingWorld, { who, message, action, value, clicked
   const form = await formOf(world, who, told);
   if (typeof form === "string") return form;
   await delay(READ_MS);
-  const submission = slack.as(MEMBERS[who]).submit(form.id, { [BLOCKS.phrase]: await clusterOf(world, runId) });
+  const values = { [BLOCKS.phrase]: await clusterOf(world, runId) };
+  const submission = send(world, async () => await slack.as(MEMBERS[who]).submit(form.id, values));
   clicked();
   const submitted = await submission;
   if (submitted.outcome === "errors") {
