@@ -180,6 +180,10 @@ inhibit_rules:
     equal: [vault_cluster]
   # From the problems, by `npm run generate`: a cause silences the alerts that are only its consequence.
   - source_matchers:
+      [alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultLeaderHangs|VaultTakeoverHangs"]
+    target_matchers: [alertname = "VaultNodeUnreachable"]
+    equal: [vault_cluster, vault_node]
+  - source_matchers:
       [alertname =~ "VaultLeaderWritesNothing|VaultMemberMisplaced|VaultNodeServesOldSecrets|VaultStandbyCutOff"]
     target_matchers: [alertname = "VaultStandbyStalled"]
     equal: [vault_cluster, vault_node]
@@ -191,9 +195,6 @@ inhibit_rules:
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultForeignNode|VaultLeaderWritesNothing"]
     target_matchers: [alertname = "VaultQuorumAtRisk"]
-    equal: [vault_cluster, vault_node]
-  - source_matchers: [alertname =~ "VaultLeaderHangs|VaultTakeoverHangs"]
-    target_matchers: [alertname = "VaultNodeUnreachable"]
     equal: [vault_cluster, vault_node]
   - source_matchers: [alertname =~ "VaultLeaderHangs"]
     target_matchers: [alertname = "VaultLeaderWritesNothing"]

@@ -135,6 +135,11 @@ function silenceOf({ listener, refusals }: NodeProbe): Silence {
   return listener?.connectMs !== undefined && waited ? "silent" : "unreached";
 }
 
+/** True if the requests failed in sealwatch's own name server, network or discovery. */
+export function isOwnSide({ refusals }: NodeView): boolean {
+  return refusals[0]?.obstacle === "own-side";
+}
+
 /**
  * Marks nodes that report another cluster's id as unreachable, with reason `wrong-cluster`. Otherwise a wrong address
  * that leads to a healthy node would look fine. Never throws.

@@ -8,7 +8,7 @@ import { REMEDY_WORDS } from "./problem.ts";
 export type ToldCluster = {
   readonly cluster: string;
   readonly at: Timestamp;
-  /** `well`, `serves, with 1 warning`, or `NOT well`. */
+  /** `well`, `well, as far as is known`, `serves, with 1 warning`, or `NOT well`. */
   readonly state: string;
   /** Every node is unsealed, one leads, and no problem is critical. */
   readonly serves: boolean;
@@ -43,6 +43,7 @@ export type ToldNode = {
 export function tellCluster(judgement: Judgement): ToldCluster {
   const { cluster, at, problems, consequences, unknown } = judgement;
   const nodes = judgement.nodes.map(tellNode);
+  const notKnown = unknownLines(unknown);
   const isServing =
     nodes.filter(({ state }) => state === "active").length === 1 &&
     nodes.every(({ state }) => state === "active" || state === "standby") &&
@@ -50,18 +51,18 @@ export function tellCluster(judgement: Judgement): ToldCluster {
   return {
     cluster,
     at,
-    state: isServing ? warnings(problems.length) : "NOT well",
+    state: isServing ? servingWords(problems.length, notKnown) : "NOT well",
     serves: isServing,
     problems: problems.map((problem) => tellProblem(problem, at)),
     notNow: forbiddenWords([...problems, ...consequences]),
-    unknown: unknownLines(unknown),
+    unknown: notKnown,
     nodes,
   };
 }
 
-function warnings(count: number): string {
-  if (count === 0) return "well";
-  return `serves, with ${count} ${count === 1 ? "warning" : "warnings"}`;
+function servingWords(warnings: number, notKnown: readonly string[]): string {
+  if (warnings === 0) return notKnown.length === 0 ? "well" : "well, as far as is known";
+  return `serves, with ${warnings} ${warnings === 1 ? "warning" : "warnings"}`;
 }
 
 function tellProblem(problem: FoundProblem, at: Timestamp): ToldProblem {

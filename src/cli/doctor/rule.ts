@@ -13,7 +13,7 @@ export type Rule = {
 
 /** Which rule reports which problems of the diagnosis. The rule `problems` reports all others. */
 export const BY_RULE = {
-  reachable: ["silent-node", "stopped-node", "unreached-node"],
+  reachable: ["silent-node", "stopped-node", "unreached-node", "unasked-node", "refusing-node"],
   sealed: ["sealed-node", "majority-sealed", "rejected-shares", "unlike-shares", "empty-node", "empty-cluster"],
   identity: ["foreign-node", "changed-cluster", "several-clusters"],
   leader: [

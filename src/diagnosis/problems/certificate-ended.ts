@@ -12,6 +12,7 @@ export const certificateEnded = defineProblem({
     remove: "{node} runs and has its data",
     "peers.json": "the nodes whose certificates ended run and have their data",
   },
+  explains: ["refusing-node"],
   alert: "VaultCertificateEnded",
   runbook: "certificate-expiry",
   settlesMs: 0,

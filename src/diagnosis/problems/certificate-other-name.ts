@@ -8,6 +8,7 @@ export const certificateOtherName = defineProblem({
   says: "The certificate of {node} is not for the name by which sealwatch knows it, so sealwatch learns nothing from it.",
   helps:
     "Set `tls.serverName` of {cluster} to a name that is in the certificate. Or, if clients use this name too, give {node} a certificate that has it.",
+  explains: ["refusing-node"],
   alert: "VaultCertificateOtherName",
   settlesMs: 0,
   find: ({ nodes, at }) => withFlaw(nodes, "other-name", at).map(({ name }) => ({ node: name })),

@@ -8,6 +8,7 @@ export const certificateUnknownAuthority = defineProblem({
   says: "sealwatch does not know the authority of the certificate of {node}, and so learns nothing from it.",
   helps:
     "Set `tls.caFile` of {cluster} to the certificate of that authority. Then see that the clients of {cluster} know it too.",
+  explains: ["refusing-node"],
   alert: "VaultCertificateUnknownAuthority",
   settlesMs: 0,
   find: ({ nodes, at }) => withFlaw(nodes, "unknown-authority", at).map(({ name }) => ({ node: name })),

@@ -7,6 +7,7 @@ export const clientCertificateRefused = defineProblem({
   says: "{node} ends each connection of sealwatch as soon as it is made: it seems to want another client certificate.",
   helps:
     "Set `tls.certFile` and `tls.keyFile` of {cluster} to a certificate of the authority in `tls_client_ca_file` of {node}. Was that file changed? {node} reads it only at its start.",
+  explains: ["refusing-node"],
   alert: "VaultClientCertificateRefused",
   // A restarting node closes connections too.
   settlesMs: 120_000,

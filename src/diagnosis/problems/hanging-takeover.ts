@@ -1,6 +1,10 @@
 import { defineProblem } from "../problem.ts";
 import { findSilentLeader } from "../silent-leader.ts";
 
+/** From outside, a leader that hangs looks the same. Only an earlier look tells them apart. */
+const DOUBT =
+  "sealwatch has not seen who led before: if its log has `post-unseal setup complete` after the last `acquired lock`, it led and hangs now, and needs SIGKILL";
+
 /**
  * A node that takes over answers nothing until it leads: about a second, or forever if it cannot open an audit device.
  */
@@ -25,6 +29,7 @@ export const hangingTakeover = defineProblem({
   find: (seen) => {
     const silent = findSilentLeader(seen);
     if (silent?.does !== "takes-over" || seen.lead.by !== "others") return [];
-    return [{ node: silent.node, detail: `it is named as leader by ${seen.lead.naming.join(", ")}` }];
+    const named = `it is named as leader by ${seen.lead.naming.join(", ")}`;
+    return [{ node: silent.node, detail: seen.leaderless.lastLeader === undefined ? `${named}; ${DOUBT}` : named }];
   },
 });

@@ -31,6 +31,7 @@ import { noLeader } from "./no-leader.ts";
 import { noTelemetry } from "./no-telemetry.ts";
 import { openCeremony } from "./open-ceremony.ts";
 import { quorumAtRisk } from "./quorum-at-risk.ts";
+import { refusingNode } from "./refusing-node.ts";
 import { rejectedShares } from "./rejected-shares.ts";
 import { removedNode } from "./removed-node.ts";
 import { requestLimit } from "./request-limit.ts";
@@ -45,6 +46,7 @@ import { stalledStandby } from "./stalled-standby.ts";
 import { stoppedNode } from "./stopped-node.ts";
 import { tooFewVoters } from "./too-few-voters.ts";
 import { twoLeaders } from "./two-leaders.ts";
+import { unaskedNode } from "./unasked-node.ts";
 import { unfixedVersion } from "./unfixed-version.ts";
 import { unlikeShares } from "./unlike-shares.ts";
 import { unreachedNode } from "./unreached-node.ts";
@@ -86,6 +88,7 @@ export const PROBLEMS: readonly Problem[] = [
   noTelemetry,
   openCeremony,
   quorumAtRisk,
+  refusingNode,
   rejectedShares,
   removedNode,
   requestLimit,
@@ -100,6 +103,7 @@ export const PROBLEMS: readonly Problem[] = [
   stoppedNode,
   tooFewVoters,
   twoLeaders,
+  unaskedNode,
   unfixedVersion,
   unlikeShares,
   unreachedNode,

@@ -12,7 +12,7 @@ export const quorumAtRisk = defineProblem({
     "Stop every planned restart and upgrade of it. Bring back the node that is lost, with its data; remove it from raft only when its machine is gone for good.",
   forbids: { restart: "{cluster} stops while one more node is away" },
   forbidsAt: "others",
-  explains: ["silent-node", "stopped-node", "unreached-node"],
+  explains: ["silent-node", "stopped-node", "unreached-node", "unasked-node", "refusing-node"],
   runbook: "lost-peer",
   alert: "VaultQuorumAtRisk",
   settlesMs: 120_000,

@@ -1,3 +1,4 @@
+import { isOwnSide } from "../picture.ts";
 import { defineProblem } from "../problem.ts";
 
 export const unreachedNode = defineProblem({
@@ -10,5 +11,7 @@ export const unreachedNode = defineProblem({
   alert: "VaultNodeUnreachable",
   settlesMs: 300_000,
   find: ({ nodes }) =>
-    nodes.flatMap((node) => (node.contact === "unreached" ? [{ node: node.name, detail: node.why.message }] : [])),
+    nodes.flatMap((node) =>
+      node.contact === "unreached" && !isOwnSide(node) ? [{ node: node.name, detail: node.why.message }] : [],
+    ),
 });

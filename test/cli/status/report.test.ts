@@ -61,7 +61,7 @@ describe("what `sealwatch status` says of a cluster", () => {
   it("names what cannot be said, in a line for each reason", () => {
     const problem = defineProblem({ ...rusts, needs: ["writes"], find: () => [] });
     expect(renderStatus(tellCluster(judged({}, { problem }))).slice(0, 2)).toEqual([
-      "prod: well",
+      "prod: well, as far as is known",
       "  not known: rusting-node, because writes was not told",
     ]);
   });

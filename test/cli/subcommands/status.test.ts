@@ -11,7 +11,7 @@ describe("sealwatch status", () => {
     expect(err).toBe("");
     expect(code).toBe(0);
     expect(out.split("\n")).toEqual([
-      "prod: well",
+      "prod: well, as far as is known",
       expect.stringMatching(/^ {2}not known: .*leader-writes-nothing.*, because no token is configured for reading; /u),
       expect.stringMatching(/^ {2}vault-0 {2}active {3}\S+ {2}seal shamir$/u),
       expect.stringMatching(/^ {2}vault-1 {2}standby {2}\S+ {2}seal shamir$/u),

@@ -1,0 +1,22 @@
+import { defineProblem } from "../problem.ts";
+
+/**
+ * Problems with certificates name the usual causes, and hide this one. `request-limit` must not: it concerns the whole
+ * cluster, so its alert would also inhibit that of a node which has really stopped.
+ */
+export const refusingNode = defineProblem({
+  name: "refusing-node",
+  severity: "warning",
+  says: "Something answers at the address of {node} of {cluster}, but not with the node's state: it is not known whether {node} runs.",
+  helps:
+    "Ask {node} on its own machine: `vault status`. If it answers there, look at the proxy or load balancer in front of it, and at the scheme and port of its address in sealwatch's configuration.",
+  runbook: "lost-peer",
+  alert: "VaultNodeUnreachable",
+  settlesMs: 300_000,
+  find: ({ nodes }) =>
+    nodes.flatMap((node) =>
+      node.contact === "refuses-us" && node.refusals.every(({ reason }) => reason !== "rate-limited")
+        ? [{ node: node.name, detail: node.why.message }]
+        : [],
+    ),
+});

@@ -1,0 +1,17 @@
+import { isOwnSide } from "../picture.ts";
+import { defineProblem } from "../problem.ts";
+
+export const unaskedNode = defineProblem({
+  name: "unasked-node",
+  severity: "warning",
+  says: "sealwatch cannot ask {node} of {cluster}, and the fault seems to be on its own side: it is not known whether {node} runs.",
+  helps:
+    "Look at the name server, the network and the node discovery of sealwatch: its log names the reason. Meanwhile ask {node} from another machine: `vault status -address=…`.",
+  runbook: "lost-peer",
+  alert: "VaultNodeUnreachable",
+  settlesMs: 300_000,
+  find: ({ nodes }) =>
+    nodes.flatMap((node) =>
+      node.contact === "unreached" && isOwnSide(node) ? [{ node: node.name, detail: node.why.message }] : [],
+    ),
+});
