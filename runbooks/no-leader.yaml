@@ -343,6 +343,8 @@ steps:
           cause: full on ${host.full_names}. Raft cannot write there.
         - elseWhen: host.waiting_names.size() > 0
           cause: slow on ${host.waiting_names}. The processors wait for it.
+        - elseWhen: host.disk_unknown_names.size() > 0
+          say: unknown on ${host.disk_unknown_names}. Run `df -h RAFT_PATH` there.
         - else: has room on every node that reports it.
       CPU and memory:
         - when: "!has(host)"
@@ -351,7 +353,13 @@ steps:
           say: unknown, no node reports on its machine.
         - elseWhen: host.busy_names.size() + host.memory_names.size() > 0
           cause: short on ${host.busy_names + host.memory_names}. Heartbeats may come late.
+        - elseWhen: host.cpu_unknown_names.size() + host.memory_unknown_names.size() > 0
+          say: not fully known.
         - else: enough on every node that reports them.
+        - when: has(host) && host.cpu_unknown_names.size() > 0
+          say: CPU use is unknown on ${host.cpu_unknown_names}. Run `top` there.
+        - when: has(host) && host.memory_unknown_names.size() > 0
+          say: Memory use is unknown on ${host.memory_unknown_names}. Run `free -m` there.
     none: >-
       None of these explains a missing leader. Look at the network between the nodes, and at the servers' logs: does no
       candidate win, or does the winner give up?
@@ -394,6 +402,10 @@ steps:
       - when: only_leader_is_short
         say: >-
           Only its machine is short of something (${host.words.filter(line, line.startsWith(steps.now.node + ":"))}).
+      - when: >-
+          only_leader_is_short && size(host.untold_names + host.disk_unknown_names + host.cpu_unknown_names +
+          host.memory_unknown_names) > 0
+        say: Not every machine reports all its numbers, so another may be short too.
       - when: only_leader_clock_is_off
         say: Only its clock is off.
       - "If the trouble is its own machine alone, it can hand over to a healthy node: requests fail for some seconds."

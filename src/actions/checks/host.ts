@@ -45,6 +45,9 @@ export const host = defineCheck({
       )
       .describe("One entry for each node that reported its machine's load."),
     untold_names: Names.describe("Nodes that reported nothing: sealed, silent or redirecting."),
+    disk_unknown_names: Names.describe("Nodes in `nodes` that reported no file system."),
+    memory_unknown_names: Names.describe("Nodes in `nodes` that did not report their memory."),
+    cpu_unknown_names: Names.describe("Nodes in `nodes` whose `cpu_percent` and `iowait_percent` are unknown."),
     full_names: Names.describe("Nodes with a disk that is 90 % full or more."),
     memory_names: Names.describe("Nodes whose memory is 95 % used or more."),
     busy_names: Names.describe("Nodes whose processors are 90 % busy or more."),
@@ -53,7 +56,7 @@ export const host = defineCheck({
     alone_name: z
       .string()
       .describe(
-        "The one node that is at a limit while all others stay below two thirds of every limit; otherwise empty.",
+        "The one node that is at a limit while no other reports two thirds of any limit; otherwise empty. What is unknown of the others does not count.",
       ),
     words: Names.describe("The numbers as text, one line per node."),
   }),
@@ -67,7 +70,7 @@ export const host = defineCheck({
     await pause(context, BETWEEN_MS);
     const after = await Promise.all(nodes.map(async (node) => await hostOf(context, node)));
     const loads = nodes.flatMap(({ name }, at) => toLoads(name, before[at], after[at]));
-    return { ...judge(loads.map(toNumbers), nodes), words: loads.map(toWords) };
+    return { ...judge(loads.map(toNumbers), nodes), ...unknownOf(loads), words: loads.map(toWords) };
   },
 });
 
@@ -120,6 +123,16 @@ function judge(numbers: readonly Numbers[], nodes: readonly VaultNode[]) {
     waiting_names: waiting,
     odd_names: namesOf(({ name }) => odd.includes(name)),
     alone_name: aloneOf(numbers),
+  };
+}
+
+function unknownOf(loads: readonly Load[]) {
+  const without = (part: keyof Host): string[] =>
+    loads.filter((load) => load[part] === undefined).map(({ name }) => name);
+  return {
+    disk_unknown_names: without("fullestDisk"),
+    memory_unknown_names: without("availableMemoryPercent"),
+    cpu_unknown_names: without("busyPercent"),
   };
 }
 

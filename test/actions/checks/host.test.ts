@@ -7,7 +7,10 @@ import { createFakeCluster } from "../fake-cluster.ts";
 type Machine = { readonly busy?: number; readonly iowait?: number; readonly disk?: number; readonly memory?: number };
 
 /** Reads a machine that did this in ten seconds of processor time, all of it in the pause. */
-async function read({ busy = 1, iowait = 0, disk = 40, memory = 50 }: Machine) {
+async function read(
+  { busy = 1, iowait = 0, disk = 40, memory = 50 }: Machine,
+  lacks?: "disk" | "memory" | "cpu_times",
+) {
   const fake = createFakeCluster(["active"]);
   const answer = (user: number, waited: number, idle: number) => ({
     data: {
@@ -17,6 +20,7 @@ async function read({ busy = 1, iowait = 0, disk = 40, memory = 50 }: Machine) {
         { path: "/vault", usedPercent: disk, free: 1e9 },
       ],
       memory: { total: 100, available: 100 - memory },
+      ...(lacks !== undefined && { [lacks]: null }),
     },
   });
   fake.answers.set("sys/host-info", answer(100, 100, 100));
@@ -72,6 +76,15 @@ describe("vault.host", () => {
     expect(await settle(host.read(contextOf(none), {}))).toMatchObject({ reason: "denied" });
     const sealed = createFakeCluster(["sealed", "unreachable", "sealed"]);
     expect(await host.read(contextOf(sealed), {})).toMatchObject({ nodes: [], words: [] });
+  });
+
+  it.each([
+    { part: "disk", unknown: "disk_unknown_names" },
+    { part: "memory", unknown: "memory_unknown_names" },
+    { part: "cpu_times", unknown: "cpu_unknown_names" },
+  ] as const)("names a node whose answer lacks $part in $unknown alone", async ({ part, unknown }) => {
+    const nobody = { disk_unknown_names: [], memory_unknown_names: [], cpu_unknown_names: [] };
+    expect(await read({}, part)).toMatchObject({ ...nobody, [unknown]: ["vault-0"] });
   });
 
   it("takes a machine that tells only half of it", async () => {
