@@ -1,4 +1,4 @@
-import { FailureError } from "../lib/failure.ts";
+import { refusal } from "../lib/failure.ts";
 import type { ReadSnapshot } from "./read-snapshot.ts";
 import type { SnapshotOrigin } from "./snapshot-metadata.ts";
 
@@ -53,7 +53,7 @@ export function createSnapshotTarget(
       destination === undefined
         ? "no destination is configured"
         : `it has no destination "${destination}" that stores files`;
-    throw refused(
+    throw refusal(
       `cannot keep a snapshot of ${cluster}: ${why}; give it a directory or a bucket in clusters[].backups`,
     );
   };
@@ -71,15 +71,11 @@ export function createSnapshotTarget(
 /** Refuses names that are paths: they could lead out of the directory or the bucket's prefix. */
 function plain(name: string): string {
   if (/^[^./\\\p{Cc}][^/\\\p{Cc}]*$/u.test(name)) return name;
-  throw refused(
+  throw refusal(
     `cannot use "${name}" as the name of a snapshot: it is a path or a hidden name; give a plain file name`,
   );
 }
 
 function kept(name: string, { bytes, sha256, index }: ReadSnapshot): KeptSnapshot {
   return { name, bytes, sha256, index };
-}
-
-function refused(message: string): FailureError {
-  return new FailureError({ reason: "refused", retryable: false, message });
 }

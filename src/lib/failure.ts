@@ -61,6 +61,11 @@ export class FailureError extends Error implements Failure {
   }
 }
 
+/** The error for something that sealwatch will not do, and that a retry would not change. */
+export function refusal(message: string): FailureError {
+  return new FailureError({ reason: "refused", retryable: false, message });
+}
+
 /**
  * Turns anything thrown into a `Failure`. An unexpected error becomes `server-error`; its message is redacted, because
  * a library may have put a secret into it.

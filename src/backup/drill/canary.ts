@@ -1,10 +1,9 @@
 import type { Canary } from "../../config/sections/backup/restore-drill.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { FailureError } from "../../lib/failure.ts";
+import { FailureError, refusal } from "../../lib/failure.ts";
 import { formatIsoTime, parseIsoTime } from "../../lib/iso-time.ts";
 import { metadataPath, secretMetadata } from "../../vault/endpoints/inventory.ts";
 import type { Read } from "./compare.ts";
-import { refusal } from "./refusal.ts";
 
 /** Says which version of the canary the copy has. Throws if it has none that could be read. */
 export async function readCanary(readCopy: Read, canary: Canary, now: Timestamp): Promise<string> {

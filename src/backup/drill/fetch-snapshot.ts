@@ -1,8 +1,7 @@
-import { FailureError } from "../../lib/failure.ts";
+import { FailureError, refusal } from "../../lib/failure.ts";
 import type { BackupPlace, BackupStorage } from "../place.ts";
 import { NotWhole, readSnapshot, type ReadSnapshot } from "../read-snapshot.ts";
 import { metadataKey, readMetadata, type SnapshotMetadata } from "../snapshot-metadata.ts";
-import { refusal } from "./refusal.ts";
 
 export type StoredPlace = BackupPlace & { readonly storage: BackupStorage };
 

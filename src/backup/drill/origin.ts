@@ -1,7 +1,7 @@
+import { refusal } from "../../lib/failure.ts";
 import { compareVersions, parseVersion } from "../../lib/version.ts";
 import type { Product, VaultCluster } from "../../vault/cluster.ts";
 import type { SnapshotMetadata } from "../snapshot-metadata.ts";
-import { refusal } from "./refusal.ts";
 import { nameOf, PRODUCT_NAMES, type ScratchServer, type ServerProgram } from "./scratch-server.ts";
 
 /** What is known of the cluster that the snapshot should come from. It may be down: that is when backups matter. */

@@ -1,13 +1,12 @@
 import { z } from "zod";
 import { wait, type Clock, type Timers } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { FailureError } from "../../lib/failure.ts";
+import { FailureError, refusal } from "../../lib/failure.ts";
 import { Secret } from "../../lib/secret.ts";
 import { parseAnswer } from "../../vault/call.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import { createVaultNode } from "../../vault/node.ts";
 import type { ReadSnapshot } from "../read-snapshot.ts";
-import { refusal } from "./refusal.ts";
 import type { ScratchServer } from "./scratch-server.ts";
 
 /** What each step on the scratch server works with. */

@@ -1,7 +1,6 @@
 import { readFile } from "node:fs/promises";
-import { errorCode } from "../../lib/failure.ts";
+import { errorCode, refusal } from "../../lib/failure.ts";
 import { Secret } from "../../lib/secret.ts";
-import { refusal } from "./refusal.ts";
 
 export type SealFile = {
   /** It may hold a token or a PIN. */

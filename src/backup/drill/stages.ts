@@ -1,7 +1,7 @@
 import type { Canary } from "../../config/sections/backup/restore-drill.ts";
 import { formatBytes } from "../../lib/bytes.ts";
 import type { Clock, Timers } from "../../lib/clock.ts";
-import { toFailure, type Failure } from "../../lib/failure.ts";
+import { refusal, toFailure, type Failure } from "../../lib/failure.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { versionHistory } from "../../vault/endpoints/inventory.ts";
@@ -16,7 +16,6 @@ import {
 } from "./compare.ts";
 import { chooseSnapshot, fetchSnapshot, type FetchedSnapshot, type StoredPlace } from "./fetch-snapshot.ts";
 import { isOlder, newestOf, requireFitting, requireNotOlder, requireOwnCluster, type SourceFacts } from "./origin.ts";
-import { refusal } from "./refusal.ts";
 import {
   awaitShares,
   initialize,

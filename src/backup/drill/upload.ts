@@ -1,8 +1,7 @@
 import type { Readable } from "node:stream";
-import { errorCode } from "../../lib/failure.ts";
+import { errorCode, refusal } from "../../lib/failure.ts";
 import type { Secret } from "../../lib/secret.ts";
 import type { Dispatcher } from "../../lib/wire/dispatcher.ts";
-import { refusal } from "./refusal.ts";
 import type { SettingNames } from "./scratch-server.ts";
 
 /** The address is only a name for the requests: a scratch server's dispatcher knows no other server. */

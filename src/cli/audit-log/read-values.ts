@@ -3,7 +3,7 @@ import { buffer } from "node:stream/consumers";
 import { MOST_VALUES, type Value } from "../../audit-log/hash-values.ts";
 import { STDIN } from "../../audit-log/open-log.ts";
 import { decodeText, EncodingError } from "../../lib/decode-text.ts";
-import { FailureError } from "../../lib/failure.ts";
+import { FailureError, refusal } from "../../lib/failure.ts";
 
 /** `header` is the number of the line that was treated as a header. */
 type ValueList = { readonly values: readonly Value[]; readonly header: number | undefined };
@@ -15,7 +15,7 @@ export async function readValues(file: string, stdin: AsyncIterable<Buffer>): Pr
   const count = list.values.length;
   if (count > 0 && count <= MOST_VALUES) return list;
   const why = count === 0 ? "it is empty" : `it has ${count} values, and at most ${MOST_VALUES} are hashed`;
-  throw refused(`cannot hash the values of ${name}: ${why}; give one value a line`);
+  throw refusal(`cannot hash the values of ${name}: ${why}; give one value a line`);
 }
 
 /** Headings of a column that holds values; `vault list` prints `Keys`. */
@@ -80,7 +80,7 @@ function decode(bytes: Buffer, name: string): string {
     return decodeText(bytes);
   } catch (error) {
     if (!(error instanceof EncodingError)) throw error;
-    throw refused(`cannot read the values of ${name}: line ${error.line} ${error.message}`);
+    throw refusal(`cannot read the values of ${name}: line ${error.line} ${error.message}`);
   }
 }
 
@@ -98,8 +98,4 @@ async function readBytes(file: string): Promise<Buffer> {
       { cause: error },
     );
   }
-}
-
-function refused(message: string): FailureError {
-  return new FailureError({ reason: "refused", retryable: false, message });
 }

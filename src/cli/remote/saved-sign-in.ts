@@ -1,6 +1,6 @@
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { dirname, isAbsolute, join } from "node:path";
-import { FailureError, toFailure } from "../../lib/failure.ts";
+import { refusal, toFailure } from "../../lib/failure.ts";
 import { readToken } from "../../lib/files/read-secret.ts";
 import type { Secret } from "../../lib/secret.ts";
 import type { Env } from "../settings.ts";
@@ -16,7 +16,7 @@ export type SavedSignIn = {
 export function savedSignIn(server: string, env: Env): SavedSignIn {
   const state = [env["XDG_STATE_HOME"] ?? "", join(env["HOME"] ?? "", ".local/state")].find((path) => isAbsolute(path));
   if (state === undefined)
-    throw refused("cannot keep a sign-in: neither XDG_STATE_HOME nor HOME is set; set one of them");
+    throw refusal("cannot keep a sign-in: neither XDG_STATE_HOME nor HOME is set; set one of them");
   const file = join(state, "sealwatch", "sign-ins", encodeURIComponent(server));
   const remove = async (): Promise<void> => await rm(file, { force: true });
   return {
@@ -24,7 +24,7 @@ export function savedSignIn(server: string, env: Env): SavedSignIn {
     read: async () =>
       await readToken({ file }, { env }).catch((error: unknown) => {
         throw toFailure(error).reason === "not-found"
-          ? refused(`you are not signed in at ${server}; run: sealwatch login --server ${server}`)
+          ? refusal(`you are not signed in at ${server}; run: sealwatch login --server ${server}`)
           : error;
       }),
     save: async (token) => {
@@ -35,8 +35,4 @@ export function savedSignIn(server: string, env: Env): SavedSignIn {
     },
     remove,
   };
-}
-
-function refused(message: string): FailureError {
-  return new FailureError({ reason: "refused", retryable: false, message });
 }

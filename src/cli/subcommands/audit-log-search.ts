@@ -11,7 +11,7 @@ import { searchLogs } from "../../audit-log/search-log.ts";
 import type { Actor } from "../../audit-log/touch-tally.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
-import { FailureError } from "../../lib/failure.ts";
+import { FailureError, refusal } from "../../lib/failure.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import { MOST_REVOKED } from "../../lib/revocation-list.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -121,7 +121,7 @@ function print(io: Io, answer: SearchResult, json: boolean): void {
 }
 
 function hashedLog(): FailureError {
-  return refused(
+  return refusal(
     "cannot match the log with living tokens: its accessors are hashed; say with --device which audit device wrote it (sys/audit lists them)",
   );
 }
@@ -180,7 +180,7 @@ export async function writeList(io: Io, signal: AbortSignal, listing: Listing): 
   const { found, filter, cluster, settings, name, device, mostTokens, progress } = listing;
   const { investigations } = settings.config;
   if (investigations === undefined)
-    throw refused(`cannot save the list ${name}: no directory is configured; set investigations.directory`);
+    throw refusal(`cannot save the list ${name}: no directory is configured; set investigations.directory`);
   const sought = found.actors.filter((actor) => actor.wanted && actor.accessor !== "");
   const wanted = sought.map(({ accessor }) => accessor);
   const { resolved, children, doubts } = await withActiveNode(cluster, signal, async (node) => {
@@ -223,7 +223,7 @@ async function checkSalt(asked: ResolveOptions, { living }: Resolved, list: stri
   if (living.size > 0 || !asked.wanted.some((accessor) => accessor.startsWith(HASHED))) return [];
   const others = await withOtherDevices(asked, async (other) => await resolveAccessors({ ...asked, ...other }));
   const [writtenBy] = [...(others ?? [])].find(([, resolved]) => resolved.living.size > 0) ?? [];
-  if (writtenBy !== undefined) throw refused(`cannot make the list ${list}: ${wrongDevice(asked.device, writtenBy)}`);
+  if (writtenBy !== undefined) throw refusal(`cannot make the list ${list}: ${wrongDevice(asked.device, writtenBy)}`);
   const advice = saltAdvice(others === undefined ? undefined : [...others.keys()]);
   return [
     `the salt of the device ${asked.device} finds no living token among them, which is also the case if all have expired or were revoked; ${advice}`,
@@ -239,10 +239,6 @@ function namespaceNotes(sought: readonly Actor[], { living }: Resolved, { config
   return [
     `${elsewhere.length} of the actors without one may still live: they were seen in the namespace ${names}, and only the tokens of ${compared || "root"} were compared; revoke them there`,
   ];
-}
-
-function refused(message: string): FailureError {
-  return new FailureError({ reason: "refused", retryable: false, message });
 }
 
 const PROGRESS_EVERY_MS = 2000;

@@ -9,7 +9,7 @@ import type { DrillResult, DrillStage } from "../../backup/drill/result.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { errorCode, FailureError, toFailure } from "../../lib/failure.ts";
+import { errorCode, FailureError, refusal, toFailure } from "../../lib/failure.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import { createDrillRecords } from "../../runs/store/drill-records.ts";
 import type { Store } from "../../runs/store/store.ts";
@@ -33,9 +33,9 @@ export async function drillRestore(cli: Cli, settings: ConfigSettings, flags: Dr
   let result: DrillResult;
   try {
     const cluster = chooseCluster(settings, flags.cluster);
-    if (typeof cluster === "string") throw refused(cluster);
+    if (typeof cluster === "string") throw refusal(cluster);
     if (flags.snapshot?.trim() === "")
-      throw refused("--snapshot is empty; name a file, or leave it out for the newest");
+      throw refusal("--snapshot is empty; name a file, or leave it out for the newest");
     if (flags.report !== undefined) await access(dirname(flags.report), constants.W_OK).catch(unwritable(flags.report));
     result = await drill(cli, { cluster, store: settings.config.store }, flags);
   } catch (error) {
@@ -104,12 +104,8 @@ function printOutcome(io: Io, { passed, summary, comparisons }: DrillResult): vo
 
 function unwritable(file: string): (error: unknown) => never {
   return (error) => {
-    throw refused(
+    throw refusal(
       `cannot write the report ${file} (${errorCode(error) ?? "no code"}); name another file with --report`,
     );
   };
-}
-
-function refused(message: string): FailureError {
-  return new FailureError({ reason: "refused", retryable: false, message });
 }

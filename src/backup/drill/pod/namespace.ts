@@ -1,5 +1,6 @@
 import type { V1NetworkPolicy, V1Pod } from "@kubernetes/client-node";
 import { z } from "zod";
+import { refusal } from "../../../lib/failure.ts";
 import { describeGrant, type Grant } from "../../../lib/kubernetes-role.ts";
 import {
   kubernetesFailure,
@@ -7,7 +8,6 @@ import {
   openKubernetes,
   type KubernetesLogin,
 } from "../../../lib/kubernetes.ts";
-import { refusal } from "../refusal.ts";
 import { createPodStreams, type PodStreams } from "./streams.ts";
 
 type Creation = { readonly signal: AbortSignal; readonly dryRun?: "All" };

@@ -1,10 +1,9 @@
 import { open, rm, type FileHandle } from "node:fs/promises";
 import { join } from "node:path";
-import { errorCode, toFailure } from "../../../lib/failure.ts";
+import { errorCode, refusal, toFailure } from "../../../lib/failure.ts";
 import type { Logger } from "../../../lib/logger.ts";
 import { createStreamDispatcher } from "../../../lib/wire/dispatcher.ts";
 import { createVaultTransport } from "../../../vault/transport.ts";
-import { refusal } from "../refusal.ts";
 import type { ScratchServer, SettingNames } from "../scratch-server.ts";
 import { createServerLog } from "../server-log.ts";
 import { SCRATCH_NODE as node, uploadSnapshot } from "../upload.ts";

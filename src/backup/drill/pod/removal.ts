@@ -1,7 +1,6 @@
 import { wait, type Clock, type Timers } from "../../../lib/clock.ts";
 import { formatDuration } from "../../../lib/duration.ts";
-import { toFailure } from "../../../lib/failure.ts";
-import { refusal } from "../refusal.ts";
+import { refusal, toFailure } from "../../../lib/failure.ts";
 import { drillOf, witnessOf } from "./manifests.ts";
 import type { DrillNamespace } from "./namespace.ts";
 

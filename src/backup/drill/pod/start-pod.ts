@@ -1,8 +1,8 @@
 import type { V1NetworkPolicy, V1Pod } from "@kubernetes/client-node";
 import { wait, type Clock, type Timers } from "../../../lib/clock.ts";
 import { formatDuration } from "../../../lib/duration.ts";
+import { refusal } from "../../../lib/failure.ts";
 import { Secret } from "../../../lib/secret.ts";
-import { refusal } from "../refusal.ts";
 import { programOf, type ServerProgram } from "../scratch-server.ts";
 import { parseSealFile } from "../seal-file.ts";
 import { proveIsolation } from "./isolation.ts";

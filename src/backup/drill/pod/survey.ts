@@ -6,10 +6,9 @@ import type { RestoreDrill } from "../../../config/sections/backup/restore-drill
 import type { ScratchPod } from "../../../config/sections/backup/scratch-pod.ts";
 import type { ClusterConfig } from "../../../config/sections/cluster.ts";
 import { readListen } from "../../../lib/address.ts";
-import { errorCode, toFailure } from "../../../lib/failure.ts";
+import { errorCode, refusal, toFailure } from "../../../lib/failure.ts";
 import { describeGrant } from "../../../lib/kubernetes-role.ts";
 import type { SourceFacts } from "../origin.ts";
-import { refusal } from "../refusal.ts";
 import { scratchPodGrants } from "./grants.ts";
 import { findOpening } from "./isolation.ts";
 import { copyPod, drillOf, labelsOf, networkPolicy, type Blueprint, type KeyServiceAddress } from "./manifests.ts";

@@ -1,6 +1,5 @@
 import type { Clock, Timestamp } from "../../../lib/clock.ts";
-import { toFailure } from "../../../lib/failure.ts";
-import { refusal } from "../refusal.ts";
+import { refusal, toFailure } from "../../../lib/failure.ts";
 
 /** Why the copy cannot go on. With `isBreach`, it may have reached more than the key service. */
 export type Trouble = { readonly text: string; readonly isBreach: boolean };
