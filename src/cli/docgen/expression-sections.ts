@@ -6,7 +6,11 @@ import { markdownTable } from "./markdown.ts";
 type Example = readonly [example: string, gives: string, summary: string];
 
 const CEL_FUNCTIONS: readonly Example[] = [
-  ["has(steps.skipped)", "false", "Whether a step left something, or a field is there."],
+  [
+    "has(steps.skipped)",
+    "false",
+    "Whether a step left something, or a field is there. Lint cannot check the field of a loop variable here: a misspelt one gives `false`.",
+  ],
   ['size(["a", "b"])', "2", "The number of items of a list or a map, or of characters of a string."],
   ["string(3)", '"3"', "A number or a bool as a string, to join it to another with `+`."],
   ["int(2.9)", "2", "A double without its fraction, or a string as a whole number."],
