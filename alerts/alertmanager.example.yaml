@@ -180,7 +180,9 @@ inhibit_rules:
     equal: [vault_cluster]
   # From the problems, by `npm run generate`: a cause silences the alerts that are only its consequence.
   - source_matchers:
-      [alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultLeaderHangs|VaultTakeoverHangs"]
+      [
+        alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultLeaderHangs|VaultTakeoverHangs",
+      ]
     target_matchers: [alertname = "VaultNodeUnreachable"]
     equal: [vault_cluster, vault_node]
   - source_matchers:

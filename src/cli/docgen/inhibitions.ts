@@ -27,12 +27,20 @@ export function withInhibitions(example: string, problems: readonly Problem[]): 
   const rules = [...groups.values()].map((group) => {
     const sources = [...new Set(group.map(({ source }) => source))].toSorted().join("|");
     const [{ target, equal } = { target: "", equal: "" }] = group;
-    const line = `  - source_matchers: [alertname =~ "${sources}"]`;
-    return `${line.length > LINE_WIDTH ? line.replace(": [", ":\n      [") : line}
+    return `${sourceLines(`alertname =~ "${sources}"`)}
     target_matchers: [alertname = "${target}"]
     equal: [${equal}]`;
   });
   return `${byHand.trimEnd()}\n${[INHIBITIONS, ...rules].join("\n")}\n`;
+}
+
+/** Breaks a long line where Prettier would. */
+function sourceLines(matcher: string): string {
+  const key = "  - source_matchers:";
+  const fitting = [`${key} [${matcher}]`, `${key}\n      [${matcher}]`].find((text) =>
+    text.split("\n").every((line) => line.length <= LINE_WIDTH),
+  );
+  return fitting ?? `${key}\n      [\n        ${matcher},\n      ]`;
 }
 
 /** Two hand-written rules have other labels than their sentences suggest. */

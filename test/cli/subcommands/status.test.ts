@@ -1,3 +1,6 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { describe, expect, it } from "@jest/globals";
 import type { NodeStatus } from "../../../src/cli/subcommands/status.ts";
 import { DIAGNOSIS_POLICY } from "../../../src/diagnosis/diagnosis.ts";
@@ -89,6 +92,21 @@ describe("sealwatch status", () => {
     expect(code).toBe(0);
     expect(out).toContain("because this command does not log in; sealwatch doctor does");
     expect(files.cluster.calls.every(({ method }) => method === "GET")).toBe(true);
+  });
+
+  it("gives the reason when a proxy answers 502 in place of a standby", async () => {
+    await using files = await startClusterFiles();
+    await using proxy = createServer((_, response) => response.writeHead(502).end("Bad Gateway"));
+    await once(proxy.listen(0, "127.0.0.1"), "listening");
+    const proxied = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    const nodes = files.cluster.nodes.map(({ name, address }) => ({
+      name,
+      address: name === "vault-2" ? proxied : address,
+    }));
+    await using other = await startClusterFiles({ clusters: [{ name: "prod", nodes }] });
+    const { code, out } = await call(["status", "--config", other.config]);
+    expect(code).toBe(1);
+    expect(out).toMatch(/Something answers at the address of vault-2 of prod.*502/u);
   });
 
   it("works when every node is sealed", async () => {
