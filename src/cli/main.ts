@@ -8,7 +8,7 @@ import { addDoctorCommand } from "./doctor-command.ts";
 import { addDrillCommands } from "./drill-commands.ts";
 import { EXIT, reportFailure } from "./io.ts";
 import type { LoginFlags } from "./login-script.ts";
-import { collect, configOption, defaultConfigFile, jsonOption, type Cli, type WithConfig } from "./options.ts";
+import { collect, configOption, jsonOption, type Cli, type WithConfig } from "./options.ts";
 import { addPeopleCommands } from "./people-commands.ts";
 import { addRunCommands } from "./run-commands.ts";
 import { addRunbookCommands } from "./runbook-commands.ts";
@@ -112,10 +112,11 @@ function addSetupCommands(program: Command, { io, env, done }: Cli): void {
     .description("check the configuration")
     .command("check [file]")
     .description("validate a configuration file; exit code 2 if it has errors")
+    .addOption(configOption(env))
     .addOption(jsonOption())
-    .action(async (file: string | undefined, { json }: { json: boolean }) => {
+    .action(async (file: string | undefined, { config, json }: WithConfig) => {
       const { configCheck } = await import("./subcommands/config-check.ts");
-      done(await configCheck(io, file ?? defaultConfigFile(env), { env, json }));
+      done(await configCheck(io, file ?? config, { env, json }));
     });
   program
     .command("policy [part]")

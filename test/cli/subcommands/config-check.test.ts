@@ -35,6 +35,14 @@ describe("config check", () => {
     expect(await check("")).toEqual({ code: 0, said: ["c.yaml: good (1 cluster(s), 0 warning(s))"] });
   });
 
+  it("takes the file from --config too, as the other subcommands do", async () => {
+    await using directory = await temporaryDirectory();
+    const file = join(directory.path, "c.yaml");
+    await writeFile(file, CLUSTERS);
+    const { code, out } = await call(["config", "check", "--config", file], { HOME: directory.path });
+    expect({ code, out }).toEqual({ code: 0, out: `${file}: good (1 cluster(s), 0 warning(s))` });
+  });
+
   it.each<{ text: string; files?: Record<string, string>; says: string }>([
     { text: "listen: localhost", says: 'c.yaml:2:9: "listen" is refused: it is not host:port' },
     { text: "store: { path: gone/runs.db }", says: "c.yaml:2:16: the directory gone cannot be written (ENOENT)" },
