@@ -14,6 +14,7 @@ import { callCrowd } from "./crowd.ts";
 import { chooseFaults } from "./faults.ts";
 import { judgeCalm, judgeRecords, keepScraping } from "./promises.ts";
 import { SCENES } from "./scenes.ts";
+import { unsealAfterRotation } from "./sealed-nodes.ts";
 import { startWorld } from "./world.ts";
 
 const Options = z.object({
@@ -54,6 +55,8 @@ const scraping = world.replicas.map(async (replica) => {
 do {
   await storm();
   say("calm");
+  for (const name of await unsealAfterRotation(world))
+    say(`${name} had sealed itself after a rotation, and is unsealed`);
   note(await judgeCalm(world, flooded));
   if (goesOn()) await playScene();
 } while (goesOn());
@@ -102,6 +105,7 @@ async function report(): Promise<void> {
   await mkdir(folder, { recursive: true });
   for (const [index, { output }] of world.replicas.entries())
     await writeFile(join(folder, `replica-${index}.log`), output());
+  for (const { name, log } of world.cluster.nodes) await writeFile(join(folder, `${name}.log`), await log());
   const outbox = await world.store.outbox.due(Number.MAX_SAFE_INTEGER, 1000);
   const records = {
     journals: Object.fromEntries(journals),

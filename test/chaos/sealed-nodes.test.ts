@@ -1,0 +1,19 @@
+import { expect, it } from "@jest/globals";
+import { unsealAfterRotation } from "./sealed-nodes.ts";
+import type { World } from "./world.ts";
+
+const LACKS_KEY =
+  '[ERROR] core: error performing key upgrades: error="error reloading root key: failed to read root key path: no decryption key available for term 3"';
+
+it("unseals a node that sealed itself after a rotation, and leaves one that is sealed for another reason", async () => {
+  const unsealed: string[] = [];
+  const nodes = [
+    { name: "vault-0", sealed: false, text: LACKS_KEY },
+    { name: "vault-1", sealed: true, text: "[INFO]  core: vault is sealed" },
+    { name: "vault-2", sealed: true, text: `${LACKS_KEY}\n[INFO]  core: vault is sealed` },
+  ].map((node) => ({ ...node, log: async () => node.text, unseal: async () => unsealed.push(node.name) }));
+  const cluster = { nodes, call: async ({ sealed }: { sealed: boolean }) => ({ body: { sealed } }) };
+
+  expect(await unsealAfterRotation({ cluster } as unknown as World)).toEqual(["vault-2"]);
+  expect(unsealed).toEqual(["vault-2"]);
+});

@@ -1,0 +1,22 @@
+import type { World } from "./world.ts";
+
+/**
+ * A node that takes over from a leader which died during a rotation of the keyring cannot read the new key, and seals
+ * itself with this line. The alerts that follow are true.
+ */
+const LACKS_KEY = "error performing key upgrades";
+const LAST_LINES = 50;
+
+/** Unseals the nodes that sealed themselves for that reason, as their key holders would, and gives their names. */
+export async function unsealAfterRotation({ cluster }: Pick<World, "cluster">): Promise<readonly string[]> {
+  const names: string[] = [];
+  for (const node of cluster.nodes) {
+    const { body } = await cluster.call(node, "GET", "sys/seal-status");
+    if (!(body as { readonly sealed: boolean }).sealed) continue;
+    const lines = (await node.log()).split("\n").slice(-LAST_LINES);
+    if (!lines.some((line) => line.includes(LACKS_KEY))) continue;
+    await node.unseal();
+    names.push(node.name);
+  }
+  return names;
+}
