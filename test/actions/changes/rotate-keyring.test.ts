@@ -1,4 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
+import { rotateKeyring } from "../../../src/actions/changes/rotate-keyring.ts";
 import { askAction, changed } from "../ask-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
@@ -16,6 +17,10 @@ describe("vault.rotate-keyring", () => {
       { name: "ceremony", ok: true, value: { root_token: "none", key_shares: "none" } },
       { name: "permitted", ok: true, value: expect.anything() },
     ]);
+  });
+
+  it("tells the approver that the leader's death during the call can seal the next node", () => {
+    expect(rotateKeyring.explain({ term: 3 }).cost).toContain("the node that takes over may seal itself");
   });
 
   const started = { data: { started: true, required: 2 } };
