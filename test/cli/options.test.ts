@@ -302,6 +302,7 @@ const cases: Readonly<Record<string, Case>> = {
   "drill restore --report": { with: `${DRILL} --report nowhere/drill.md`, shows: /report nowhere.drill\.md/u },
   "drill restore --config": { with: `${DRILL} --config missing.yaml`, shows: /missing\.yaml/u },
   "drill restore --json": { without: DRILL, with: `${DRILL} --json`, shows: isJson },
+  "config check --config": { with: "config check --config missing.yaml", shows: /missing\.yaml/u },
   "config check --json": { without: "config check", with: "config check --json", shows: isJson },
   "docs --check": { with: "docs --check", shows: /file\(s\) not current/u },
 
