@@ -186,7 +186,9 @@ inhibit_rules:
     target_matchers: [alertname = "VaultNodeUnreachable"]
     equal: [vault_cluster, vault_node]
   - source_matchers:
-      [alertname =~ "VaultLeaderWritesNothing|VaultMemberMisplaced|VaultNodeServesOldSecrets|VaultStandbyCutOff"]
+      [
+        alertname =~ "VaultLeaderWritesNothing|VaultMemberMisplaced|VaultNodeServesOldSecrets|VaultStandbyCutOff|VaultStandbyLacksKey",
+      ]
     target_matchers: [alertname = "VaultStandbyStalled"]
     equal: [vault_cluster, vault_node]
   - source_matchers: [alertname =~ "VaultLeaderHangs|VaultSeveralClusters|VaultTakeoverHangs|VaultTakeoversFail"]
@@ -195,7 +197,7 @@ inhibit_rules:
   - source_matchers: [alertname =~ "VaultTakeoversFail"]
     target_matchers: [alertname = "VaultTakeoverHangs"]
     equal: [vault_cluster]
-  - source_matchers: [alertname =~ "VaultForeignNode|VaultLeaderWritesNothing"]
+  - source_matchers: [alertname =~ "VaultForeignNode|VaultLeaderWritesNothing|VaultStandbyLacksKey"]
     target_matchers: [alertname = "VaultQuorumAtRisk"]
     equal: [vault_cluster, vault_node]
   - source_matchers: [alertname =~ "VaultLeaderHangs"]

@@ -13,7 +13,7 @@ groups:
             and max by (vault_cluster, vault_node) (sealwatch_raft_peer_healthy) == 0
             and min by (vault_cluster, vault_node) (sealwatch_raft_peer_last_contact_seconds) < 30
             unless on (vault_cluster, vault_node)
-              sealwatch_problem{problem=~"cut-off-standby|misplaced-member|stalled-standby"}
+              sealwatch_problem{problem=~"cut-off-standby|misplaced-member|missing-key|stalled-standby"}
         for: 10m
         labels:
           severity: warning

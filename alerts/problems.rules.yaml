@@ -287,6 +287,20 @@ groups:
           summary: "Raft of {{ $labels.vault_cluster }} looks for {{ $labels.vault_node }} at another address than its own: after the next change of leader, if not before, it gets no data."
           description: "Next: Does another process run with the node id of {{ $labels.vault_node }}? Stop that one first. Then stop {{ $labels.vault_node }}, empty its data directory, start it and unseal it: it joins again, under its own address. Is it the leader? Then do it at a quiet hour, because another node must take over. No step-down now: {{ $labels.vault_node }} would get no data from the next leader."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
+      - alert: VaultStandbyLacksKey
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="missing-key"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultStandbyLacksKey", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="missing-key"}) == 0
+        for: 1m
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} lacks the key that the leader encrypts with: it cannot read new data, and cannot pass requests on."
+          description: "Next: Restart {{ $labels.vault_node }} with its data and unseal it: it then loads the whole keyring. If several nodes lack the key, take one at a time and leave the leader running. The usual cause is a rotation of the keyring that was cut off. No removal from raft now: {{ $labels.vault_node }} runs and has its data."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultVersionsDiffer
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="mixed-versions"}) == 1

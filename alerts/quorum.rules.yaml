@@ -26,7 +26,7 @@ groups:
             unless on (vault_cluster) max by (vault_cluster) (sealwatch_raft_autopilot_healthy) == 1
             unless on (vault_cluster) (
               sealwatch_problem_judged{problem="quorum-at-risk"} == 1
-                unless on (vault_cluster) sealwatch_problem{problem=~"foreign-node|leader-writes-nothing|quorum-at-risk|sealed-node|two-leaders"}
+                unless on (vault_cluster) sealwatch_problem{problem=~"foreign-node|leader-writes-nothing|missing-key|quorum-at-risk|sealed-node|two-leaders"}
             )
           or on (vault_cluster)
           max by (vault_cluster, vault_node, raft_node_id) (sealwatch_raft_peer_voter)

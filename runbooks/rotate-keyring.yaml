@@ -102,7 +102,9 @@ steps:
       no: The key in use still has term ${result.term}.
     otherwise:
       finish: stopped
-      say: The key was not rotated. The step before says why. Start this runbook again when that is settled.
+      say: >-
+        The key was not rotated. The step before says why. Start this runbook again when that is settled. If the call
+        was cut off, do so before the leader changes: the standbys may otherwise lack the next leader's key.
   - id: led
     title: Which node leads now?
     check: vault.leader

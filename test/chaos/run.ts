@@ -10,11 +10,11 @@ import { parseArgs } from "node:util";
 import { z } from "zod";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { createDice } from "../support/dice.ts";
+import { restartWithoutKey, unsealAfterRotation } from "./after-rotation.ts";
 import { callCrowd } from "./crowd.ts";
 import { chooseFaults } from "./faults.ts";
 import { judgeCalm, judgeRecords, keepScraping } from "./promises.ts";
 import { SCENES } from "./scenes.ts";
-import { unsealAfterRotation } from "./sealed-nodes.ts";
 import { startWorld } from "./world.ts";
 
 const Options = z.object({
@@ -57,6 +57,7 @@ do {
   say("calm");
   for (const name of await unsealAfterRotation(world))
     say(`${name} had sealed itself after a rotation, and is unsealed`);
+  for (const name of await restartWithoutKey(world)) say(`${name} lacked a key after a rotation, and is restarted`);
   note(await judgeCalm(world, flooded));
   if (goesOn()) await playScene();
 } while (goesOn());

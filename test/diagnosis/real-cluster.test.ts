@@ -10,6 +10,8 @@ import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
+import { leaveStandbysWithoutKey } from "../troubles/cut-rotation.ts";
+import { restart } from "../troubles/operator.ts";
 
 /** A removed node of HashiCorp's says so and serves nothing; OpenBao's goes on with its old data. */
 const REMOVED: Readonly<Record<ServerProduct, string>> = { vault: "removed-node", openbao: "stale-node" };
@@ -79,6 +81,21 @@ function troubles(product: ServerProduct): void {
 
     expect(namesOf(judgement)).toEqual([`refusing-node ${standby?.name}`]);
     expect(judgement.problems[0]?.detail).toContain("https");
+  });
+
+  it("has standbys without the leader's key after a rotation that was cut off, until each is restarted", async () => {
+    await leaveStandbysWithoutKey(servers);
+
+    const lacking = await waitFor("two standbys that are lost for that reason", async () => {
+      const judgement = await look();
+      const lost = judgement.consequences.filter(({ name }) => name === "quorum-at-risk");
+      return lost.length === 2 ? namesOf(judgement) : undefined;
+    });
+
+    const nodes = await standbys();
+    expect(lacking).toEqual(nodes.map(({ name }) => `missing-key ${name}`));
+    for (const node of nodes) await restart(node);
+    await untilWell();
   });
 
   it("has a node that hangs while it takes over, and leads as soon as its audit device has a reader", async () => {

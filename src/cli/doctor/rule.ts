@@ -30,6 +30,7 @@ export const BY_RULE = {
     "misplaced-member",
     "vote-without-node",
     "cut-off-standby",
+    "missing-key",
     "stalled-standby",
     "stale-node",
     "voteless-nodes",

@@ -25,6 +25,7 @@ import { majorityLost } from "./majority-lost.ts";
 import { majoritySealed } from "./majority-sealed.ts";
 import { manyTokensEnded } from "./many-tokens-ended.ts";
 import { misplacedMember } from "./misplaced-member.ts";
+import { missingKey } from "./missing-key.ts";
 import { mixedVersions } from "./mixed-versions.ts";
 import { noAuditDeviceWrites } from "./no-audit-device-writes.ts";
 import { noLeader } from "./no-leader.ts";
@@ -82,6 +83,7 @@ export const PROBLEMS: readonly Problem[] = [
   majoritySealed,
   manyTokensEnded,
   misplacedMember,
+  missingKey,
   mixedVersions,
   noAuditDeviceWrites,
   noLeader,

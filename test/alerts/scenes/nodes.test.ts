@@ -7,6 +7,7 @@ import { dataDirectory } from "../../../src/sandbox/openbao/server-config.ts";
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { describeWith } from "../../support/real.ts";
 import { startApplication } from "../../troubles/application.ts";
+import { leaveStandbysWithoutKey, nodesWithoutKey } from "../../troubles/cut-rotation.ts";
 import { editConfig, joinAnew, reload, restart, waitForVoters, write } from "../../troubles/operator.ts";
 import { playScenes } from "./play-scenes.ts";
 import type { Heal, Scene, Stage } from "./scene.ts";
@@ -29,6 +30,19 @@ async function removeStandby(cluster: OpenBaoCluster) {
   return node;
 }
 
+const WITHOUT_KEY: Scene = {
+  alert: "VaultStandbyLacksKey",
+  how: "The caller of a key rotation hangs up during it, and then the leader steps down",
+  inputs: {},
+  provoke: async ({ cluster }) => {
+    await leaveStandbysWithoutKey(cluster);
+    return async () => {
+      for (const node of await nodesWithoutKey(cluster)) await restart(node);
+      await waitForVoters(cluster);
+    };
+  },
+};
+
 const ON_VAULT: readonly Scene[] = [
   {
     alert: "VaultAuditDeviceFails",
@@ -43,6 +57,7 @@ const ON_VAULT: readonly Scene[] = [
     },
   },
   { alert: "VaultStandbyCutOff", how: "Raft's network to one standby is cut", provoke: cutOffStandby },
+  WITHOUT_KEY,
   {
     alert: "VaultNodeEmpty",
     how: "A standby starts without its data, and without `retry_join`",
@@ -78,6 +93,7 @@ const ON_VAULT: readonly Scene[] = [
 ];
 
 const ON_OPENBAO: readonly Scene[] = [
+  WITHOUT_KEY,
   {
     alert: "VaultStandbyStalled",
     how: "Raft's network to one standby is cut, while an application writes",

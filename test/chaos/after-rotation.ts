@@ -1,8 +1,11 @@
+/* What a rotation of the keyring does to the servers if a fault cuts it off. The alerts that follow are true. */
+import { nodesWithoutKey } from "../troubles/cut-rotation.ts";
+import { restart } from "../troubles/operator.ts";
 import type { World } from "./world.ts";
 
 /**
  * A node that takes over from a leader which died during a rotation of the keyring cannot read the new key, and seals
- * itself with this line. The alerts that follow are true.
+ * itself with this line.
  */
 const LACKS_KEY = "error performing key upgrades";
 const LAST_LINES = 50;
@@ -19,4 +22,11 @@ export async function unsealAfterRotation({ cluster }: Pick<World, "cluster">): 
     names.push(node.name);
   }
   return names;
+}
+
+/** Restarts the standbys that lack the leader's key, as the problem `missing-key` advises, and gives their names. */
+export async function restartWithoutKey({ cluster }: Pick<World, "cluster">): Promise<readonly string[]> {
+  const nodes = await nodesWithoutKey(cluster);
+  for (const node of nodes) await restart(node);
+  return nodes.map(({ name }) => name);
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { unsealAfterRotation } from "./sealed-nodes.ts";
+import { restartWithoutKey, unsealAfterRotation } from "./after-rotation.ts";
 import type { World } from "./world.ts";
 
 const LACKS_KEY =
@@ -16,4 +16,20 @@ it("unseals a node that sealed itself after a rotation, and leaves one that is s
 
   expect(await unsealAfterRotation({ cluster } as unknown as World)).toEqual(["vault-2"]);
   expect(unsealed).toEqual(["vault-2"]);
+});
+
+it("restarts a standby that lacks the leader's key, and no other node", async () => {
+  const steps: string[] = [];
+  const nodes = [
+    { name: "vault-0", body: { is_self: true } },
+    { name: "vault-1", body: { errors: ["no decryption key available for term 23"] } },
+    { name: "vault-2", body: { errors: ["Vault is sealed"] } },
+  ].map((node) => {
+    const step = (what: string) => async () => steps.push(`${what} ${node.name}`);
+    return { ...node, kill: step("kill"), start: step("start"), unseal: step("unseal") };
+  });
+  const cluster = { nodes, call: async (node: unknown) => node };
+
+  expect(await restartWithoutKey({ cluster } as unknown as World)).toEqual(["vault-1"]);
+  expect(steps).toEqual(["kill vault-1", "start vault-1", "unseal vault-1"]);
 });

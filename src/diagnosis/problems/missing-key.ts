@@ -1,0 +1,27 @@
+import { defineProblem } from "../problem.ts";
+
+/** The answer to `sys/leader` of a standby that cannot decrypt the leader's entry in storage. */
+const NO_KEY = /no decryption key available for term (\d+)/u;
+
+/**
+ * A rotation of the keyring that is cut off can store its key without handing it to the standbys. Nothing shows until
+ * the next leader loads the keyring and writes with that key. Autopilot then calls every other node unhealthy.
+ */
+export const missingKey = defineProblem({
+  name: "missing-key",
+  severity: "critical",
+  says: "{node} of {cluster} lacks the key that the leader encrypts with: it cannot read new data, and cannot pass requests on.",
+  helps:
+    "Restart {node} with its data and unseal it: it then loads the whole keyring. If several nodes lack the key, take one at a time and leave the leader running. The usual cause is a rotation of the keyring that was cut off.",
+  forbids: { remove: "{node} runs and has its data" },
+  explains: ["quorum-at-risk", "cut-off-standby", "stalled-standby"],
+  runbook: "diagnose",
+  alert: "VaultStandbyLacksKey",
+  // After a rotation that went well, a standby can take 10 s to load the new key.
+  settlesMs: 60_000,
+  find: ({ nodes }) =>
+    nodes.flatMap(({ name, kin, refusals }) => {
+      const term = refusals.map(({ message }) => NO_KEY.exec(message)?.[1]).find((found) => found !== undefined);
+      return kin === "stranger" || term === undefined ? [] : [{ node: name, detail: `it has no key of term ${term}` }];
+    }),
+});

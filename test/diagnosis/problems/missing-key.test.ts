@@ -1,0 +1,24 @@
+import { expect, it } from "@jest/globals";
+import { missingKey } from "../../../src/diagnosis/problems/missing-key.ts";
+import { found, judged } from "../seen.ts";
+
+const refusing = (message: string) => ({
+  health: { statusCode: 474, haConnectionHealthy: false },
+  view: {
+    refusals: [{ path: "sys/leader", reason: "server-error", retryable: true, message, obstacle: undefined }] as const,
+  },
+});
+const WITHOUT_KEY = refusing("GET sys/leader: 500: no decryption key available for term 23");
+
+it("is there when a standby cannot decrypt who leads, and not for another error", () => {
+  const nodes = { "vault-1": refusing("GET sys/leader: 500: internal error"), "vault-2": WITHOUT_KEY };
+
+  expect(found(missingKey, { nodes })).toEqual([["vault-2", "it has no key of term 23"]]);
+});
+
+it("is told in place of cut-off-standby, whose remedy would empty the node's data", () => {
+  const { problems, consequences } = judged({ nodes: { "vault-2": WITHOUT_KEY } });
+
+  expect(problems.map(({ name }) => name)).toEqual(["missing-key"]);
+  expect(consequences.map(({ name }) => name)).toEqual(["cut-off-standby"]);
+});
