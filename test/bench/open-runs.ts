@@ -8,7 +8,7 @@ import { startSlackStandIn } from "../../src/sandbox/slack/stand-in.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { buildSide } from "./built.ts";
-import { IMAGE_SETTINGS } from "./image-settings.ts";
+import { POD_SETTINGS } from "./pod-settings.ts";
 import type { OpenRunsResult } from "./open-runs-side.ts";
 import { tellLimit } from "./report.ts";
 
@@ -39,7 +39,7 @@ const setup = {
   })),
 };
 const child = fork(await buildSide("open-runs-side.ts"), [JSON.stringify(setup)], {
-  env: { PATH: process.env["PATH"], ...IMAGE_SETTINGS },
+  env: { PATH: process.env["PATH"], ...POD_SETTINGS },
 });
 const [result] = (await once(child, "message")) as [OpenRunsResult];
 const from = result.measuredFrom;

@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { serveProcess, type ServedProcess } from "../acceptance/served-process.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { buildProgram } from "./built.ts";
+import { POD_SETTINGS } from "./pod-settings.ts";
 import type { Measured } from "./report.ts";
 
 export const TOKEN = "a token of the bench";
@@ -36,11 +37,7 @@ export async function startServer(file: string, ...args: readonly Argument[]) {
 }
 
 /** Starts the built `sealwatch serve` for clusters with these addresses. `more` replaces keys of its configuration. */
-export async function serveWith(
-  clusters: readonly (readonly string[])[],
-  more: object = {},
-  env = {},
-): Promise<ServedProcess> {
+export async function serveWith(clusters: readonly (readonly string[])[], more: object = {}): Promise<ServedProcess> {
   await buildProgram();
   await using stack = new AsyncDisposableStack();
   const { path } = stack.use(await temporaryDirectory());
@@ -56,7 +53,7 @@ export async function serveWith(
   };
   await writeFile(join(path, "sealwatch.json"), JSON.stringify(config));
   const served = stack.use(
-    await serveProcess(join(path, "sealwatch.json"), { ...env, TOKEN }, { program: "dist/main.js" }),
+    await serveProcess(join(path, "sealwatch.json"), { ...POD_SETTINGS, TOKEN }, { program: "dist/main.js" }),
   );
   const owned = stack.move();
   return { ...served, [Symbol.asyncDispose]: async () => await owned.disposeAsync() };

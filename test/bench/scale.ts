@@ -11,7 +11,6 @@ import { systemClock } from "../../src/app/system.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { auditLog } from "./audit-log-lines.ts";
 import { startFakeS3 } from "./fake-s3.ts";
-import { IMAGE_SETTINGS } from "./image-settings.ts";
 import { measureSide, readPage, rssMbOf, serveWith, startServer, timed, TOKEN } from "./processes.ts";
 import { median, tell, type Measured } from "./report.ts";
 
@@ -40,7 +39,7 @@ const SCALES: readonly Scale[] = [
 ];
 
 // The measured processes inherit them.
-Object.assign(process.env, IMAGE_SETTINGS);
+Object.assign(process.env, POD_SETTINGS);
 
 for (const { what, sizes, isStream, measure } of SCALES.filter((scale) => scale.what.includes(process.argv[2] ?? ""))) {
   const [small, large] = sizes;
@@ -79,7 +78,7 @@ async function scrapeNative(megabytes: number): Promise<Measured> {
 }
 
 async function scrape(clusters: readonly string[][], more: object, wanted: RegExp): Promise<Measured> {
-  await using program = await serveWith(clusters, more, IMAGE_SETTINGS);
+  await using program = await serveWith(clusters, more);
   const rounds: number[] = [];
   while (rounds.length < 15) rounds.push(await timed(async () => await readPage(`${program.address}/metrics`, wanted)));
   // The first ones compile, and open connections.

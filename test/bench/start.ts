@@ -15,7 +15,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { buildProgram, buildSide } from "./built.ts";
-import { IMAGE_SETTINGS } from "./image-settings.ts";
+import { POD_SETTINGS } from "./pod-settings.ts";
 import { median, tell } from "./report.ts";
 
 const TURNS = 7;
@@ -154,20 +154,20 @@ const cache = join(directory, "cache");
 let emptyCaches = 0;
 await buildProgram();
 const floorFile = await buildSide("start-floor.ts");
-const floorProgram: Program = async (port) => ({ args: [floorFile, String(port)], cache, settings: IMAGE_SETTINGS });
+const floorProgram: Program = async (port) => ({ args: [floorFile, String(port)], cache, settings: POD_SETTINGS });
 const librariesFile = await buildSide("start-libraries.ts");
 const librariesProgram: Program = async (port) => ({
   args: [librariesFile, await writeConfig(port)],
   cache,
-  settings: IMAGE_SETTINGS,
+  settings: POD_SETTINGS,
 });
 const serveProgram =
   (main: string): Program =>
-  async (port) => ({ args: await serveArgs(main, port), cache, settings: IMAGE_SETTINGS });
+  async (port) => ({ args: await serveArgs(main, port), cache, settings: POD_SETTINGS });
 const firstProgram: Program = async (port) => ({
   args: await serveArgs(BUILT, port),
   cache: join(directory, `empty-${emptyCaches++}`),
-  settings: IMAGE_SETTINGS,
+  settings: POD_SETTINGS,
 });
 
 // So that the first turn finds a cache, and a store.
@@ -197,7 +197,7 @@ write(figures("the libraries alone", libraries));
 write(figures("built, later starts", built));
 write(figures("built, first start of a version", first));
 write(figures("sources, later starts", sources));
-write(`settings of the image: ${JSON.stringify(IMAGE_SETTINGS)}`);
+write(`settings of the pod: ${JSON.stringify(POD_SETTINGS)}`);
 write(`packages loaded: ${loaded.join(" ")}`);
 const unwanted = loaded.filter((name) => UNWANTED.test(name));
 write(
