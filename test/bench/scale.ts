@@ -11,6 +11,7 @@ import { systemClock } from "../../src/app/system.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { auditLog } from "./audit-log-lines.ts";
 import { startFakeS3 } from "./fake-s3.ts";
+import { POD_SETTINGS } from "./pod-settings.ts";
 import { measureSide, readPage, rssMbOf, serveWith, startServer, timed, TOKEN } from "./processes.ts";
 import { median, tell, type Measured } from "./report.ts";
 
