@@ -6,6 +6,7 @@ import { DatabaseSync } from "node:sqlite";
 import { Client } from "pg";
 import { openPlace, readPlace } from "../runs/store/children/place.ts";
 import { said, summary } from "../runs/store/run-fixtures.ts";
+import { peakRssMb } from "./peak-memory.ts";
 import type { Measured } from "./report.ts";
 
 /** What a side prints: `p99Ms` is of single appends. */
@@ -71,7 +72,7 @@ await close();
 const sorted = singles.sort((left, right) => left - right);
 const measured: MeasuredAppends = {
   rounds,
-  rssMb: process.resourceUsage().maxRSS / 1024,
+  rssMb: peakRssMb(),
   p99Ms: sorted[Math.floor(sorted.length * 0.99)] ?? Number.NaN,
 };
 process.stdout.write(JSON.stringify(measured));

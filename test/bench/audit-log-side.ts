@@ -6,6 +6,7 @@ import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
 import { openLog } from "../../src/audit-log/open-log.ts";
 import { searchLogs } from "../../src/audit-log/search-log.ts";
+import { peakRssMb } from "./peak-memory.ts";
 
 const [side, file = ""] = process.argv.slice(2);
 
@@ -26,6 +27,6 @@ async function search(): Promise<number> {
 }
 
 const lines = await (side === "search" ? search() : parse());
-const { maxRSS, userCPUTime, systemCPUTime } = process.resourceUsage();
+const { userCPUTime, systemCPUTime } = process.resourceUsage();
 const cpuMs = Math.round((userCPUTime + systemCPUTime) / 1000);
-process.stdout.write(`lines ${lines} rss ${Math.round(maxRSS / 1024)} cpu ${cpuMs}\n`);
+process.stdout.write(`lines ${lines} rss ${Math.round(peakRssMb())} cpu ${cpuMs}\n`);

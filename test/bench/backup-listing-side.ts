@@ -5,6 +5,7 @@
 import { lstat, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { Secret } from "../../src/lib/secret.ts";
+import { peakRssMb } from "./peak-memory.ts";
 import type { Measured } from "./report.ts";
 
 const ROUNDS = 2;
@@ -64,5 +65,5 @@ for (let round = 0; round <= ROUNDS; round += 1) {
   if (found !== Number(count)) throw new Error(`${side} found ${found} of ${count}`);
   if (round > 0) rounds.push(performance.now() - began);
 }
-const measured: Measured = { rounds, rssMb: process.resourceUsage().maxRSS / 1024 };
+const measured: Measured = { rounds, rssMb: peakRssMb() };
 process.stdout.write(JSON.stringify(measured));

@@ -10,6 +10,7 @@ import { createCollectors } from "../../src/exporter/registry.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { serve } from "../exporter/serve.ts";
+import { peakRssMb } from "./peak-memory.ts";
 import type { Measured } from "./report.ts";
 
 const ROUNDS = 3;
@@ -119,6 +120,6 @@ const SIDES: Readonly<Record<string, () => Promise<number[]>>> = {
 };
 const run = SIDES[side];
 if (run === undefined) throw new Error(`there is no side ${side}`);
-const measured: Measured = { rounds: await run(), rssMb: process.resourceUsage().maxRSS / 1024 };
+const measured: Measured = { rounds: await run(), rssMb: peakRssMb() };
 process.stdout.write(JSON.stringify(measured));
 await cluster.close();

@@ -5,6 +5,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parseDocument } from "yaml";
+import { peakRssMb } from "./peak-memory.ts";
 
 const [side, directory = ""] = process.argv.slice(2);
 
@@ -23,4 +24,4 @@ async function lint(): Promise<void> {
 }
 
 await (side === "lint" ? lint() : parse());
-process.stdout.write(`rss ${Math.round(process.resourceUsage().maxRSS / 1024)}\n`);
+process.stdout.write(`rss ${Math.round(peakRssMb())}\n`);

@@ -5,6 +5,7 @@ import { actions, checks } from "../../src/actions/registry.ts";
 import { lintRunbook } from "../../src/runbook/lint.ts";
 import { parseRunbook } from "../../src/runbook/parse.ts";
 import { bombs } from "../runbook/bombs.ts";
+import { peakRssMb } from "./peak-memory.ts";
 
 /** What is measured, in milliseconds and megabytes. */
 export type RefuseSide = {
@@ -51,5 +52,5 @@ for (let round = 0; round < ROUNDS; round++) {
   if (round > 0) heapMb.push(process.memoryUsage().heapUsed / 1e6);
 }
 const refusals = [...best].map(([name, ms]) => ({ name, ms }));
-const measured: RefuseSide = { floorMs, refusals, heapMb, rssMb: process.resourceUsage().maxRSS / 1024 };
+const measured: RefuseSide = { floorMs, refusals, heapMb, rssMb: peakRssMb() };
 process.stdout.write(JSON.stringify(measured));

@@ -11,6 +11,7 @@ import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { settingsOf } from "../acceptance/night-world.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { peakRssMb } from "./peak-memory.ts";
 import { timed } from "./processes.ts";
 import type { Measured } from "./report.ts";
 
@@ -57,5 +58,5 @@ await startToManual(0);
 const ms = await timed(async () => {
   for (let ticket = 1; ticket <= count; ticket++) await startToManual(ticket);
 });
-process.stdout.write(JSON.stringify({ rounds: [ms], rssMb: process.resourceUsage().maxRSS / 1024 } satisfies Measured));
+process.stdout.write(JSON.stringify({ rounds: [ms], rssMb: peakRssMb() } satisfies Measured));
 await app.stop();

@@ -19,7 +19,8 @@ const MEGABYTES = Number(process.argv[2] ?? 1000);
 const ROUNDS = 3;
 const MOST_MB_ABOVE_IDLE = 64;
 const MAIN = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
-const TELL_RSS = `data:text/javascript,process.on("exit", () => console.error(process.resourceUsage().maxRSS))`;
+const PEAK_MEMORY = new URL("peak-memory.ts", import.meta.url).href;
+const TELL_RSS = `data:text/javascript,import { peakRssMb } from "${PEAK_MEMORY}"; process.on("exit", () => console.error(peakRssMb()))`;
 const run = promisify(execFile);
 
 const cipher = createCipheriv("aes-128-ctr", Buffer.alloc(16), Buffer.alloc(16));
@@ -65,7 +66,7 @@ async function inspect(file: string): Promise<{ readonly leases: number; readonl
     file,
     "--json",
   ]);
-  return { leases: JSON.parse(stdout).leases, rssMb: Number(stderr) / 1024 };
+  return { leases: JSON.parse(stdout).leases, rssMb: Number(stderr) };
 }
 
 async function compare(product: string, file: string, idleMb: number): Promise<void> {
