@@ -132,7 +132,7 @@ describe("a command of sealwatch that a Markdown file names", () => {
       "--ipc", // docker
       "--kubelet-certificate-authority", // kube-apiserver
       "--label", // docker
-      "--minutes", // npm run chaos
+      "--optimize-for-size", // Node.js
     ]);
   });
 });
