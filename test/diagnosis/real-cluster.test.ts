@@ -94,6 +94,10 @@ function troubles(product: ServerProduct): void {
 
     const nodes = await standbys();
     expect(lacking).toEqual(nodes.map(({ name }) => `missing-key ${name}`));
+    for (const node of nodes) {
+      const { statusCode } = await servers.call(node, "PUT", "sys/policies/acl/passed-on", { policy: "# none" });
+      expect(statusCode).toBeGreaterThanOrEqual(500);
+    }
     for (const node of nodes) await restart(node);
     await untilWell();
   });
