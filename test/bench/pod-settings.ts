@@ -9,10 +9,11 @@ const image = Object.fromEntries(
   ),
 );
 const { resources } = parse(await read("helm/sealwatch/values.yaml")) as {
-  readonly resources: { readonly limits: { readonly memory: `${number}Mi` } };
+  readonly resources: { readonly limits: { readonly memory: string } };
 };
 /** In a container Node takes half of the memory limit for its heap. The benchmarks run in none, so a flag says it. */
-const heapMb = Number.parseInt(resources.limits.memory, 10) / 2;
+const heapMb = Number(resources.limits.memory.replace(/Mi$/u, "")) / 2;
+if (Number.isNaN(heapMb)) throw new Error(`cannot read the chart's memory limit ${resources.limits.memory}: use Mi`);
 
 /** The variables that make a process use memory as it does in the chart's pod. */
 export const POD_SETTINGS: Readonly<Record<string, string>> = {
