@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { connect as connectWithTls } from "node:tls";
 import type { OpenBaoCluster, OpenBaoNode } from "../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { termAt } from "../runbooks/drills/seen.ts";
 import { write } from "./operator.ts";
 
 /** The caller must hang up while the leader stores the keyring, which takes a few milliseconds. */
@@ -17,14 +18,14 @@ export async function leaveStandbysWithoutKey(cluster: OpenBaoCluster): Promise<
     const leader = await cluster.activeNode();
     const earlier = (await leader.log()).length;
     await rotateAndHangUp(cluster, leader, HANG_UP_AFTER_MS[tries++ % HANG_UP_AFTER_MS.length]);
-    const term = await termAt(cluster, leader);
+    const term = await waitForTerm(cluster, leader);
     if (!(await leader.log()).slice(earlier).includes("failed to create new encryption key")) return undefined;
     await write(cluster, "sys/step-down");
     const next = await waitFor("another leader", async () => {
       const active = await cluster.activeNode();
       return active === leader ? undefined : active;
     });
-    return (await termAt(cluster, next)) > term || undefined;
+    return (await waitForTerm(cluster, next)) > term || undefined;
   };
   await waitFor("a key that is half stored", tryOnce, { timeoutMs: 120_000, everyMs: 200 });
 }
@@ -45,9 +46,6 @@ async function rotateAndHangUp({ caFile, rootToken }: OpenBaoCluster, node: Open
   await once(socket.resume().end(), "close");
 }
 
-async function termAt(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<number> {
-  return await waitFor(`the key's term at ${node.name}`, async () => {
-    const { body } = await cluster.call(node, "GET", "sys/key-status");
-    return (body as { readonly term?: number }).term;
-  });
+async function waitForTerm(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<number> {
+  return await waitFor(`the key's term at ${node.name}`, async () => await termAt(cluster, node));
 }

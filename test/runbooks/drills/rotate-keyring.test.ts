@@ -9,6 +9,7 @@ import { startDrill } from "./drill-world.ts";
 import { openShell } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
+import { termAt } from "./seen.ts";
 
 jest.setTimeout(400_000);
 
@@ -133,11 +134,6 @@ slowOnOpenBao(["vault", "openbao", "openssl"], "rotate-keyring on a real cluster
     });
   });
 });
-
-async function termAt(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<number | undefined> {
-  const { body } = await cluster.call(node, "GET", "sys/key-status");
-  return (body as { readonly data?: { readonly term: number } }).data?.term;
-}
 
 async function standbyOf(cluster: OpenBaoCluster): Promise<OpenBaoNode> {
   const active = await cluster.activeNode();

@@ -19,3 +19,9 @@ export async function standbysOf(cluster: OpenBaoCluster): Promise<readonly [Ope
   if (first === undefined || second === undefined) throw new Error("there are no two standbys");
   return [first, second];
 }
+
+/** The term of the key that encrypts storage; undefined if the node does not tell it. */
+export async function termAt(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<number | undefined> {
+  const { body } = await cluster.call(node, "GET", "sys/key-status");
+  return (body as { readonly data?: { readonly term: number } }).data?.term;
+}
