@@ -299,7 +299,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} lacks the key that the leader encrypts with: it cannot read new data, and cannot pass requests on."
-          description: "Next: Restart {{ $labels.vault_node }} with its data and unseal it: it then loads the whole keyring. If several nodes lack the key, take one at a time and leave the leader running. The usual cause is a rotation of the keyring that was cut off. No removal from raft now: {{ $labels.vault_node }} runs and has its data."
+          description: "Next: Restart {{ $labels.vault_node }} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when restarts are advised against: one node at a time, and never the leader. The usual cause is a rotation of the keyring that was cut off. No removal from raft now: {{ $labels.vault_node }} runs and has its data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultVersionsDiffer
         expr: |
