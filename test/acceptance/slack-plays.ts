@@ -46,9 +46,8 @@ export const PLAYS: readonly Play[] = [
   {
     runbook: "audit-device-failure",
     begin: { alert: { alertname: "VaultAuditBlocked", severity: "critical", vault_cluster: "prod" } },
-    breakIt: ({ cluster }) => cluster.failNext("auth/token/lookup-self", "500"),
-    // The next read is answered: the step ends by itself.
-    mend: { failing: () => {} },
+    breakIt: ({ cluster }) => cluster.failEvery("auth/token/lookup-self", "500"),
+    mend: { failing: ({ cluster }) => cluster.failEvery("auth/token/lookup-self") },
   },
   { runbook: "certificate-expiry", begin: { command: "runbook certificate-expiry prod" } },
   {
@@ -240,8 +239,9 @@ export function describePlays(mode: "socket" | "http"): void {
       await using world = await startPlays(mode, play.seal, play.members);
       await play.breakIt?.(world);
       const runId = await begin(world, play);
-      const ended = await playOut(world, runId, play);
+      const { ended, mended } = await playOut(world, runId, play);
       expect(ended.run).toMatchObject({ status: "finished", result: play.ends ?? "resolved" });
+      expect([...mended].sort()).toEqual(Object.keys(play.mend ?? {}).sort());
       await world.app.slack?.idle();
       const end = await world.message("the end in the thread", (message) =>
         JSON.stringify(message.metadata ?? {}).includes(`run:${runId}/end`),
@@ -294,15 +294,16 @@ async function begin(world: PlaysWorld, { begin: how, runbook }: Play): Promise<
   return await waitFor("the run", async () => (await app.core.runs.list({ limit: 1 }))[0]?.run.id);
 }
 
-/** Does what the run asks for, as it asks, until it ended. */
-async function playOut(world: PlaysWorld, runId: string, play: Play): Promise<LoadedRun> {
+/** Does what the run asks for, as it asks, until it ended. `mended` has the steps of `play.mend` that the run reached. */
+async function playOut(world: PlaysWorld, runId: string, play: Play) {
   const done = new Set<string>();
+  const mended = new Set<string>();
   for (;;) {
     const loaded = await world.see(runId, "asks for something", ({ run }) => asksFor(run, done) !== undefined);
     const asked = asksFor(loaded.run, done);
-    if (asked === undefined || asked === "end") return loaded;
+    if (asked === undefined || asked === "end") return { ended: loaded, mended };
     done.add(asked);
-    await doWhatIsAsked(world, loaded, play);
+    await doWhatIsAsked(world, loaded, play, mended);
   }
 }
 
@@ -318,7 +319,7 @@ function asksFor(run: LoadedRun["run"], done: ReadonlySet<string>): string | und
   return done.has(key) ? undefined : key;
 }
 
-async function doWhatIsAsked(world: PlaysWorld, loaded: LoadedRun, play: Play): Promise<void> {
+async function doWhatIsAsked(world: PlaysWorld, loaded: LoadedRun, play: Play, mended: Set<string>): Promise<void> {
   const { run } = loaded;
   if (run.status !== "open" || run.phase.name === "between") return;
   const { phase } = run;
@@ -327,9 +328,12 @@ async function doWhatIsAsked(world: PlaysWorld, loaded: LoadedRun, play: Play): 
       expect(await approve(world, loaded, person)).toBe("approved");
     return;
   }
-  const mend = play.mend?.[definitionPath("step" in phase ? phase.step : "")];
-  if (mend !== undefined) await mend(world);
-  else if (phase.name === "manual") await confirmWork(world, loaded, "alice");
+  const path = definitionPath("step" in phase ? phase.step : "");
+  const mend = play.mend?.[path];
+  if (mend !== undefined) {
+    mended.add(path);
+    await mend(world);
+  } else if (phase.name === "manual") await confirmWork(world, loaded, "alice");
   else expect(await answer(world, loaded, "alice", play.answers?.[phase.step] ?? "")).toBe("answered");
 }
 

@@ -105,22 +105,27 @@ function contentOf(body: unknown): string | Buffer {
 /** With `drop-after-effect` the request takes effect, but the caller never learns of it. */
 export type Fault = "drop-before" | "drop-after-effect" | "500";
 
-/** Each fault hits one request. */
 export type Faults = {
   /** Fails the next request to this path (below `/v1/`) on any node. */
   readonly failNext: (path: string, fault: Fault) => void;
+  /** Fails every request to this path, until it is called without a fault. */
+  readonly failEvery: (path: string, fault?: Fault) => void;
   readonly take: (path: string) => Fault | undefined;
 };
 
 export function createFaults(): Faults {
   const waiting: { readonly path: string; readonly fault: Fault }[] = [];
+  const lasting = new Map<string, Fault | undefined>();
   return {
     failNext: (path, fault) => {
       waiting.push({ path, fault });
     },
+    failEvery: (path, fault) => {
+      lasting.set(path, fault);
+    },
     take: (path) => {
       const index = waiting.findIndex((each) => each.path === path);
-      return index === -1 ? undefined : waiting.splice(index, 1)[0]?.fault;
+      return index === -1 ? lasting.get(path) : waiting.splice(index, 1)[0]?.fault;
     },
   };
 }

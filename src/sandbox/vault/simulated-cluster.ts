@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Clock } from "../../lib/clock.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { answerRequest } from "./answer-request.ts";
-import { createFaults, createNodeServer, type Fault, type Faults, type NodeServer } from "./node-server.ts";
+import { createFaults, createNodeServer, type Faults, type NodeServer } from "./node-server.ts";
 import { takeRootTokenStep, type RootTokenStep } from "./root-token.ts";
 import {
   createState,
@@ -35,7 +35,8 @@ export type SimulatedCluster = AsyncDisposable &
     readonly unsealKeys: readonly string[];
     /** Every request so far, oldest first. */
     readonly calls: readonly SimulatedCall[];
-    readonly failNext: (path: string, fault: Fault) => void;
+    readonly failNext: Faults["failNext"];
+    readonly failEvery: Faults["failEvery"];
     /** Registers a token with exactly these rules, plus Vault's `default` policy. */
     readonly policy: (token: string, rules: readonly PolicyRule[]) => void;
     readonly logins: Logins;
@@ -127,6 +128,7 @@ export async function startSimulatedCluster(options: SimulationOptions): Promise
     logins: world.access.logins,
     makeRootToken: (step) => takeRootTokenStep(state, world.access, step),
     failNext: world.faults.failNext,
+    failEvery: world.faults.failEvery,
     close,
     [Symbol.asyncDispose]: close,
   };

@@ -349,6 +349,17 @@ describe("faults", () => {
     expect(await members()).toBe(2);
   });
 
+  it("fails every request to a path until the fault is ended", async () => {
+    await using world = await start();
+
+    world.cluster.failEvery("sys/leader", "500");
+    for (const node of ["vault-0", "vault-0", "vault-1"])
+      expect(await get(world, node, "sys/leader")).toMatchObject({ status: 500 });
+    world.cluster.failEvery("sys/leader");
+
+    expect(await get(world, "vault-0", "sys/leader")).toMatchObject({ status: 200 });
+  });
+
   it("refuses connections while stopped, on the same address after", async () => {
     await using world = await start();
     await world.cluster.stop("vault-1");
