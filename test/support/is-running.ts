@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 
 /** Whether a process runs. One that ended but that nobody has waited for yet (a zombie, as in a container without init) does not. */
 export function isRunning(pid: number | undefined): boolean {
@@ -14,4 +14,11 @@ export function isRunning(pid: number | undefined): boolean {
   } catch {
     return process.platform !== "linux";
   }
+}
+
+/** Whether SIGSTOP has reached every thread; on a busy machine some run on for a while. Only Linux tells it. */
+export function isStopped(pid: number | undefined): boolean {
+  if (process.platform !== "linux") return true;
+  const threads = `/proc/${pid}/task`;
+  return readdirSync(threads).every((thread) => readFileSync(`${threads}/${thread}/stat`, "utf8").includes(") T "));
 }

@@ -6,28 +6,42 @@ import { connect as connectWithTls } from "node:tls";
 import type { OpenBaoCluster, OpenBaoNode } from "../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { termAt } from "../runbooks/drills/seen.ts";
-import { write } from "./operator.ts";
+import { isStopped } from "../support/is-running.ts";
+import { restart, waitForVoters, write } from "./operator.ts";
 
-/** The caller must hang up while the leader stores the keyring, which takes a few milliseconds. */
-const HANG_UP_AFTER_MS = [1, 2, 0, 4];
+/** Twice this must stay below the half second after which a leader without a majority steps down. */
+const HOLD_MS = 100;
+/** Status codes of `sys/health`. */
+const [ACTIVE, SEALED] = [200, 503];
 
 /** Cuts off a rotation of the keyring and changes the leader, until the new one has a key that the old one had not. */
 export async function leaveStandbysWithoutKey(cluster: OpenBaoCluster): Promise<void> {
-  let tries = 0;
   const tryOnce = async (): Promise<true | undefined> => {
+    await waitForVoters(cluster);
     const leader = await cluster.activeNode();
-    const earlier = (await leader.log()).length;
-    await rotateAndHangUp(cluster, leader, HANG_UP_AFTER_MS[tries++ % HANG_UP_AFTER_MS.length]);
     const term = await waitForTerm(cluster, leader);
-    if (!(await leader.log()).slice(earlier).includes("failed to create new encryption key")) return undefined;
-    await write(cluster, "sys/step-down");
-    const next = await waitFor("another leader", async () => {
-      const active = await cluster.activeNode();
-      return active === leader ? undefined : active;
-    });
-    return (await waitForTerm(cluster, next)) > term || undefined;
+    await rotateAndHangUp(cluster, leader);
+    const isKept = (await waitForTerm(cluster, leader)) === term;
+    const next = await stepDown(cluster, leader);
+    if (isKept && next !== undefined && (await waitForTerm(cluster, next)) > term) return true;
+    // The hang-up came at another moment. Whatever that did, a node that starts loads the whole keyring.
+    for (const node of cluster.nodes) await restart(node);
+    return undefined;
   };
-  await waitFor("a key that is half stored", tryOnce, { timeoutMs: 120_000, everyMs: 200 });
+  await waitFor("a key that is half stored", tryOnce);
+}
+
+/** Makes the leader step down, and gives the next one; undefined if a node seals itself instead. */
+export async function stepDown(cluster: OpenBaoCluster, leader: OpenBaoNode): Promise<OpenBaoNode | undefined> {
+  await write(cluster, "sys/step-down");
+  const others = cluster.nodes.filter((node) => node !== leader);
+  const { next } = await waitFor("a node that takes over or seals itself", async () => {
+    const answers = await Promise.all(others.map(async (node) => await cluster.call(node, "GET", "sys/health")));
+    const codes = answers.map(({ statusCode }) => statusCode);
+    if (codes.includes(SEALED)) return { next: undefined };
+    return codes.includes(ACTIVE) ? { next: others[codes.indexOf(ACTIVE)] } : undefined;
+  });
+  return next;
 }
 
 /** The nodes that cannot decrypt the leader's entry in storage. */
@@ -36,14 +50,28 @@ export async function nodesWithoutKey(cluster: OpenBaoCluster): Promise<readonly
   return cluster.nodes.filter((_, index) => JSON.stringify(answers[index]?.body).includes("no decryption key"));
 }
 
-async function rotateAndHangUp({ caFile, rootToken }: OpenBaoCluster, node: OpenBaoNode, afterMs = 0): Promise<void> {
-  const { hostname: host, port } = new URL(node.address);
+/**
+ * The caller must hang up between two writes of the leader, which on a fast disk are less than a millisecond apart.
+ * So the standbys are frozen meanwhile: the first write waits for them.
+ */
+async function rotateAndHangUp({ caFile, rootToken, nodes }: OpenBaoCluster, leader: OpenBaoNode): Promise<void> {
+  const { hostname: host, port } = new URL(leader.address);
   const address = { host, port: Number(port) };
   const socket = caFile === "" ? connect(address) : connectWithTls({ ...address, ca: await readFile(caFile) });
   await once(socket, caFile === "" ? "connect" : "secureConnect");
-  socket.write(`PUT /v1/sys/rotate HTTP/1.1\r\nHost: ${host}\r\nX-Vault-Token: ${rootToken}\r\n\r\n`);
-  await delay(afterMs);
-  await once(socket.resume().end(), "close");
+  const hangUp = async (): Promise<void> => {
+    const standbys = nodes.filter((node) => node !== leader);
+    for (const node of standbys) node.suspend();
+    await waitFor("frozen standbys", async () => standbys.every(({ pid }) => isStopped(pid)) || undefined, {
+      everyMs: 1,
+    });
+    socket.write(`PUT /v1/sys/rotate HTTP/1.1\r\nHost: ${host}\r\nX-Vault-Token: ${rootToken}\r\n\r\n`);
+    await delay(HOLD_MS);
+    socket.end();
+    await delay(HOLD_MS);
+    for (const node of standbys) node.resume();
+  };
+  await Promise.all([once(socket.resume(), "close"), hangUp()]);
 }
 
 async function waitForTerm(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<number> {

@@ -1,4 +1,3 @@
-import { readFile } from "node:fs/promises";
 import { expect, it, jest } from "@jest/globals";
 import { systemTimers } from "../../../src/app/system.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
@@ -7,6 +6,7 @@ import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { openPostgresStore } from "../../../src/runs/store/postgres/open.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { isStopped } from "../../support/is-running.ts";
 import { ROLE, startPostgresql } from "../../support/postgresql.ts";
 import { describeWith } from "../../support/real.ts";
 import { createChaosService } from "./chaos-world.ts";
@@ -72,7 +72,7 @@ describeWith(["postgresql"], "processes that are suspended on PostgreSQL", () =>
     const firstHolder = await first.begun;
     const before = await begin("c0");
     await approve(before);
-    await waitFor("the first to stop", async () => ((await isStopped(first.pid)) ? true : undefined));
+    await waitFor("the first to stop", async () => (isStopped(first.pid) ? true : undefined));
 
     // The second is stopped when its call has arrived and is not answered.
     const second = run();
@@ -81,7 +81,7 @@ describeWith(["postgresql"], "processes that are suspended on PostgreSQL", () =>
     vault.kill = () => second.signal("SIGSTOP");
     const during = await begin("c1");
     await approve(during);
-    await waitFor("the second to stop", async () => ((await isStopped(second.pid)) ? true : undefined));
+    await waitFor("the second to stop", async () => (isStopped(second.pid) ? true : undefined));
     vault.decide = () => "answered";
     vault.kill = () => {};
 
@@ -153,12 +153,6 @@ function holdersOf(events: readonly RunEvent[]): readonly string[] {
 /** When an event of a type happened last. */
 function timeOf(events: readonly RunEvent[], type: RunEvent["type"]): number {
   return events.findLast((event) => event.type === type)?.at ?? Number.NaN;
-}
-
-/** The kernel's word for a stopped process is `T`, behind its name in brackets. */
-async function isStopped(pid: number): Promise<boolean> {
-  const stat = await readFile(`/proc/${pid}/stat`, "utf8");
-  return stat.slice(stat.lastIndexOf(")") + 2).startsWith("T");
 }
 
 async function untilHeardTwice(
