@@ -46,6 +46,32 @@ tests:
         - One rotation is enough.
         - vault write -address=https://vault-0.prod.example:8200 sys/rotate/config interval=4320h
 
+  - name: the call's answer is lost, and Vault's standbys cannot be asked for their key
+    cluster: { product: vault, faults: [{ fail: { path: sys/rotate, with: drop-after-effect } }] }
+    people: [*approved]
+    expect:
+      path:
+        [
+          look,
+          peers,
+          standbys,
+          "standbys[0].lag",
+          key,
+          seal,
+          rotate,
+          new_key,
+          led,
+          written,
+          each,
+          "each[0].stored",
+          cut_off,
+        ]
+      gates: *agreed
+      calls: *rotation
+      outcome: stopped
+      says: ["Restart and unseal each standby, one at a time"]
+      saysNot: [every node has it]
+
   - name: a node is sealed
     cluster: { nodes: 3, faults: [{ seal: vault-2 }] }
     expect:

@@ -104,7 +104,7 @@ steps:
       finish: stopped
       say: >-
         The key was not rotated. The step before says why. Start this runbook again when that is settled. If the call
-        was cut off, do so before the leader changes: the standbys may otherwise lack the next leader's key.
+        was cut off, do so before the leader changes: the standbys may otherwise seal themselves or lack a key.
   - id: led
     title: Which node leads now?
     check: vault.leader
@@ -151,8 +151,18 @@ steps:
         when: '!has(steps.stored) || (product == "openbao" && !has(steps.loaded))'
         say: >-
           The key is rotated, but `${node}` was not seen to follow, and the nodes after it were not asked. Do not rotate
-          again: a node gets the new key when it is unsealed and has caught up. Start the runbook diagnose.
+          again. If the node has caught up and keeps the old term, restart and unseal it: it would seal itself when it
+          takes over. Otherwise start the runbook diagnose.
         finish: stopped
+  # The leader stores the key first, and hands it to the standbys with a later write.
+  - id: cut_off
+    title: The call got no answer
+    when: product == "vault" && nodes.expected > 1 && has(steps.rotate) && !has(steps.rotate.replaced_term)
+    say: >-
+      The key is rotated, but the call got no answer. So the leader may not have handed the key to the standbys, and
+      Vault's standbys cannot be asked. Without it each seals itself when it takes over, and the cluster stops. Restart
+      and unseal each standby, one at a time, before the leader changes. Another rotation does not help.
+    finish: stopped
   - id: done
     title: What comes next
     say:

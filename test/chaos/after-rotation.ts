@@ -4,7 +4,7 @@ import { restart } from "../troubles/operator.ts";
 import type { World } from "./world.ts";
 
 /**
- * A node that takes over from a leader which died during a rotation of the keyring cannot read the new key, and seals
+ * A node that takes over after a rotation of the keyring was cut off may be unable to read the new key. It then seals
  * itself with this line.
  */
 const LACKS_KEY = "error performing key upgrades";

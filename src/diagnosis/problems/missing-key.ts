@@ -17,7 +17,7 @@ export const missingKey = defineProblem({
   explains: ["quorum-at-risk", "cut-off-standby", "stalled-standby"],
   runbook: "diagnose",
   alert: "VaultStandbyLacksKey",
-  // After a rotation that went well, a standby can take 10 s to load the new key.
+  // After a rotation that went well, a standby can take some seconds to load the new key.
   settlesMs: 60_000,
   find: ({ nodes }) =>
     nodes.flatMap(({ name, kin, refusals }) => {
