@@ -47,7 +47,7 @@ async function parse(): Promise<number> {
   let lines = 0;
   const count = (): void => void (lines += 1);
   for (const page of pagesNow())
-    parseLines(page.toString("latin1"), { sample: count, declaration: count, invalid: count });
+    parseLines(page.toString("latin1"), { sample: count, declaration: count, family: count, invalid: count });
   return lines;
 }
 

@@ -2,7 +2,6 @@ import { toFailure, type Failure } from "../../lib/failure.ts";
 import { escapeValue } from "../expose.ts";
 import { DROP_REASONS, type DropReason, type FamilyRules } from "./family-rules.ts";
 import { readBlocks, type Block } from "./page-reader.ts";
-import type { PageSample } from "./parse-lines.ts";
 import type { NativeCapture } from "./samples.ts";
 import { SeenSeries } from "./seen-series.ts";
 import type { PageFamily } from "./text-format.ts";
@@ -27,7 +26,9 @@ export function createTally(): Tally {
 }
 
 /** Written before the first unseal, when the node did not know its cluster's name; never updated. */
-const FROM_BOOT = /(?:^|,)cluster=""/u;
+const FROM_BOOT = /[{,]cluster=""/u;
+
+const LINE_START = /(?<=^|\n)(?!$)/gu;
 
 /** A node's page in one scrape: reads it block by block, and decides what becomes of each sample. */
 export class NodePage {
@@ -39,7 +40,8 @@ export class NodePage {
 
   readonly #end = Promise.withResolvers<void>();
   readonly #options: NodePageOptions;
-  readonly #ownLabels: string;
+  /** What follows a name: before the sample's own labels, and if it has none. */
+  readonly #ownLabels: { readonly open: string; readonly closed: string };
   readonly #chunks: AsyncGenerator<Block[]>;
   /** Those of the current chunk, in reverse order. */
   #blocks: Block[] = [];
@@ -50,7 +52,8 @@ export class NodePage {
     const labels = `{vault_cluster="${escapeValue(cluster)}",vault_node="${escapeValue(node)}"`;
     this.active = options.active;
     this.#options = options;
-    this.#ownLabels = Buffer.from(labels).toString("latin1");
+    const bytes = Buffer.from(labels).toString("latin1");
+    this.#ownLabels = { open: `${bytes},`, closed: `${bytes}}` };
     this.#chunks = readBlocks(body, (reason) => (this.tally.dropped[reason] += 1));
   }
 
@@ -95,25 +98,60 @@ export class NodePage {
     if (block === undefined) return "";
     if (rules.isWanted) this.#options.capture?.add(block);
     if (this.#shown.family !== block.family) this.#shown = { family: block.family, series: new SeenSeries() };
-    let lines = "";
-    for (const sample of block.samples) {
-      const reason = dropAll ?? this.#whyDropped(sample, rules);
-      if (reason === undefined) {
-        const { name, labels, value } = sample;
-        lines += `${rules.prefix}${name}${this.#ownLabels}${labels === "" ? "" : ","}${labels}} ${value}\n`;
-        this.tally.samples += 1;
-      } else this.tally.dropped[reason] += 1;
-    }
-    return lines;
+    const shown = this.#label(block, rules, dropAll);
+    return rules.prefix === "" ? shown : shown.replaceAll(LINE_START, rules.prefix);
   }
 
-  #whyDropped(sample: PageSample, { mayUnderflow }: FamilyRules): DropReason | undefined {
-    const { labels, value } = sample;
-    // In a summary's quantile, NaN means that nothing was measured in the last 10 s. No other value starts with N.
-    if (value[0] === "N" || value[0] === "n") return "nan";
-    if (this.#options.unsealed && FROM_BOOT.test(labels)) return "boot";
-    // A negative difference of indexes is written as about 1.8e19, far above any real index.
-    if (mayUnderflow && Number.parseFloat(value) > Number.MAX_SAFE_INTEGER) return "underflow";
-    return this.#shown.series.add(sample) ? undefined : "duplicate";
+  /** Copies the text in as few pieces as it can: each reaches from one line's labels to the next line's. */
+  #label({ family, lines }: Block, rules: FamilyRules, dropAll: DropReason | undefined): string {
+    let shown = "";
+    let copied = 0;
+    for (let at = 0; at < lines.length;) {
+      const line = locateLine(lines, at + family.name.length);
+      const reason = dropAll ?? this.#whyDropped(lines, line, rules);
+      if (reason === undefined) {
+        shown += lines.slice(copied, line.nameEnd) + (line.hasLabels ? this.#ownLabels.open : this.#ownLabels.closed);
+        copied = line.hasLabels ? line.nameEnd + 1 : line.nameEnd;
+        this.tally.samples += 1;
+      } else {
+        shown += lines.slice(copied, at);
+        copied = line.end;
+        this.tally.dropped[reason] += 1;
+      }
+      at = line.end;
+    }
+    return shown + lines.slice(copied);
   }
+
+  #whyDropped(lines: string, line: Line, { mayUnderflow }: FamilyRules): DropReason | undefined {
+    // In a summary's quantile, NaN means that nothing was measured in the last 10 s. No other value starts with N.
+    const first = lines[line.valueAt];
+    if (first === "N" || first === "n") return "nan";
+    const series = lines.slice(line.suffixAt, line.valueAt - 1);
+    if (line.hasLabels && this.#options.unsealed && FROM_BOOT.test(series)) return "boot";
+    // A negative difference of indexes is written as about 1.8e19, far above any real index.
+    if (mayUnderflow && Number.parseFloat(lines.slice(line.valueAt, line.end)) > Number.MAX_SAFE_INTEGER)
+      return "underflow";
+    return this.#shown.series.add(series) ? undefined : "duplicate";
+  }
+}
+
+/** Positions in a block's text, of a line such as `family_sum{a="b"} 1`. `end` is behind its line feed. */
+type Line = {
+  readonly suffixAt: number;
+  readonly nameEnd: number;
+  readonly hasLabels: boolean;
+  readonly valueAt: number;
+  readonly end: number;
+};
+
+/** The line was checked before, so it has all its parts. Only a label's value can have a space or a brace. */
+function locateLine(lines: string, suffixAt: number): Line {
+  const end = lines.indexOf("\n", suffixAt) + 1;
+  let nameEnd = suffixAt;
+  while (lines[nameEnd] !== " " && lines[nameEnd] !== "{") nameEnd += 1;
+  const hasLabels = lines[nameEnd] === "{";
+  let seriesEnd = hasLabels ? end : nameEnd;
+  if (hasLabels) while (lines[seriesEnd - 1] !== "}") seriesEnd -= 1;
+  return { suffixAt, nameEnd, hasLabels, valueAt: seriesEnd + 1, end };
 }

@@ -1,8 +1,11 @@
-import { parseLines, type LineReceiver, type PageSample } from "./parse-lines.ts";
+import { parseLines, type LineReceiver } from "./parse-lines.ts";
 import { belongsTo, type Declaration, type PageFamily } from "./text-format.ts";
 
-/** Consecutive samples of one family. A long family takes several blocks, all with the same `family` object. */
-export type Block = { readonly family: PageFamily; readonly samples: PageSample[] };
+/**
+ * Consecutive samples of one family, as checked lines. A long family takes several blocks, all with the same `family`
+ * object.
+ */
+export type Block = { readonly family: PageFamily; lines: string };
 
 type Drop = (reason: "invalid" | "out-of-order") => void;
 
@@ -16,12 +19,20 @@ export async function* readBlocks(body: AsyncIterable<Uint8Array>, drop: Drop): 
   let blocks: Block[] = [];
   const receiver: LineReceiver = {
     declaration: (declaration) => (declared = declare(declared, declaration)),
-    sample: (sample) => {
-      const family = familyOf(sample.name, declared, current);
+    sample: (name, line) => {
+      const family = familyOf(name, declared, current);
       if (family === undefined) return drop("out-of-order");
-      if (family.type === "histogram" && sample.name === family.name) return drop("invalid");
-      if (family === current && blocks.length > 0) blocks.at(-1)?.samples.push(sample);
-      else blocks.push({ family, samples: [sample] });
+      if (family.type === "histogram" && name === family.name) return drop("invalid");
+      const last = blocks.at(-1);
+      if (last?.family === family) last.lines += line;
+      else blocks.push({ family, lines: line });
+      current = family;
+    },
+    family: (family, lines) => {
+      declared = family;
+      // Out of order, some of its samples may still belong to the current family.
+      if (family.name <= current.name) return parseLines(lines, receiver);
+      blocks.push({ family, lines });
       current = family;
     },
     invalid: () => drop("invalid"),
@@ -54,8 +65,8 @@ function familyOf(name: string, declared: PageFamily, current: PageFamily): Page
 /** A longer line is dropped, which limits how much of a page is held. */
 const MAX_LINE_BYTES = 64 * 1024;
 
-/** Small, so that few objects are alive at a time: the garbage collector pays for each that is. */
-const CHUNK_BYTES = 4 * 1024;
+/** Limits how much of a page is parsed at a time: the garbage collector pays for each object that is alive. */
+const CHUNK_BYTES = 16 * 1024;
 
 const LINE_FEED = 0x0a;
 

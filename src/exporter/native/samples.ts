@@ -59,11 +59,11 @@ export function createNativeCapture(names: readonly string[]): NativeCapture {
   };
   return {
     samples,
-    add: (block) => {
-      for (const { name, labels, value } of block.samples) {
-        const known = knownAs(name, block.family.name);
-        const sample = known && parseSample(`${name}{${labels}} ${value}`);
-        if (sample !== undefined) samples.push({ ...sample, ...known });
+    add: ({ family, lines }) => {
+      for (const line of lines.split("\n")) {
+        const sample = parseSample(line);
+        const known = sample && knownAs(sample.name, family.name);
+        if (sample !== undefined && known !== undefined) samples.push({ ...sample, ...known });
       }
     },
   };

@@ -1,5 +1,3 @@
-import type { PageSample } from "./parse-lines.ts";
-
 /** Most families have at most this many series, and comparing so few is faster than hashing them. */
 const FEW = 8;
 
@@ -8,19 +6,17 @@ const MAX_BYTES = 2 * 1024 * 1024;
 
 /** The series that one node has shown of one family. */
 export class SeenSeries {
-  readonly #first: PageSample[] = [];
+  readonly #first: string[] = [];
   #others: Set<string> | undefined;
   #bytes = 0;
 
-  /** False if the sample's series was added before. */
-  add(sample: PageSample): boolean {
-    const { name, labels } = sample;
-    for (const seen of this.#first) if (seen.labels === labels && seen.name === name) return false;
+  /** False if the series was added before. */
+  add(series: string): boolean {
+    for (const seen of this.#first) if (seen === series) return false;
     if (this.#first.length < FEW) {
-      this.#first.push(sample);
+      this.#first.push(series);
       return true;
     }
-    const series = `${name}{${labels}}`;
     if (this.#others?.has(series) === true) return false;
     if (this.#others === undefined || this.#bytes > MAX_BYTES) {
       this.#others = new Set();

@@ -1,13 +1,14 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { parseLine, parseLines, type LineReceiver } from "../../../src/exporter/native/parse-lines.ts";
+import { belongsTo } from "../../../src/exporter/native/text-format.ts";
 import { merge } from "./merge.ts";
 
 /** Mostly the first value, which Go would write, so that most lines differ from a usual one in at most one place. */
 const mostly = (usual: string, ...others: string[]) =>
   fc.oneof({ weight: 4, arbitrary: fc.constant(usual) }, fc.constantFrom(...others));
 
-const name = mostly("vault_a", "vault_a_b", "vault:a", "1a", "");
+const name = mostly("vault_a", "vault_a_b", "vault_a_sum", "vault_a_count", "vault_a_bucket", "vault:a", "1a", "");
 const labelName = fc.oneof(
   fc.constantFrom("a", "b", "c", "ab", "cluster"),
   mostly("d", "__name__", "__a", "vault_node", "vault_cluster", "exported_vault_node", "1a", ""),
@@ -37,35 +38,47 @@ const sample = fc
   .tuple(name, fc.oneof(fc.constant(""), labels), mostly(" ", "  ", ""), value)
   .map((parts) => parts.join(""));
 const help = mostly("Some help.", "", " a", "a ", "a\t", String.raw`a\n`, String.raw`a\b`, "\xc3\xa4", "\xff");
-const type = mostly("gauge", "counter", "summary", "histogram", "gauges", "untyped", "gauge x", "");
+const type = fc.oneof(
+  fc.constant("summary"),
+  mostly("gauge", "counter", "histogram", "gauges", "untyped", "gauge x", ""),
+);
 const header = fc.tuple(name, help, name, type).map(([a, b, c, d]) => `# HELP ${a} ${b}\n# TYPE ${c} ${d}`);
 
-/** What a parser found. A declaration of HELP and TYPE together counts as the two. */
-function foundBy(parse: (receiver: LineReceiver) => void): readonly unknown[] {
+/** What a parser found. A whole family counts as its HELP, its TYPE and each of its samples. */
+function foundBy(parse: (receiver: LineReceiver) => void, families: string[] = []): readonly unknown[] {
   const found: unknown[] = [];
   parse({
-    sample: (each) => found.push(each),
+    sample: (...each) => found.push(each),
     invalid: () => found.push("invalid"),
-    declaration: (each) => {
-      if ("help" in each) found.push(["HELP", each.name, each.help]);
-      if ("type" in each) found.push(["TYPE", each.name, each.type]);
+    declaration: (each) => found.push(each),
+    family: (family, lines) => {
+      families.push(family.type);
+      found.push({ name: family.name, help: family.help }, { name: family.name, type: family.type });
+      for (const line of lines.split(/(?<=\n)/u)) {
+        const [sampleName = ""] = line.split(/[ {]/u);
+        found.push(belongsTo(family, sampleName) ? [sampleName, line] : "a sample of another family");
+      }
     },
   });
   return found;
 }
 
-describe("the quick way to read a usual line", () => {
+describe("the quick way to read a usual line or family", () => {
   it("finds exactly what the parser for any line finds", () => {
+    const families: string[] = [];
+
     fc.assert(
       fc.property(fc.array(fc.oneof(sample, sample, header), { minLength: 1 }), (pieces) => {
         const text = pieces.join("\n");
 
-        expect(foundBy((receiver) => parseLines(`${text}\n`, receiver))).toEqual(
+        expect(foundBy((receiver) => parseLines(`${text}\n`, receiver), families)).toEqual(
           foundBy((receiver) => text.split("\n").forEach((line) => parseLine(line, receiver))),
         );
       }),
-      { seed: 5, numRuns: 2000 },
+      { seed: 5, numRuns: 5000 },
     );
+
+    expect(new Set(families)).toEqual(new Set(["counter", "gauge", "summary"]));
   });
 });
 
