@@ -78,12 +78,15 @@ async function readInChildProcess(settings: Configured): Promise<LoadedCatalog> 
   });
   const ended = new AbortController();
   child.once("exit", (code) => ended.abort(new Error(`it ended with ${code ?? "a signal"}`)));
-  const timer = setTimeout(() => child.kill("SIGKILL"), CHILD_TIMEOUT_MS);
+  const kill = (): void => void child.kill("SIGKILL");
+  const timer = setTimeout(kill, CHILD_TIMEOUT_MS);
+  process.on("exit", kill);
   try {
     child.send(settings);
     const [catalog] = (await once(child, "message", { signal: ended.signal })) as [LoadedCatalog];
     return catalog;
   } finally {
     clearTimeout(timer);
+    process.off("exit", kill);
   }
 }

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { readdir, readFile } from "node:fs/promises";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -111,6 +111,31 @@ describeWith(["openbao", "openssl"], "sealwatch demo with a real cluster", () =>
       expect(await end(demo, "SIGTERM")).toBe(143);
       await waitFor("the end of the servers", async () => (servers.some(isRunning) ? undefined : true));
       expect(await readdir(directory.path)).toEqual([]);
+    },
+    LONG_MS,
+  );
+});
+
+describe("sealwatch serve, when it is ended while it reads the runbooks", () => {
+  it(
+    "ends the process that reads them",
+    async () => {
+      await using directory = await temporaryDirectory();
+      const config = join(directory.path, "sealwatch.json");
+      const clusters = [{ name: "prod", nodes: [{ name: "vault-0", address: "http://127.0.0.1:1" }] }];
+      await writeFile(config, JSON.stringify({ listen: "127.0.0.1:0", store: { path: "sealwatch.db" }, clusters }));
+      const server = spawn(process.execPath, [PROGRAM, "serve", "--config", config], { stdio: "ignore" });
+      const reader = await waitFor("the process that reads", async () => {
+        const [pid] = await childrenOf(server.pid ?? 0);
+        const command = await readFile(`/proc/${pid}/cmdline`, "utf8");
+        return command.includes("runbooks-process") ? pid : undefined;
+      });
+      // Frozen, it cannot end by itself.
+      process.kill(reader, "SIGSTOP");
+
+      expect(await end(server, "SIGTERM")).toBe(0);
+
+      await waitFor("its end", async () => (isRunning(reader) ? undefined : true), { timeoutMs: 10_000 });
     },
     LONG_MS,
   );
