@@ -59,6 +59,7 @@ async function compare(pageBytes: number): Promise<void> {
   tell({ what: `${what}: p50`, ...sides(0.5), target: { atMost: 1.3 } });
   tell({ what: `${what}: p50 of the relay`, ...sides(0.5), ours: percentile(relayed, 0.5) });
   tell({ what: `${what}: p99`, ...sides(0.99), target: { atMost: 2 } });
+  tell({ what: `${what}: p99 of the relay`, ...sides(0.99), ours: percentile(relayed, 0.99) });
   tell({ what: `${what}: processor`, unit: "ms", ours: spent.ours / ROUNDS, floor: spent.floor / ROUNDS });
   process.stdout.write(`${asked.length} requests a scrape; the program has ${rssMb.toFixed(0)} MB RSS\n`);
 }

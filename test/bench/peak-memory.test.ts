@@ -7,7 +7,7 @@ import { expect, it } from "@jest/globals";
 
   const said = execFileSync(process.execPath, ["-e", `import(${module}).then((m) => console.log(m.peakRssMb()))`]);
 
-  const peakBytes = Number.parseFloat(String(said)) * 2 ** 20;
+  const peakBytes = Number.parseFloat(String(said)) * 1e6;
   expect(peakBytes).toBeGreaterThan(0);
   expect(peakBytes).toBeLessThan(held.length);
 });
