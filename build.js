@@ -3,6 +3,8 @@
  * JavaScript, because it must run on every Node that sealwatch supports. Node strips no types below
  * `node_modules`, so the sources cannot be installed as they are. Files that are read or started at run time are found
  * through src/lib/package/files.ts.
+ *
+ * `node build.js FILE FOLDER` bundles only that file, in the same way: a bench must load what the program loads.
  */
 import { execFile } from "node:child_process";
 import { cp, readdir, readFile, rm, writeFile } from "node:fs/promises";
@@ -36,22 +38,13 @@ const NEVER_USED = {
   "/zod/v4/locales/index.js": 'export { default as en } from "./en.js";',
 };
 
-/** Leaves out `NEVER_USED`. A package that moved such a file is an error: its new version must be looked at. */
 const leaveOut = {
   name: "leave-out",
-  setup({ onLoad, onEnd }) {
-    const met = new Set();
-    const paths = Object.keys(NEVER_USED);
+  setup({ onLoad }) {
     // esbuild knows no flags.
     onLoad({ filter: new RegExp("node_modules") }, ({ path }) => {
-      const end = paths.find((each) => path.replaceAll(sep, "/").endsWith(each));
-      if (end === undefined) return undefined;
-      met.add(end);
-      return { contents: NEVER_USED[end], loader: "default", resolveDir: dirname(path) };
-    });
-    onEnd(() => {
-      const missing = paths.filter((path) => !met.has(path));
-      return { errors: missing.map((path) => ({ text: `build.js replaces ${path}, which no package has any more` })) };
+      const end = Object.keys(NEVER_USED).find((each) => path.replaceAll(sep, "/").endsWith(each));
+      return end && { contents: NEVER_USED[end], loader: "default", resolveDir: dirname(path) };
     });
   },
 };
@@ -62,14 +55,14 @@ async function startedByPath() {
   return texts.flatMap((text) => [...text.matchAll(/programFile\("([^"]+[.]ts)"\)/gu)].map(([, path]) => path));
 }
 
-async function compile() {
+/** Returns the paths of all files that went into the bundle. */
+async function bundle(entryPoints, outbase, outdir) {
   const { dependencies } = JSON.parse(await readFile(join(root, "package.json"), "utf8"));
-  const entries = ["main.ts", "index.ts", "healthcheck.ts", ...(await startedByPath())];
   const { metafile } = await build({
     absWorkingDir: root,
-    entryPoints: entries.map((path) => join("src", path)),
-    outbase: "src",
-    outdir: "dist",
+    entryPoints,
+    outbase,
+    outdir,
     chunkNames: "chunks/[name]-[hash]",
     bundle: true,
     splitting: true,
@@ -87,8 +80,21 @@ async function compile() {
     sourcesContent: false,
     logLevel: "warning",
   });
+  return Object.keys(metafile.inputs);
+}
+
+async function compile() {
+  const entries = ["main.ts", "index.ts", "healthcheck.ts", ...(await startedByPath())];
+  const inputs = await bundle(
+    entries.map((path) => join("src", path)),
+    "src",
+    "dist",
+  );
   const replaced = Object.keys(NEVER_USED);
-  await nameJoined(Object.keys(metafile.inputs).filter((path) => !replaced.some((end) => path.endsWith(end))));
+  // A package that moved such a file has a new version, which must be looked at.
+  const moved = replaced.filter((end) => !inputs.some((path) => path.endsWith(end)));
+  if (moved.length > 0) throw new Error(`build.js replaces ${moved.join(", ")}, which no package has any more`);
+  await nameJoined(inputs.filter((path) => !replaced.some((end) => path.endsWith(end))));
 }
 
 /**
@@ -123,5 +129,8 @@ async function declare() {
   await promisify(execFile)(process.execPath, [tsc, ...options, ...target, join(root, "src/index.ts")]);
 }
 
-await rm(dist, { recursive: true, force: true });
-await Promise.all([compile(), copyFiles(), declare()]);
+const [, , entry, outdir] = process.argv;
+if (entry === undefined) {
+  await rm(dist, { recursive: true, force: true });
+  await Promise.all([compile(), copyFiles(), declare()]);
+} else await bundle([entry], dirname(entry), outdir);
