@@ -78,7 +78,46 @@ tests:
         - The leases below database/creds/readonly are revoked. Before clients come back
         - Storage was in reach
         - "`prod` is open: all 3 nodes are unsealed. The tokens of the list `leaked-ci` are revoked. The leases below database/creds/readonly are revoked. Storage is encrypted with a new key."
+      saysNot: [got no answer]
       cluster: { leader: vault-1, sealed: [] }
+
+  - name: the rotation's answer is lost, and the standbys may lack the key
+    cluster: { faults: [{ fail: { path: sys/rotate, with: drop-after-effect } }] }
+    people:
+      - { at: findings, confirm: true }
+      - { at: storage, answer: "yes" }
+      - { at: cut_off, confirm: true }
+      - { at: which_list, answer: none }
+      - { at: prefix, answer: none }
+      - { at: by_hand, confirm: true }
+      - { at: rotate, by: approver, approve: true }
+      - { at: credentials, confirm: true }
+      - { at: let_in, confirm: true }
+    expect:
+      path:
+        - situation
+        - findings
+        - storage
+        - kubernetes
+        - cut_off
+        - first
+        - led
+        - which_list
+        - prefix
+        - by_hand
+        - keyring
+        - rotate
+        - still
+        - rest
+        - keys
+        - credentials
+        - let_in
+        - proof
+        - done
+      calls: [vault.rotate-keyring on vault-0]
+      gates: [{ step: rotate, outcome: agreed }]
+      outcome: resolved
+      says: ["Restart and unseal each such standby, one at a time"]
 
   - name: every gate is said no to, expires, and is voided, before it is agreed
     cluster: { nodes: 5, faults: [] }

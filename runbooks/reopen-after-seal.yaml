@@ -599,6 +599,10 @@ steps:
       - *prefix_revoked
       - when: has(steps.rotate)
         say: Storage is encrypted with a new key.
+      - when: has(steps.rotate) && !has(steps.rotate.replaced_term) && steps.proof.expected > 1
+        say: >-
+          But that call got no answer, so a standby that was open then may lack the key, and would seal itself when it
+          takes over. Restart and unseal each such standby, one at a time, before the leader changes.
       - when: has(steps.restore_healers)
         say: Self-healing is on again.
       - elseWhen: has(steps.healers) && steps.healers.stopped.size() > 0
