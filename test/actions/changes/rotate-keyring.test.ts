@@ -19,8 +19,11 @@ describe("vault.rotate-keyring", () => {
     ]);
   });
 
-  it("tells the approver that the leader's death during the call can seal the next node", () => {
-    expect(rotateKeyring.explain({ term: 3 }).cost).toContain("the node that takes over may seal itself");
+  it("tells the approver that a call that is cut off can seal the standbys, and what prevents that", () => {
+    const { cost } = rotateKeyring.explain({ term: 3 });
+
+    expect(cost).toContain("may seal themselves when they take over");
+    expect(cost).toContain("if the term stayed, rotate again; if it rose, restart and unseal each standby");
   });
 
   const started = { data: { started: true, required: 2 } };
