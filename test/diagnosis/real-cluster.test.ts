@@ -85,21 +85,21 @@ function troubles(product: ServerProduct): void {
 
   it("has standbys without the leader's key after a rotation that was cut off, until each is restarted", async () => {
     await leaveStandbysWithoutKey(servers);
+    const nodes = await standbys();
 
     const lacking = await waitFor("two standbys that are lost for that reason", async () => {
       const judgement = await look();
       const lost = judgement.consequences.filter(({ name }) => name === "quorum-at-risk");
       return lost.length === 2 ? namesOf(judgement) : undefined;
     });
-
-    const nodes = await standbys();
-    expect(lacking).toEqual(nodes.map(({ name }) => `missing-key ${name}`));
-    for (const node of nodes) {
-      const { statusCode } = await servers.call(node, "PUT", "sys/policies/acl/passed-on", { policy: "# none" });
-      expect(statusCode).toBeGreaterThanOrEqual(500);
-    }
+    const writes = await Promise.all(
+      nodes.map(async (node) => await servers.call(node, "PUT", "sys/policies/acl/passed-on", { policy: "# none" })),
+    );
     for (const node of nodes) await restart(node);
     await untilWell();
+
+    expect(lacking.toSorted()).toEqual(nodes.map(({ name }) => `missing-key ${name}`));
+    for (const { statusCode } of writes) expect(statusCode).toBeGreaterThanOrEqual(500);
   });
 
   it("has a node that hangs while it takes over, and leads as soon as its audit device has a reader", async () => {
