@@ -52,11 +52,13 @@ function troubles(product: ServerProduct): void {
   /** The problems that have an alert, each with its node. */
   const namesOf = ({ problems }: Judgement): readonly string[] =>
     problems.flatMap(({ name, node, alert }) => (alert === undefined ? [] : [[name, node ?? ""].join(" ").trim()]));
-  const untilThere = async (wanted: string): Promise<readonly string[]> =>
-    await waitFor(wanted, async () => {
-      const names = namesOf(await look());
-      return names.includes(wanted) ? names : undefined;
+  /** On a busy machine the cluster may be without a leader for a moment, and then some problems cannot be seen. */
+  const untilThere = async (...wanted: readonly string[]): Promise<void> => {
+    await waitFor(wanted.join(" and "), async () => {
+      expect(namesOf(await look())).toEqual(expect.arrayContaining([...wanted]));
+      return true;
     });
+  };
   const untilWell = async (): Promise<void> => {
     await waitFor("no problem", async () => {
       const judgement = await look();
@@ -128,7 +130,7 @@ function troubles(product: ServerProduct): void {
 
     await servers.call(await servers.activeNode(), "PUT", "sys/storage/raft/remove-peer", { server_id: node.name });
 
-    expect(await untilThere(`${REMOVED[product]} ${node.name}`)).toContain("too-few-voters");
+    await untilThere(`${REMOVED[product]} ${node.name}`, "too-few-voters");
     await node.kill();
     await node.removeData();
     await node.start();
