@@ -1,4 +1,5 @@
 import type { Exporter } from "../../config/sections/exporter.ts";
+import { copyOf } from "./text-format.ts";
 
 /** Why a sample of a node's page is not on ours. */
 export const DROP_REASONS = [
@@ -73,8 +74,7 @@ export function createFamilyRules({
       isWanted: isWanted(name),
     };
     if (known.size >= MAX_CACHED) known.clear();
-    // A copy, because V8 keeps the whole chunk of a page alive for as long as a slice of it lives.
-    known.set(Buffer.from(name, "latin1").toString("latin1"), rules);
+    known.set(copyOf(name), rules);
     return rules;
   };
 }

@@ -1,3 +1,5 @@
+import { copyOf } from "./text-format.ts";
+
 /** Most families have at most this many series, and comparing so few is faster than hashing them. */
 const FEW = 8;
 
@@ -22,7 +24,7 @@ export class SeenSeries {
       this.#others = new Set();
       this.#bytes = 0;
     }
-    this.#others.add(series);
+    this.#others.add(copyOf(series));
     this.#bytes += series.length;
     return true;
   }

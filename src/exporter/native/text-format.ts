@@ -80,6 +80,11 @@ function isText(text: string): boolean {
   return !/[\x80-\xff]/u.test(text) || isUtf8(Buffer.from(text, "latin1"));
 }
 
+/** For text that is kept: V8 keeps the whole chunk of a page alive for as long as a slice of it lives. */
+export function copyOf(slice: string): string {
+  return Buffer.from(slice, "latin1").toString("latin1");
+}
+
 /** Whether a sample with this name belongs to the family. */
 export function belongsTo({ name, type }: PageFamily, sampleName: string): boolean {
   if (sampleName === name) return true;
