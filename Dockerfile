@@ -33,7 +33,7 @@ RUN mkdir -p /var/lib/sealwatch /etc/sealwatch && chown 1000:0 /var/lib/sealwatc
 RUN chmod 755 dist/sealwatch.cjs && ln -s /app/dist/sealwatch.cjs /usr/local/bin/sealwatch
 VOLUME /var/lib/sealwatch
 ENV STATE_DIRECTORY=/var/lib/sealwatch
-# Young objects in small pages: about 30 MB less memory. A scrape takes no longer, but more processor time.
+# Young objects in small pages: about 30 MB less memory, for more processor time in a scrape.
 ENV NODE_OPTIONS="--max-semi-space-size=2"
 # What its compiler and its helpers allocate goes back to the system: about 6 MB less, with the C library of this image.
 ENV MALLOC_ARENA_MAX=2
