@@ -9,13 +9,14 @@
 import { execFile } from "node:child_process";
 import { cp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { dirname, extname, join, sep } from "node:path";
+import { basename, dirname, extname, join, relative, sep } from "node:path";
 import { promisify } from "node:util";
-import { build } from "esbuild";
+import { build } from "rolldown";
 
 const root = import.meta.dirname;
+const src = join(root, "src");
 const dist = join(root, "dist");
-const files = (await readdir(join(root, "src"), { recursive: true, withFileTypes: true }))
+const files = (await readdir(src, { recursive: true, withFileTypes: true }))
   .filter((entry) => entry.isFile())
   .map((entry) => join(entry.parentPath, entry.name));
 const sources = files.filter((file) => extname(file) === ".ts");
@@ -38,16 +39,37 @@ const NEVER_USED = {
   "/zod/v4/locales/index.js": 'export { default as en } from "./en.js";',
 };
 
-const leaveOut = {
-  name: "leave-out",
-  setup({ onLoad }) {
-    // esbuild knows no flags.
-    onLoad({ filter: new RegExp("node_modules") }, ({ path }) => {
-      const end = Object.keys(NEVER_USED).find((each) => path.replaceAll(sep, "/").endsWith(each));
-      return end && { contents: NEVER_USED[end], loader: "default", resolveDir: dirname(path) };
-    });
-  },
+/**
+ * The steps in which `serve` loads, by their first files. Each becomes one chunk, with all that it imports and no
+ * earlier step has. Split by what each lazy import needs, they would be a hundred chunks, and a start a third longer.
+ */
+const STEPS = {
+  files: ["lib/package/files.ts"],
+  cli: ["cli/main.ts", "cli/subcommands/serve.ts"],
+  config: ["config/load.ts"],
+  exporter: ["app/app.ts", "app/logger.ts"],
 };
+
+/** These modules, and all that loads with them. */
+function importsOf(ids, graph) {
+  const reached = new Set(ids);
+  for (const id of reached) for (const next of graph.getModuleInfo(id)?.importedIds ?? []) reached.add(next);
+  return reached;
+}
+
+/** The rule for a step's chunk. Files that need express stay out: other subcommands load the chunk too. */
+function chunkOf([name, firstFiles], index, steps) {
+  let members;
+  const first = firstFiles.map((path) => join(src, path));
+  return {
+    debugName: name,
+    priority: steps.length - index,
+    name: (id, graph) => {
+      members ??= importsOf(first, graph);
+      return members.has(id) && !importsOf([id], graph).has("express") ? name : undefined;
+    },
+  };
+}
 
 /** The scripts of threads and processes: the program starts them by their path. */
 async function startedByPath() {
@@ -55,41 +77,47 @@ async function startedByPath() {
   return texts.flatMap((text) => [...text.matchAll(/programFile\("([^"]+[.]ts)"\)/gu)].map(([, path]) => path));
 }
 
-/** Returns the paths of all files that went into the bundle. */
-async function bundle(entryPoints, outbase, outdir) {
+/** Bundles files below `base` to the same places below `dir`. Returns the paths of all files that were read. */
+async function bundle(entries, base, dir, groups = []) {
   const { dependencies } = JSON.parse(await readFile(join(root, "package.json"), "utf8"));
-  const { metafile } = await build({
-    absWorkingDir: root,
-    entryPoints,
-    outbase,
-    outdir,
-    chunkNames: "chunks/[name]-[hash]",
-    bundle: true,
-    splitting: true,
-    // `debug` takes supports-color if it is there. Only a tool for development installs it, so it must not be bundled.
-    external: [...Object.keys(dependencies).filter((name) => !JOINED.includes(name)), "supports-color"],
-    plugins: [leaveOut],
-    // Joined packages in CommonJS ask for Node's own modules by it.
-    banner: { js: 'const require = process.getBuiltinModule("module").createRequire(import.meta.url);' },
-    legalComments: "none",
-    metafile: true,
-    format: "esm",
+  // `debug` takes supports-color if it is there. Only a tool for development installs it, so it must not be bundled.
+  const external = [...Object.keys(dependencies).filter((name) => !JOINED.includes(name)), "supports-color"];
+  const inputs = [];
+  const load = (id) => {
+    const path = relative(root, id).replaceAll(sep, "/");
+    inputs.push(path);
+    return Object.entries(NEVER_USED).find(([end]) => path.endsWith(end))?.[1];
+  };
+  await build({
+    cwd: root,
+    input: Object.fromEntries(entries.map((path) => [path.replace(/[.]ts$/u, ""), join(base, path)])),
+    external: (id) => external.some((name) => `${id}/`.startsWith(`${name}/`)),
+    plugins: [{ name: "leave-out", load }],
     platform: "node",
-    target: "node22.19",
-    sourcemap: "linked",
-    sourcesContent: false,
-    logLevel: "warning",
+    // A lazy import of a file that `serve` loads anyway still helps the other subcommands in a checkout.
+    checks: { ineffectiveDynamicImport: false },
+    transform: { target: "node22.19" },
+    output: {
+      dir,
+      chunkFileNames: "chunks/[name]-[hash].js",
+      codeSplitting: { groups },
+      // One character beyond Latin-1 would double the memory that V8 needs for the text of its chunk.
+      charset: "ascii",
+      comments: false,
+      sourcemap: true,
+      sourcemapExcludeSources: true,
+    },
   });
-  return Object.keys(metafile.inputs);
+  return inputs;
 }
 
 async function compile() {
-  const entries = ["main.ts", "index.ts", "healthcheck.ts", ...(await startedByPath())];
-  const inputs = await bundle(
-    entries.map((path) => join("src", path)),
-    "src",
-    "dist",
-  );
+  const bundles = await Promise.all([
+    bundle(["main.ts", "index.ts"], src, dist, Object.entries(STEPS).map(chunkOf)),
+    // These need little of those chunks, so they get chunks of their own.
+    bundle(["healthcheck.ts", ...(await startedByPath())], src, dist),
+  ]);
+  const inputs = bundles.flat();
   const replaced = Object.keys(NEVER_USED);
   // A package that moved such a file has a new version, which must be looked at.
   const moved = replaced.filter((end) => !inputs.some((path) => path.endsWith(end)));
@@ -118,7 +146,7 @@ async function nameJoined(inputs) {
 /** What the program reads at run time (SQL, pages) lies where it lies in `src`. */
 async function copyFiles() {
   const read = files.filter((file) => extname(file) !== ".ts");
-  await Promise.all(read.map((file) => cp(file, join(dist, file.slice(join(root, "src").length)))));
+  await Promise.all(read.map((file) => cp(file, join(dist, file.slice(src.length)))));
 }
 
 /** The declaration of the one module that other programs may import; it stands for itself, so that nothing else need be read. */
@@ -133,4 +161,4 @@ const [, , entry, outdir] = process.argv;
 if (entry === undefined) {
   await rm(dist, { recursive: true, force: true });
   await Promise.all([compile(), copyFiles(), declare()]);
-} else await bundle([entry], dirname(entry), outdir);
+} else await bundle([basename(entry)], dirname(entry), outdir);

@@ -67,7 +67,7 @@ function renderPage({ title, body, live, refreshSeconds, isWide }: Page, respons
         <meta charset="utf-8" />
         <meta name="viewport" content="width=device-width, initial-scale=1" />
         <link rel="icon" href="data:," />
-        <title>${title} · sealwatch</title>
+        <title>${title} &middot; sealwatch</title>
         ${refreshSeconds !== undefined && refreshTag(refreshSeconds)}
         ${reloads && html`<noscript>${refreshTag(live.version === undefined ? 30 : 5)}</noscript>`}
         <style>${new Html(STYLE)}</style>

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
-import { join, relative } from "node:path";
-import { build } from "esbuild";
+import { isAbsolute, join, relative } from "node:path";
+import { build } from "rolldown";
 
 type Manifest = { readonly name: string; readonly version: string };
 type Component = Manifest & { readonly "bom-ref": string; readonly purl: string; readonly hashes?: readonly unknown[] };
@@ -98,23 +98,24 @@ export async function checkPackages(root: string, app: string): Promise<void> {
  */
 export async function checkImports(root: string, app: string): Promise<void> {
   const lock = await readJson<Lock>(root, "package-lock.json");
-  const { metafile } = await build({
-    absWorkingDir: root,
-    entryPoints: (await filesIn(root, "dist")).filter((path) => path.endsWith(".js") && !path.includes("/chunks/")),
-    bundle: true,
-    splitting: true,
-    format: "esm",
+  const read: string[] = [];
+  const load = (id: string): string | undefined => {
+    if (isAbsolute(id)) read.push(relative(root, id));
+    // A native addon is not text.
+    return id.endsWith(".node") ? "" : undefined;
+  };
+  await build({
+    cwd: root,
+    input: (await filesIn(root, "dist")).filter((path) => path.endsWith(".js") && !path.includes("/chunks/")),
     platform: "node",
-    conditions: ["module-sync", "node-addons"],
-    mainFields: ["main"],
-    loader: { ".node": "empty" },
-    outdir: "unwritten",
+    resolve: { conditionNames: ["node", "module-sync", "node-addons"], mainFields: ["main"] },
+    moduleTypes: { ".node": "empty" },
+    plugins: [{ name: "list-files", load }],
     write: false,
-    metafile: true,
     logLevel: "silent",
   });
   // Packages take some others only if they are there, and the checkout has more of them.
-  const reached = Object.keys(metafile.inputs).filter((path) => lock.packages[packageOf(path) ?? ""]?.dev !== true);
+  const reached = read.filter((path) => lock.packages[packageOf(path) ?? ""]?.dev !== true);
 
   assert.ok(packagesOf(reached).includes("node_modules/@aws-sdk/credential-provider-sso"), "imports were not followed");
   assert.deepEqual(

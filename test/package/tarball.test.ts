@@ -1,12 +1,26 @@
 import { execFile } from "node:child_process";
 import { readdir, readFile } from "node:fs/promises";
 import { join, relative } from "node:path";
+import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { beforeAll, describe, expect, it } from "@jest/globals";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { mapStack } from "../../src/lib/package/map-crashes.ts";
 
 const run = promisify(execFile);
+
+/** Prints the address of every module that the program loads. */
+const TRACE = `process.getBuiltinModule("module").registerHooks({
+  load: (url, context, next) => (process.stderr.write(url + "\\n"), next(url, context)),
+});`;
+
+/** The files that Node loads with these arguments, by their paths in the package. */
+async function filesLoadedBy(...args: readonly string[]): Promise<readonly string[]> {
+  const trace = `--import=data:text/javascript,${encodeURIComponent(TRACE)}`;
+  const { stderr } = await run(process.execPath, [trace, ...args], { cwd: packageRoot });
+  const urls = stderr.split("\n").filter((line) => line.startsWith("file:"));
+  return urls.map((url) => relative(packageRoot, fileURLToPath(url)));
+}
 
 describe("the package that people install", () => {
   let packed: readonly string[] = [];
@@ -62,6 +76,24 @@ describe("the package that people install", () => {
       ) as { version: string; license: string };
       expect(named).toContain(`${name} ${version} (${license})\n`);
     }
+  });
+
+  it("has the server in a few files, since Node needs a millisecond to find and link each", async () => {
+    const server = packed.filter((path) => /^dist\/chunks\/app-[\w-]{8}[.]js$/u.test(path));
+
+    const loaded = await filesLoadedBy(...server.map((path) => `--import=./${path}`), "--eval=0");
+
+    expect(loaded).toContain("node_modules/express/index.js");
+    expect(loaded.filter((path) => path.startsWith("dist/")).length).toBeLessThan(12);
+  });
+
+  it("loads no express for a subcommand that shares files with the server", async () => {
+    const config = "docs/examples/approle-rotation/sealwatch.yaml";
+
+    const loaded = await filesLoadedBy("dist/main.js", "policy", "exporter", "--config", config);
+
+    expect(loaded).toContainEqual(expect.stringMatching(/^dist\/chunks\/exporter-/u));
+    expect(loaded.filter((path) => !path.startsWith("dist/"))).toEqual([]);
   });
 
   it("has source maps, by which a crash names the line of the source", async () => {
