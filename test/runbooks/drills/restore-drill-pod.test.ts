@@ -32,7 +32,7 @@ slowOnOpenBao(
   ["vault", "openbao", "openssl", "bwrap", "ip", "etcd", "kube-apiserver", "kubectl"],
   "restore-drill in a Pod",
   (product) => {
-    (product === "openbao" ? describe : describeSlow)("with Shamir", () => {
+    describe("with Shamir", () => {
       it("makes nothing before the approval, takes the shares through kubectl, and leaves nothing", async () => {
         await using site = await startPodSite(product);
         await using world = await startDrill({ product, nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } });
@@ -57,7 +57,8 @@ slowOnOpenBao(
         expect(said).toContain("which was seen not to reach what its NetworkPolicy forbids");
         expect(said).toContain("mounts (same)");
         const [copy, witness] = site.kubelet.started;
-        expect([copy?.policies, witness?.policies]).toEqual([[copy?.pod.metadata.name], [copy?.pod.metadata.name]]);
+        expect(copy?.policies).toContain(copy?.pod.metadata.name);
+        expect(witness?.policies).toEqual([copy?.pod.metadata.name, witness?.pod.metadata.name]);
         expect([...(await site.objects()), ...site.kubelet.running()]).toEqual([]);
         await endDrill(watched, carried, {
           name: "restore-drill-in-a-pod",

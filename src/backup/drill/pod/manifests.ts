@@ -18,6 +18,8 @@ export type Blueprint = {
   readonly lifetimeMs: number;
 };
 
+type Role = "copy" | "witness";
+
 export const CONTAINER = "server";
 
 const APP = "sealwatch-restore-drill";
@@ -33,22 +35,28 @@ export function drillOf({ metadata }: V1Pod | V1NetworkPolicy): string | undefin
   return metadata?.labels?.[APP_LABEL] === APP ? metadata.labels[DRILL_LABEL] : undefined;
 }
 
+/** The name of the witness' Pod and of its NetworkPolicy. */
 export function witnessOf(drill: string): string {
   return `${drill}-witness`;
 }
 
-export function labelsOf({ name, settings }: Pick<Blueprint, "name" | "settings">, role: "copy" | "witness") {
-  return { ...settings.labels, [APP_LABEL]: APP, [DRILL_LABEL]: name, [ROLE_LABEL]: role };
+const drillLabels = (drill: string) => ({ [APP_LABEL]: APP, [DRILL_LABEL]: drill });
+
+export function labelsOf({ name, settings }: Pick<Blueprint, "name" | "settings">, role: Role) {
+  return { ...settings.labels, ...drillLabels(name), [ROLE_LABEL]: role };
 }
 
+const podsOf = (drill: string, role: Role) => ({
+  podSelector: { matchLabels: { ...drillLabels(drill), [ROLE_LABEL]: role } },
+});
+const tcp = (...ports: number[]) => ports.map((port) => ({ protocol: "TCP", port }));
+
 /**
- * Covers the copy and the witness. The witness takes both of its ports, and the copy may call only one, so that the
- * other shows whether its egress is limited. No rule lets anything reach the copy's API.
+ * Covers the copy and the witness, and lets nothing in. The copy may call only one of the witness' two ports, so that
+ * the other shows whether its egress is limited.
  */
 export function networkPolicy({ name, settings, keyService }: Omit<Blueprint, "image">): V1NetworkPolicy {
-  const labels = { [APP_LABEL]: APP, [DRILL_LABEL]: name };
-  const pods = (role: string) => [{ podSelector: { matchLabels: { ...labels, [ROLE_LABEL]: role } } }];
-  const tcp = (...ports: number[]) => ports.map((port) => ({ protocol: "TCP", port }));
+  const labels = drillLabels(name);
   const toAddresses = keyService.map(({ ip, port }) => ({
     to: [{ ipBlock: { cidr: `${ip}/${isIPv6(ip) ? 128 : 32}` } }],
     ports: tcp(port),
@@ -67,8 +75,22 @@ export function networkPolicy({ name, settings, keyService }: Omit<Blueprint, "i
     spec: {
       podSelector: { matchLabels: labels },
       policyTypes: ["Ingress", "Egress"],
-      ingress: [{ _from: pods("copy"), ports: tcp(WITNESS_PORTS.open, WITNESS_PORTS.closed) }],
-      egress: [{ to: pods("witness"), ports: tcp(WITNESS_PORTS.open) }, ...toAddresses, ...toPods],
+      egress: [{ to: [podsOf(name, "witness")], ports: tcp(WITNESS_PORTS.open) }, ...toAddresses, ...toPods],
+    },
+  };
+}
+
+/**
+ * Opens both ports of the witness to the copy. This rule cannot be part of the drill's policy: kube-router lets a
+ * packet leave a pod if any rule of a policy matches it, even an ingress rule.
+ */
+export function witnessPolicy({ name }: Pick<Blueprint, "name">, policy: V1NetworkPolicy): V1NetworkPolicy {
+  return {
+    metadata: { name: witnessOf(name), labels: drillLabels(name), ...ownedBy(policy) },
+    spec: {
+      ...podsOf(name, "witness"),
+      policyTypes: ["Ingress"],
+      ingress: [{ _from: [podsOf(name, "copy")], ports: tcp(WITNESS_PORTS.open, WITNESS_PORTS.closed) }],
     },
   };
 }
@@ -117,7 +139,7 @@ function sealMount({ name, key }: NonNullable<ScratchPod["seal"]>) {
   return { path: SEAL_FILE.folder, source: { secret: { secretName: name, items: [{ key, path: SEAL_FILE.name }] } } };
 }
 
-/** If a person deletes the policy, Kubernetes then deletes the Pods too. */
+/** If a person deletes the policy, Kubernetes then deletes the rest of the drill too. */
 function ownedBy(policy: V1NetworkPolicy | undefined) {
   const { name = "", uid } = policy?.metadata ?? {};
   const owner = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", name };

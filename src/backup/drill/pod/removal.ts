@@ -18,7 +18,7 @@ export async function removeDrill(namespace: DrillNamespace, drill: string, { cl
   const deadline = clock.now() + REMOVAL_MS;
   const attempt = async (): Promise<boolean> => {
     if (!(await removePods(namespace, drill, signal))) return false;
-    await namespace.deletePolicy(drill, signal);
+    await removePolicies(namespace, drill, signal);
     return true;
   };
   let why: string;
@@ -43,6 +43,10 @@ async function removePods(namespace: DrillNamespace, drill: string, signal: Abor
   return !(await namespace.pods(signal)).some(({ metadata }) => names.includes(metadata?.name ?? ""));
 }
 
+async function removePolicies(namespace: DrillNamespace, drill: string, signal: AbortSignal): Promise<void> {
+  for (const name of [witnessOf(drill), drill]) await namespace.deletePolicy(name, signal);
+}
+
 /**
  * Removes what killed drills have left. A copy that runs is left alone: its drill may live, and otherwise it ends by
  * itself. A leftover on a lost host keeps its policy, and does not hold up this drill.
@@ -56,7 +60,7 @@ export async function removeLeftovers(namespace: DrillNamespace, { clock, timers
     if (drill === undefined || !isAbandoned) continue;
     for (let tries = 0; tries < 10; tries += 1) {
       if (await removePods(namespace, drill, signal)) {
-        await namespace.deletePolicy(drill, signal);
+        await removePolicies(namespace, drill, signal);
         break;
       }
       await wait(500, timers, signal);

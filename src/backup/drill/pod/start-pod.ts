@@ -6,7 +6,7 @@ import { Secret } from "../../../lib/secret.ts";
 import { programOf, type ServerProgram } from "../scratch-server.ts";
 import { parseSealFile } from "../seal-file.ts";
 import { proveIsolation } from "./isolation.ts";
-import { copyPod, witnessOf, witnessPod } from "./manifests.ts";
+import { copyPod, witnessOf, witnessPod, witnessPolicy } from "./manifests.ts";
 import { printSecrets, VERSION } from "./scripts.ts";
 import type { Site } from "./survey.ts";
 import { endingOf } from "./watch.ts";
@@ -25,6 +25,7 @@ const HOPELESS = new Set(["ImagePullBackOff", "InvalidImageName", "ErrImageNever
 
 export async function createPods({ namespace, blueprint }: Site, policy: V1NetworkPolicy, signal: AbortSignal) {
   await namespace.createPod(copyPod(blueprint, policy), { signal });
+  await namespace.createPolicy(witnessPolicy(blueprint, policy), { signal });
   await namespace.createPod(witnessPod(blueprint, policy), { signal });
 }
 

@@ -2,7 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { systemClock, systemTimers } from "../../../../src/app/system.ts";
 import { scratchPodGrants } from "../../../../src/backup/drill/pod/grants.ts";
-import { copyPod, networkPolicy } from "../../../../src/backup/drill/pod/manifests.ts";
+import { copyPod, networkPolicy, witnessPolicy } from "../../../../src/backup/drill/pod/manifests.ts";
 import { removeLeftovers } from "../../../../src/backup/drill/pod/removal.ts";
 import { surveyNamespace, type PodDrillConfig, type Site } from "../../../../src/backup/drill/pod/survey.ts";
 import { Cluster } from "../../../../src/config/sections/cluster.ts";
@@ -59,6 +59,15 @@ describeWith(["etcd", "kube-apiserver", "openssl"], "before a drill makes a Pod"
       containers: [{ image: "hashicorp/vault:1.21.4" }],
     });
     expect(await drills.objects()).toEqual([]);
+  });
+
+  it("no policy has rules for both directions, because kube-router applies each of its rules to both", async () => {
+    const { blueprint } = await siteOf();
+    const policy = networkPolicy(blueprint);
+
+    expect(policy.spec?.policyTypes).toEqual(["Ingress", "Egress"]);
+    expect(policy.spec?.ingress).toBeUndefined();
+    expect(witnessPolicy(blueprint, policy).spec?.policyTypes).toEqual(["Ingress"]);
   });
 
   it("the key service becomes single addresses and a hosts file, and no rule opens DNS", async () => {
@@ -142,6 +151,7 @@ describeWith(["etcd", "kube-apiserver", "openssl"], "before a drill makes a Pod"
     for (const phase of ["Failed", "Succeeded", "Running", "Pending", "None"]) {
       const named = { ...blueprint, name: phase.toLowerCase() };
       const policy = await namespace.createPolicy(networkPolicy(named), { signal });
+      if (phase === "Failed") await namespace.createPolicy(witnessPolicy(named, policy), { signal });
       if (phase === "None") continue;
       await namespace.createPod(copyPod(named, policy), { signal });
       await drills.api.admin("PATCH", `${PODS}/${named.name}/status`, { status: { phase } });
