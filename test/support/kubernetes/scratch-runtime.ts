@@ -41,6 +41,9 @@ function exec(socket: WebSocket, query: URLSearchParams): void {
   });
 }
 
+/** containerd tells of a closed connection a second late, or at the next write. This is longer, for slow machines. */
+const LINGER_MS = 5000;
+
 function forward(socket: WebSocket, query: URLSearchParams): void {
   const port = Number(query.get("port"));
   for (const channel of [0, 1]) send(socket, channel, Buffer.of(port % 256, Math.floor(port / 256)));
@@ -48,7 +51,10 @@ function forward(socket: WebSocket, query: URLSearchParams): void {
   socket.on("message", (message: Buffer) => inner.write(message.subarray(1))).on("close", () => inner.destroy());
   inner.on("data", (data: Buffer) => send(socket, 0, data));
   inner.on("error", (error) => send(socket, 1, `error forwarding port ${port}: ${error.message}`));
-  inner.on("close", () => socket.close());
+  inner.on("close", (hadError) => {
+    setTimeout(() => socket.close(), hadError ? 0 : LINGER_MS);
+    socket.on("message", () => socket.close());
+  });
 }
 
 /** Makes an address of the network exist in here. The kubelet learns it from the first line, and decides. */

@@ -1,5 +1,6 @@
 import { open, rm, type FileHandle } from "node:fs/promises";
 import { join } from "node:path";
+import type { Duplex } from "node:stream";
 import { errorCode, refusal, toFailure } from "../../../lib/failure.ts";
 import type { Logger } from "../../../lib/logger.ts";
 import { createStreamDispatcher } from "../../../lib/wire/dispatcher.ts";
@@ -64,10 +65,13 @@ async function launch(site: Site, { snapshot, life, remove }: Held, options: Opt
   const { sealTypes, secrets } = await readSeal(site, signal).catch(troubles.explain);
   const following = { streams: namespace, pod: name, timers, signal: life, onFailure: troubles.noteFailure };
   const log = followPodLog(createServerLog(secrets, NAMES, logger), following);
+  const connections = new Set<Duplex>();
   const dispatcher = createStreamDispatcher(async () => {
     const connecting = namespace.forward(name, API_PORT);
     connecting.catch(troubles.noteFailure);
-    return await connecting;
+    const connection = await connecting;
+    connections.add(connection);
+    return connection.once("close", () => connections.delete(connection));
   });
   const tokenFree = createVaultTransport({ node, tokens: {}, dispatcher });
   const unseal = `${program.product === "vault" ? "vault" : "bao"} operator unseal`;
@@ -81,6 +85,8 @@ async function launch(site: Site, { snapshot, life, remove }: Held, options: Opt
       log.expectStart();
       const command = restart({ program, seal, pluginDirectory: settings.pluginDirectory });
       const { code, err } = await namespace.exec(name, command, signal).catch(troubles.explain);
+      // The container runtime keeps a connection to the killed server open for a second, and a request on it would fail.
+      for (const connection of connections) connection.destroy();
       if (code === 0) return;
       troubles.explain(refusal(`the Pod cannot start its server ("${err.trim()}"); check ${NAMES.program}`));
     },
