@@ -242,7 +242,7 @@ fixedUser: true
 # -- Other ids for the pod, such as `fsGroup`. It never runs as root.
 podSecurityContext: {}
 
-# -- Of sealwatch's container.
+# -- Of sealwatch's container. Commands in `kubectl exec` count too: `doctor` takes 100 MB or more.
 resources:
   requests: { cpu: 50m, memory: 256Mi }
   limits: { memory: 512Mi }

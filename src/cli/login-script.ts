@@ -4,7 +4,7 @@ import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { renderPolicy } from "../lib/vault-policy.ts";
 import { chooseCluster } from "./choose-cluster.ts";
 import { EXIT, type Io } from "./io.ts";
-import { mintingCommands, mintings, policyRules, programOf } from "./subcommands/policy.ts";
+import { BAO_FALLBACK, mintingCommands, mintings, policyRules, programOf } from "./subcommands/policy.ts";
 
 export type LoginFlags = {
   readonly cluster?: string;
@@ -20,7 +20,6 @@ const POLICY_NAMES = {
   all: "sealwatch",
   operator: "sealwatch-operator",
   snapshots: "sealwatch-snapshots",
-  drill: "sealwatch-drill",
 } as const;
 
 /** `sealwatch policy kubernetes-auth`: a shell script that prepares one cluster for the logins of a service account. */
@@ -50,12 +49,12 @@ export function printLoginScript(io: Io, settings: Settings, flags: LoginFlags):
   return EXIT.fine;
 }
 
-function loginsOf({ auth, operator, backups, restoreDrill, namespace }: ClusterConfig): readonly Login[] {
+/** A restore drill gets no role, because its isolated copy could not check the login. */
+function loginsOf({ auth, operator, backups, namespace }: ClusterConfig): readonly Login[] {
   const all = [
     ["all", auth],
     ["operator", operator?.auth],
     ...backups.map(({ take }) => ["snapshots", take?.auth] as const),
-    ["drill", restoreDrill?.auth],
   ] as const;
   return all.flatMap(([part, login]) =>
     login?.method === "kubernetes" ? [{ ...login, namespace: login.namespace ?? namespace, part }] : [],
@@ -105,7 +104,7 @@ function preamble(cluster: string, program: string): string {
 # A new auth method is set up for servers that run in the same Kubernetes, and may review tokens (system:auth-delegator).
 # For others, set KUBERNETES_HOST, KUBERNETES_CA_FILE and KUBERNETES_REVIEWER_FILE, which has a token that may.
 set -eu
-
+${program === "vault" ? BAO_FALLBACK : ""}
 # Never changes a method that is configured, because others may log in by it.
 prepare_auth() {
   methods=$(${program} auth list -format=json)

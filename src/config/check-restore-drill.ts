@@ -11,6 +11,9 @@ const OWN_NODE = "this is a node of the cluster itself, which its copy must neve
 const ONLY_REPORTS =
   "a drill needs a file, and this cluster's `backups` only report; add the directory or bucket where they land";
 
+const KUBERNETES_LOGIN =
+  "no drill can begin, because the isolated copy cannot ask Kubernetes to check a login; give the drill a `token`, or an AppRole in `auth`";
+
 /** The settings of a server on this machine, each with the one that a Pod takes instead. */
 const IN_A_POD = {
   program: "image",
@@ -29,7 +32,7 @@ export function checkRestoreDrills({ clusters }: Pick<Config, "clusters">): read
 }
 
 function checkRestoreDrill(
-  { restoreDrill, nodes, backups }: ClusterConfig,
+  { restoreDrill, nodes, backups, auth: clusterAuth }: ClusterConfig,
   cluster: DocumentPath,
   namespacesOfNodes: readonly (string | undefined)[],
 ): ConfigProblem[] {
@@ -43,7 +46,11 @@ function checkRestoreDrill(
   });
   const isNode = (entry: string): boolean => nodes.some(({ address }) => isAt(address, entry));
   const onlyReports = backups.length > 0 && backups.every((backup) => reportKindOf(backup) !== undefined);
+  const login = token === undefined ? (auth ?? clusterAuth) : undefined;
   return [
+    ...(login?.method === "kubernetes"
+      ? [{ ...problem(auth === undefined ? [] : ["auth"], KUBERNETES_LOGIN), severity: "warning" } as const]
+      : []),
     ...(onlyReports ? [problem([], ONLY_REPORTS)] : []),
     ...(token !== undefined && auth !== undefined
       ? [problem(["auth"], "`token` is given already; keep `token` or `auth`")]

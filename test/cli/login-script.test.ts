@@ -28,6 +28,12 @@ describe("sealwatch policy kubernetes-auth", () => {
     { name: "--json", cluster: { auth: login("r") }, flags: [...ACCOUNT, "--json"], says: "--json is not" },
     { name: "a cluster without such a login", cluster: {}, flags: ACCOUNT, says: "has no login" },
     {
+      name: "a drill's login alone",
+      cluster: { restoreDrill: { auth: login("r") } },
+      flags: ACCOUNT,
+      says: "no login",
+    },
+    {
       name: "one role for reading and acting",
       cluster: { auth: login("r"), operator: { auth: login("r") } },
       flags: ACCOUNT,
@@ -104,7 +110,8 @@ describeWith(["etcd", "kube-apiserver", "openssl", "vault", "openbao"], "the pri
     };
     await writeFile(jwtFile, await tokenOf("sealwatch"));
 
-    await run((await print(configured, ACCOUNT)).out, cluster, api.address);
+    // Without `product` the script is written for Vault's program, which the administrator of OpenBao does not have.
+    await run((await print({ ...configured, product: "auto" }, ACCOUNT)).out, cluster, api.address);
     expect(await logIn("sealwatch", await tokenOf("sealwatch"))).toMatchObject({ policies: ["default", "sealwatch"] });
     expect(await logIn("sealwatch", await tokenOf("vault"))).toEqual({ statusCode: 403 });
 

@@ -157,7 +157,8 @@ function actionsText(settings: Settings): string {
     const where = clusters.length === 0 ? "any cluster with clusters[].operator" : clusters.join(", ");
     return `# for ${where}\n\n${mintingCommands(minting, program)}`;
   });
-  return `# sealwatch policy actions: one policy for each action in use, and the token role that mints with them\n${parts.join("\n")}`;
+  const fallback = setups.some(({ program }) => program === "vault") ? BAO_FALLBACK : "";
+  return `# sealwatch policy actions: one policy for each action in use, and the token role that mints with them\n${fallback}${parts.join("\n")}`;
 }
 
 export function policySources({ runbooks, config }: Pick<Settings, "runbooks" | "config">): PolicySources {
@@ -200,6 +201,11 @@ function setupOf(alike: readonly ClusterConfig[], judged: readonly ClusterConfig
   };
   return { clusters: alike.map(({ name }) => name), tokenRole, policyPrefix, program: programOf(judged) };
 }
+
+/** For a script that calls `vault`: with `product: auto` the cluster may be OpenBao, and no node is asked here. */
+export const BAO_FALLBACK = `# Where only OpenBao's program is installed, it takes the place of Vault's.
+if ! command -v vault >/dev/null && command -v bao >/dev/null; then vault() { bao "$@"; }; fi
+`;
 
 export function programOf(clusters: readonly ClusterConfig[]): OperatorSetup["program"] {
   return clusters.every(({ product }) => product === "openbao") ? "bao" : "vault";
