@@ -39,7 +39,7 @@ const UIDS = { bob: 4001, carol: 4002, dave: 4003 } as const;
     const sees = async (what: RegExp): Promise<RegExpExecArray> =>
       await waitFor(`"${what.source}" in the terminal`, async () => what.exec(output()) ?? undefined);
     const runId = (await sees(/(?<id>run-[a-z0-9]+):/u)).groups?.["id"] ?? "";
-    await sees(/Can `?vault-2`? come back/u);
+    await sees(new RegExp(`Can \`?vault-2\`? come back.*when it is done: sealwatch confirm ${runId}`, "su"));
     const answer = async (user: keyof typeof UIDS | "alice", ...args: readonly string[]): Promise<string> =>
       await call(user, [...args, "-c", config], env);
 

@@ -180,7 +180,7 @@ function standing(run: OpenRun | FinishedRun, draw: Draw): readonly RunLine[] {
   if (cancelling !== undefined) return [{ key: `cancelling:${stateText}`, lines: [`  ! ${stateText}`] }];
   switch (phase.name) {
     case "manual":
-      return manualLines(phase, draw);
+      return manualLines(run, phase, draw);
     case "asking":
       return [
         {
@@ -211,9 +211,15 @@ function standing(run: OpenRun | FinishedRun, draw: Draw): readonly RunLine[] {
   }
 }
 
-function manualLines(phase: Extract<OpenRun["phase"], { name: "manual" }>, draw: Draw): readonly RunLine[] {
+function manualLines(
+  run: OpenRun,
+  phase: Extract<OpenRun["phase"], { name: "manual" }>,
+  draw: Draw,
+): readonly RunLine[] {
   const work = [...draw(phase.text, phase.step, "    "), ...phase.commands.map((command) => `    $ ${command}`)];
-  return [{ key: `manual:${phase.step}`, lines: work }, ...progressLines(phase, draw)];
+  const mayConfirm = viewRun(run).choices.includes("confirm-manual");
+  const lines = mayConfirm ? [...work, `    when it is done: sealwatch confirm ${run.id}`] : work;
+  return [{ key: `manual:${phase.step}`, lines }, ...progressLines(phase, draw)];
 }
 
 function progressLines(
