@@ -39,7 +39,7 @@ export const backups = defineFact<readonly BackupPlace[]>({
       return await Promise.resolve(before.value);
     const why =
       places === undefined
-        ? "only a running `sealwatch serve` watches them; start it, or run `sealwatch doctor`"
+        ? "this command does not list them, and has no recent listing from the server; `sealwatch doctor` lists them"
         : "they were not listed yet; wait";
     throw new FailureError({
       reason: "not-found",
