@@ -10,6 +10,7 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
+import { findAdvisories } from "./advisories.ts";
 import { checkImports, checkPackages, checkSbom } from "./contents.ts";
 import { findEngine, runRealImage } from "./engine.ts";
 import { assembleImage, runImage } from "./image.ts";
@@ -216,6 +217,11 @@ try {
     );
   });
   await checkImage();
+  const advisories = await findAdvisories(root);
+  if (advisories === undefined)
+    process.stdout.write("left out: known advisories, because the registry has no audits\n");
+  else
+    await check("no package has a known advisory", async () => expect(advisories.length === 0, advisories.join(", ")));
   const hasSystemd = await access("/usr/bin/systemd-analyze").then(
     () => true,
     () => false,
