@@ -58,7 +58,7 @@ describeWith(NEEDS, "the commands of the manuals", () => {
 
   function folderOf({ file, line }: Written): string | undefined {
     if (file.startsWith("docs/examples/")) return join(shell.checkout, dirname(file));
-    return line.startsWith("npm ") ? shell.checkout : undefined;
+    return /^(?:\w+=1 )*npm /u.test(line) ? shell.checkout : undefined;
   }
 
   /** Puts in what a reader would. A standby takes the node's place, so that no run waits for an approver. */
@@ -69,6 +69,9 @@ describeWith(NEEDS, "the commands of the manuals", () => {
       return line.replace("ID", await first("sealwatch silence list --json", /[\da-f]{8}-[\da-f-]{27}/u));
     if (line.includes(" NAME "))
       return `rm -f prod.snap; ${line.replace("NAME", await first("ls offsite", /prod-\S+\.snap/u))}`;
+    // In a root folder of its own, so that the machine gets no account.
+    if (line.startsWith("useradd "))
+      return `mkdir -p root/etc && touch root/etc/{passwd,group} && /usr/sbin/${line} --prefix "$PWD/root" && grep ^sealwatch: root/etc/passwd`;
     if (line.includes("completion ")) return inItsShell(line);
     if (!line.includes("move-leader")) return line;
     const active = await shell.vault.activeNode();
@@ -80,7 +83,8 @@ function shorten(line: string): string {
   return line
     .replace(/--minutes \d+/u, "--minutes 0.000001")
     .replace(/--inputs \d+/u, "--inputs 100 --seed 1")
-    .replace(/^npm run bench$/u, "npm run bench -- refuse");
+    .replace(/^npm run bench$/u, "npm run bench -- refuse")
+    .replace(/^SEALWATCH_SLOW=1 .*/u, "$& --listTests | grep test/alerts/scenes/");
 }
 
 /** `source` also takes an empty script, so each shell is asked whether it completes sealwatch now. */

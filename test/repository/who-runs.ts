@@ -18,21 +18,23 @@ export const RUN_ELSEWHERE: readonly (readonly [form: RegExp, file: string, word
   [/^sealwatch approve RUN$/u, "test/acceptance/without-slack.test.ts", '["approve", id]'],
   [/^sealwatch drill restore --from nightly --report /u, "test/backup/drill/drill-real.test.ts", "`--report="],
   [/^helm install sealwatch helm\/sealwatch /u, "test/helm/installed.test.ts", '["install", release'],
+  // These need a container engine or a kubelet, so that test is not part of the CI.
+  [/^docker build /u, "test/whole-cluster/run.ts", 'documented("docker build ")'],
+  [/^docker run /u, "test/whole-cluster/run.ts", 'documented("docker run ")'],
+  [/^kubectl --namespace sealwatch exec /u, "test/whole-cluster/checks.ts", '"kubectl --namespace sealwatch exec "'],
+  [/^kubectl exec -it -n vault-drills /u, "test/whole-cluster/checks.ts", '"kubectl exec -it -n vault-drills "'],
 ];
 
-/** Lines that no test of the CI runs, and why. */
+/** Lines that no test runs, and why. */
 export const NOT_RUN: readonly (readonly [form: RegExp, why: string])[] = [
-  [/^docker /u, "The CI has no container engine, and no registry to push to."],
-  [/^kubectl (?:--namespace \S+ )?exec /u, "It needs a kubelet; the tests have only the API server."],
-  [/^useradd /u, "It changes the accounts of the machine."],
+  [/^docker buildx /u, "It needs BuildKit's scanner from Docker Hub, and a registry to push to."],
   [/^npm run mutate -- --concurrency 1$/u, "It fetches some 200 packages, and takes 18 minutes."],
   [/^npm run bench -- growth$/u, "Its sizes are fixed, and too large for the CI. Another bench runs in its place."],
-  [/^SEALWATCH_SLOW=1 (?:\w+=1 )?npm test -- /u, "It starts the tests that are too slow for the CI."],
 ];
 
 /** What documented-commands.test.ts can give to a shell. */
 const KNOWN_HERE =
-  /^(?:(?:sealwatch|vault|promtool|amtool|sed|umask) |\(umask |source <\(sealwatch |npm run (?:generate|bench)$|npm run (?:chaos|fuzz) -- )/u;
+  /^(?:(?:sealwatch|vault|promtool|amtool|sed|umask|useradd) |(?:SEALWATCH_\w+=1 )+npm test -- |\(umask |source <\(sealwatch |npm run (?:generate|bench)$|npm run (?:chaos|fuzz) -- )/u;
 
 export function whoRuns(line: string): "documented-commands" | "another test" | "nobody" | undefined {
   if (RUN_ELSEWHERE.some(([form]) => form.test(line))) return "another test";
