@@ -38,7 +38,12 @@ const cases: readonly { name: string; commands: readonly RunCommand[]; lines: re
   {
     name: "a step that ended, with its time and its text, and the human's work",
     commands: toManual,
-    lines: ["  ✔ a step (1ms)\n      down: true", "  ▸ a step", "    Is the machine gone?"],
+    lines: [
+      "  ✔ a step (1ms)\n      down: true",
+      "  ▸ a step",
+      "    Is the machine gone?",
+      "    when it is done: sealwatch confirm R1",
+    ],
   },
   {
     name: "a step that is stuck",
