@@ -175,7 +175,8 @@ describeSlow("a restore drill in a Pod", () => {
 
       const hasEnded = async () => site.kubelet.running().length === 0 || undefined;
       await waitFor("the end of the copy", hasEnded, { timeoutMs: 200_000, everyMs: 1000 });
-      expect(await site.objects()).toHaveLength(2);
+      // The copy's Pod, its policy and that of the witness.
+      expect(await site.objects()).toHaveLength(3);
       expect(await readdir(source.scratch)).toEqual([]);
       expect(await drill({ pod: { image: "without-server" } })).toContain("cannot begin");
     });
