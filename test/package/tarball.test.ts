@@ -87,6 +87,15 @@ describe("the package that people install", () => {
     expect(loaded.filter((path) => path.startsWith("dist/")).length).toBeLessThan(12);
   });
 
+  it("has only ASCII in the largest files of a start, so that V8 keeps their text in one byte a character", async () => {
+    const chunks = packed.filter((path) => /^dist\/chunks\/(?:config|exporter)-[\w-]{8}[.]js$/u.test(path));
+    const texts = await Promise.all(chunks.map(async (path) => await readFile(join(packageRoot, path), "utf8")));
+
+    expect(chunks.length).toBeGreaterThan(1);
+    // The build escapes all but tagged templates. In the `html` tag, write an entity such as `&middot;`.
+    expect(texts.flatMap((text) => text.split("\n")).filter((line) => /\P{ASCII}/u.test(line))).toEqual([]);
+  });
+
   it("loads no express for a subcommand that shares files with the server", async () => {
     const config = "docs/examples/approle-rotation/sealwatch.yaml";
 
