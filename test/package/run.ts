@@ -219,7 +219,7 @@ try {
   await checkImage();
   const advisories = await findAdvisories(root);
   if (advisories === undefined)
-    process.stdout.write("left out: known advisories, because the registry has no audits\n");
+    process.stdout.write("left out: known advisories, because `npm audit` gave no report\n");
   else
     await check("no package has a known advisory", async () => expect(advisories.length === 0, advisories.join(", ")));
   const hasSystemd = await access("/usr/bin/systemd-analyze").then(
