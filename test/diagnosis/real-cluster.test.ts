@@ -1,5 +1,3 @@
-import { execFileSync, spawn } from "node:child_process";
-import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { createLookAtCluster } from "../../src/app/diagnose.ts";
 import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
@@ -10,6 +8,7 @@ import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
+import { blockTakeovers } from "../troubles/audit-pipes.ts";
 import { leaveStandbysWithoutKey } from "../troubles/cut-rotation.ts";
 import { restart } from "../troubles/operator.ts";
 
@@ -106,8 +105,7 @@ function troubles(product: ServerProduct): void {
 
   it("has a node that hangs while it takes over, and leads as soon as its audit device has a reader", async () => {
     const leader = await servers.activeNode();
-    const pipes = (await standbys()).map(({ directory }) => join(directory, "audit-file-a.log"));
-    for (const pipe of pipes) execFileSync("sh", ["-c", 'rm -f "$1" && mkfifo "$1"', "sh", pipe]);
+    const unblock = await blockTakeovers(await standbys());
 
     await leader.kill();
     const hanging = await waitFor("a node that takes over", async () => {
@@ -116,8 +114,7 @@ function troubles(product: ServerProduct): void {
     });
 
     expect(hanging).not.toBe(leader.name);
-    for (const pipe of pipes)
-      started.adopt(spawn("cat", [pipe], { stdio: "ignore" }), (reader) => void reader.kill("SIGKILL"));
+    started.use(await unblock());
     await waitFor("a leader", async () => ((await look()).lead.by === "itself" ? true : undefined));
     await leader.start();
     await leader.unseal();

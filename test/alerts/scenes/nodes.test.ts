@@ -1,12 +1,11 @@
-import { execFile, spawn } from "node:child_process";
 import { rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
 import { dataDirectory } from "../../../src/sandbox/openbao/server-config.ts";
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { describeWith } from "../../support/real.ts";
 import { startApplication } from "../../troubles/application.ts";
+import { blockTakeovers } from "../../troubles/audit-pipes.ts";
 import { leaveStandbysWithoutKey, nodesWithoutKey } from "../../troubles/cut-rotation.ts";
 import { editConfig, joinAnew, reload, restart, waitForVoters, write } from "../../troubles/operator.ts";
 import { playScenes } from "./play-scenes.ts";
@@ -80,12 +79,10 @@ const ON_VAULT: readonly Scene[] = [
     how: "The leader dies, and an audit log of the standbys is a pipe that no process reads",
     provoke: async ({ cluster, hold }) => {
       const leader = await cluster.activeNode();
-      const pipes = (await standbysOf(cluster)).map(({ directory }) => join(directory, "audit-file-a.log"));
-      for (const pipe of pipes) await rm(pipe, { force: true });
-      await promisify(execFile)("mkfifo", pipes);
+      const unblock = await blockTakeovers(await standbysOf(cluster));
       await leader.kill();
       return async () => {
-        for (const pipe of pipes) hold(spawn("cat", [pipe], { stdio: "ignore" }));
+        hold(await unblock());
         await restart(leader);
       };
     },

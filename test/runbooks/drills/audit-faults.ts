@@ -34,8 +34,10 @@ export async function blockAudit(
   await rename(file, `${file}.kept`);
   await run("mkfifo", [file]);
   const out = await open(shippedTo, "w");
-  const shipper = spawn("cat", [file], { stdio: ["ignore", out.fd, "ignore"] });
-  await out.close();
+  // Open for writing too, so that the shipper does not end when the node closes the pipe between two elections.
+  const pipe = await open(file, "r+");
+  const shipper = spawn("cat", { stdio: [pipe.fd, out.fd, "ignore"] });
+  await Promise.all([pipe.close(), out.close()]);
   reopen(node);
   const shipped = async (): Promise<number> => (await stat(shippedTo)).size;
   await waitFor("records in the pipe", async () => {
