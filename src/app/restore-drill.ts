@@ -11,7 +11,7 @@ import type { DrillResult, DrillStage } from "../backup/drill/result.ts";
 import { runDrill } from "../backup/drill/run-drill.ts";
 import type { ScratchServer } from "../backup/drill/scratch-server.ts";
 import { RestoreDrill } from "../config/sections/backup/restore-drill.ts";
-import type { ClusterConfig } from "../config/sections/cluster.ts";
+import { drillCredentials, type ClusterConfig } from "../config/sections/cluster.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { readSecret, readToken, type SecretEnvironment } from "../lib/files/read-secret.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
@@ -151,12 +151,8 @@ function findPlace({ name, backups }: ClusterConfig, destination: string, enviro
   return { ...place, storage };
 }
 
-function credentialsOf({ restoreDrill, ...cluster }: ClusterConfig): Pick<ClusterConfig, "token" | "auth"> {
-  return restoreDrill?.token === undefined && restoreDrill?.auth === undefined ? cluster : restoreDrill;
-}
-
 async function findLoginLacks(config: ClusterConfig, environment: SecretEnvironment): Promise<readonly string[]> {
-  const { token, auth } = credentialsOf(config);
+  const { token, auth } = drillCredentials(config);
   const advice =
     "set restoreDrill.token or an AppRole in restoreDrill.auth, with the rules of `sealwatch policy drill`";
   if (auth?.method === "kubernetes") return [`the isolated copy cannot ask Kubernetes to check a login; ${advice}`];
@@ -171,7 +167,7 @@ async function findLoginLacks(config: ClusterConfig, environment: SecretEnvironm
 /** Logs in at most once. The token is neither renewed nor revoked: it ends with the copy. */
 function copyReader(server: ScratchServer, { config, environment }: RestoreDrillRequest, signal: AbortSignal): Read {
   const call = { signal, timeoutMs: READ_COPY_MS };
-  const { token, auth } = credentialsOf(config);
+  const { token, auth } = drillCredentials(config);
   const logIn = async (): Promise<Secret> => {
     if (token !== undefined) return await readToken(token, environment);
     if (auth === undefined) throw new Error("the drill began without a token for the copy");

@@ -4,7 +4,7 @@ import type { ConfigProblem } from "./check-config.ts";
 import type { Config } from "./schema.ts";
 import { reportKindOf } from "./sections/backup/reports.ts";
 import type { RestoreDrill } from "./sections/backup/restore-drill.ts";
-import type { ClusterConfig } from "./sections/cluster.ts";
+import { drillCredentials, type ClusterConfig } from "./sections/cluster.ts";
 
 const OWN_NODE = "this is a node of the cluster itself, which its copy must never reach; list only the key service";
 
@@ -32,10 +32,11 @@ export function checkRestoreDrills({ clusters }: Pick<Config, "clusters">): read
 }
 
 function checkRestoreDrill(
-  { restoreDrill, nodes, backups, auth: clusterAuth }: ClusterConfig,
+  config: ClusterConfig,
   cluster: DocumentPath,
   namespacesOfNodes: readonly (string | undefined)[],
 ): ConfigProblem[] {
+  const { restoreDrill, nodes, backups } = config;
   if (restoreDrill === undefined) return [];
   const { token, auth, allow } = restoreDrill;
   const problem = (at: DocumentPath, message: string): ConfigProblem => ({
@@ -46,9 +47,8 @@ function checkRestoreDrill(
   });
   const isNode = (entry: string): boolean => nodes.some(({ address }) => isAt(address, entry));
   const onlyReports = backups.length > 0 && backups.every((backup) => reportKindOf(backup) !== undefined);
-  const login = token === undefined ? (auth ?? clusterAuth) : undefined;
   return [
-    ...(login?.method === "kubernetes"
+    ...(drillCredentials(config).auth?.method === "kubernetes"
       ? [{ ...problem(auth === undefined ? [] : ["auth"], KUBERNETES_LOGIN), severity: "warning" } as const]
       : []),
     ...(onlyReports ? [problem([], ONLY_REPORTS)] : []),

@@ -145,3 +145,8 @@ export const Cluster = z.strictObject({
   kmsKeys: z.array(KmsKey).optional().describe("Keys of auto-unseal whose state sealwatch asks the key service for."),
 });
 export type ClusterConfig = z.infer<typeof Cluster>;
+
+/** What a restore drill reads the copy with: its own token or login, or else the cluster's. */
+export function drillCredentials({ restoreDrill, ...cluster }: ClusterConfig): Pick<ClusterConfig, "token" | "auth"> {
+  return restoreDrill?.token === undefined && restoreDrill?.auth === undefined ? cluster : restoreDrill;
+}
