@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { spawn, type ChildProcess } from "node:child_process";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import type { Writable } from "node:stream";
@@ -83,7 +83,7 @@ export function startSandbox(sandbox: Sandbox): Sandboxed {
   child.on("error", (error) => onLine(`bwrap: it cannot be run (${errorCode(error) ?? "no code"})`));
   const stop = (): void => {
     child.stdin?.destroy();
-    child.kill("SIGKILL");
+    killGroup(child);
   };
   // Before the listener that removes the server's directory.
   process.prependOnceListener("exit", stop);
@@ -97,6 +97,17 @@ export function startSandbox(sandbox: Sandbox): Sandboxed {
       await ended;
     },
   };
+}
+
+/** Killing bubblewrap alone is not enough: a child that it has only just forked would wait for it for ever. */
+function killGroup({ pid, exitCode, signalCode }: ChildProcess): void {
+  // Once bubblewrap has ended, its id may belong to another process.
+  if (pid === undefined || exitCode !== null || signalCode !== null) return;
+  try {
+    process.kill(-pid, "SIGKILL");
+  } catch {
+    // The group has ended.
+  }
 }
 
 function argumentsOf({ program, args, readable = {}, writable = {}, texts = {}, forwards = [] }: Sandbox): string[] {

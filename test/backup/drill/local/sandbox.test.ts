@@ -65,4 +65,16 @@ describeWith(["bwrap"], "the sandbox of a scratch server", () => {
     const sandbox = { program: process.execPath, args: ["--eval", "setInterval(() => {}, 1000)"], onLine: () => {} };
     await expect(startSandbox({ bwrap: requireBinary("bwrap"), ...sandbox }).kill()).resolves.toBeUndefined();
   });
+
+  it("ends bubblewrap's child too, if it is killed while that child still waits for its parent", async () => {
+    await using directory = await temporaryDirectory();
+    // The real one passes this moment too quickly to aim at.
+    const bwrap = join(directory.path, "bwrap");
+    await writeFile(bwrap, "#!/bin/sh\ntail -f /dev/null &\necho forked\nwait\n", { mode: 0o755 });
+    const forked = Promise.withResolvers<string>();
+    const sandboxed = startSandbox({ bwrap, program: process.execPath, args: [], onLine: forked.resolve });
+    expect(await forked.promise).toBe("forked");
+
+    await expect(sandboxed.kill()).resolves.toBeUndefined();
+  });
 });
