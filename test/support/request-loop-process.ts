@@ -11,6 +11,8 @@ export type RequestLoop = {
   readonly body: string;
   /** How many requests are under way at a time. */
   readonly parallel: number;
+  /** The time between an answer and the next request. Default 0. */
+  readonly pauseMs?: number;
 };
 
 const BACK_OFF_MS = 200;
@@ -21,14 +23,14 @@ function loop(settings: RequestLoop): void {
   const seen = new Set<number>();
   let number = 0;
   const ask = (): void => {
-    const { address, path, method, token, body } = settings;
+    const { address, path, method, token, body, pauseMs = 0 } = settings;
     const url = `${address}/v1/${path.replace("#", String(number++))}`;
     const asked = request(url, { agent, method, headers: { "x-vault-token": token } }, (answer) => {
       const { statusCode = 0 } = answer;
       if (!seen.has(statusCode)) process.stdout.write(`${statusCode}\n`);
       seen.add(statusCode);
       answer.resume();
-      answer.on("end", () => void setTimeout(ask, statusCode === 429 ? BACK_OFF_MS : 0));
+      answer.on("end", () => void setTimeout(ask, statusCode === 429 ? BACK_OFF_MS : pauseMs));
     });
     asked.on("error", () => void setTimeout(ask, BACK_OFF_MS));
     asked.end(body);

@@ -100,10 +100,10 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
       { repair: mended(async () => others.forEach(({ link }) => link?.mend())) },
     );
 
-    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(await saidBy(world, carried.ended)).toMatch(
-      /`network`: a write took \d+ ms until a majority had it, but the leader's disk only/u,
+      /It was `network`: a write took \d+ ms until a majority had it, but the leader's disk only/u,
     );
+    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(writer.statuses()).toEqual([204]);
     expect(await writeMs(cluster)).toBeLessThan(100);
     await endDrill(world, carried, {

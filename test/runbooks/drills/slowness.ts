@@ -6,6 +6,9 @@ import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { startRequestLoop, type RunningLoop } from "../../support/request-loop.ts";
 import type { DrillWorld } from "./drill-world.ts";
 
+/** Keeps four writers below 200 requests a second. Without it they reach 1000, which `vault.latency` calls a flood. */
+const WRITER_PAUSE_MS = 20;
+
 /** Starts four writers at a time on an engine of their own, and waits for their first answer. */
 export async function startWriter(cluster: OpenBaoCluster): Promise<RunningLoop> {
   const active = await cluster.activeNode();
@@ -19,6 +22,7 @@ export async function startWriter(cluster: OpenBaoCluster): Promise<RunningLoop>
     path: "team/#",
     body,
     parallel: 4,
+    pauseMs: WRITER_PAUSE_MS,
   });
   await waitFor("the first write", async () => (writer.statuses().includes(204) ? true : undefined));
   return writer;
