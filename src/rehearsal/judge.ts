@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { definitionPath } from "../runbook/steps.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import type { Performance } from "./play.ts";
 import type { CrashPoint } from "./stage/stage.ts";
@@ -8,14 +9,35 @@ export function judgePlay(played: Performance, expected: Expectation): readonly 
   const problems = problemsIn(played);
   // A play that broke off differs in everything that follows, and those differences would hide the cause.
   if (problems.length > 0) return problems;
-  return compare(expected, { ...factsOf(played), path: pathToCompare(played, expected) });
+  const facts = factsOf(played);
+  return [
+    ...compareReached(expected, facts.path),
+    ...compare(expected, { ...facts, path: pathToCompare(played, expected) }),
+  ];
+}
+
+function compareReached(
+  { reaches = [], neverReaches = [] }: Expectation,
+  path: readonly string[],
+): readonly Difference[] {
+  const missed = reaches.filter((name) => !path.some((step) => namesStep(name, step)));
+  const forbidden = path.filter((step) => neverReaches.some((name) => namesStep(name, step)));
+  return [...compareLists("reaches", missed, []), ...compareLists("neverReaches", [], forbidden)];
+}
+
+/** A loop that `name` gives without a round matches every round. */
+function namesStep(name: string, step: string): boolean {
+  const [wanted, parts] = [name.split("."), step.split(".")];
+  return (
+    wanted.length === parts.length && parts.every((part, at) => [part, definitionPath(part)].includes(wanted[at] ?? ""))
+  );
 }
 
 /** An included runbook has its own tests, so its steps are compared only if the expected path names one of them. */
-function pathToCompare({ events }: Performance, expected: Expectation): readonly string[] {
+function pathToCompare({ events }: Performance, { path = [] }: Expectation): readonly string[] {
   const leftOut = events
     .flatMap((event) => (event.type === "IncludeBegun" ? [`${event.step}.`] : []))
-    .filter((inside) => !expected.path.some((step) => step.startsWith(inside)));
+    .filter((inside) => !path.some((step) => step.startsWith(inside)));
   return pathOf(events).filter((step) => !leftOut.some((inside) => step.startsWith(inside)));
 }
 
@@ -182,7 +204,7 @@ export type Difference = { readonly what: string; readonly lines: readonly strin
 export function compare(expected: Expectation, facts: Facts): readonly Difference[] {
   const { gates, failures } = expected;
   return [
-    ...compareLists("path", expected.path, facts.path),
+    ...(expected.path === undefined ? [] : compareLists("path", expected.path, facts.path)),
     ...compareLists("outcome", [expected.outcome], [facts.outcome]),
     ...compareLists("calls", expected.calls, facts.calls),
     ...compareLists(

@@ -227,7 +227,7 @@ function ofTest(test: Rehearsal, { at, cast, entry, shared }: TestContext): read
   const step = (path: string, ...rest: DocumentPath): readonly Problem[] => stepProblems(path, [...at, ...rest], entry);
   const person = (name: string, ...rest: DocumentPath): readonly Problem[] =>
     nameProblems(name, cast, { path: [...at, ...rest], rule: "unknown-person", what: "person" });
-  const { gates, failures, path, cluster } = test.expect;
+  const { gates, failures, path = [], cluster } = test.expect;
   return [
     ...settingProblems(test.cluster, [...at, "cluster"], nodes),
     ...inputProblems(test.inputs, [...at, "inputs"], entry),
@@ -242,6 +242,9 @@ function ofTest(test: Rehearsal, { at, cast, entry, shared }: TestContext): read
       ...(scene.assign === undefined ? [] : person(scene.assign, "people", index, "assign")),
     ]),
     ...path.flatMap((each, index) => step(each, "expect", "path", index)),
+    ...(["reaches", "neverReaches"] as const).flatMap((key) =>
+      (test.expect[key] ?? []).flatMap((each, index) => reachProblems(each, [...at, "expect", key, index], entry)),
+    ),
     ...gates.flatMap((gate, index) => step(gate.step, "expect", "gates", index, "step")),
     ...failures.flatMap((failure, index) => step(failure.step, "expect", "failures", index, "step")),
     ...nodeProblems(
@@ -300,6 +303,18 @@ function stepProblems(path: string, at: DocumentPath, entry: CatalogEntry): read
   if (stepAtPath(entry, path) !== undefined) return [];
   const known = allSteps(entry).map((each) => each.path);
   const message = `there is no step "${definitionPath(path)}" in ${entry.runbook.id}${suggestion(path, known)}`;
+  return [{ path: at, rule: "unknown-step", message }];
+}
+
+/** No run has a step with a misplaced round, so `neverReaches` would always hold for it. */
+function reachProblems(path: string, at: DocumentPath, entry: CatalogEntry): readonly Problem[] {
+  const unknown = stepProblems(path, at, entry);
+  if (unknown.length > 0) return unknown;
+  const withoutRounds = path.replaceAll(/\[(?:0|[1-9]\d*)\](?=[.])/gu, (round, index: number) =>
+    "forEach" in (stepAtPath(entry, path.slice(0, index)) ?? {}) ? "" : round,
+  );
+  if (withoutRounds === definitionPath(path)) return [];
+  const message = `"${path}" cannot begin: a round stands between a loop and its step, like rolling[0].restart`;
   return [{ path: at, rule: "unknown-step", message }];
 }
 

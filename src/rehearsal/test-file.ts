@@ -207,9 +207,18 @@ const ClusterEnd = z.strictObject({
 const Expectation = z.strictObject({
   path: z
     .array(StepPath)
+    .optional()
     .describe(
-      "The steps that began, in order; those that were not needed are left out. The steps inside an `include` may be left out, all or none.",
+      "All steps that began, in order; those that were not needed are left out. The steps inside an `include` may be left out, all or none.",
     ),
+  reaches: z
+    .array(StepPath)
+    .optional()
+    .describe("Steps that must begin, in any order. A step of a loop without its round may begin in any round."),
+  neverReaches: z
+    .array(StepPath)
+    .optional()
+    .describe("Steps that must not begin. A step of a loop without its round must not begin in any round."),
   outcome: z.enum(["resolved", "stopped", "failed", "aborted", "planned"]).describe("How the run ended."),
   calls: z
     .array(Words)

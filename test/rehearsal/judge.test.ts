@@ -100,8 +100,34 @@ describe("judgePlay", () => {
     ]);
     const differences = judgePlay(
       { ...played, events: [...included, ...played.events] },
-      { ...test.expect, path: [...path, ...test.expect.path] },
+      { ...test.expect, path: [...path, ...(test.expect.path ?? [])] },
     );
     expect(differences.flatMap(({ lines }) => lines).filter((line) => !line.startsWith(" "))).toEqual(missed);
+  });
+});
+
+describe("a test without a path", () => {
+  const begun = ["first", "first.seal", "zones", "zones[0].nodes", "zones[0].nodes[1].stop", "zones[1].nodes[0].stop"];
+  const events = [
+    { type: "IncludeBegun", at: 0, step: "first", inputs: {} } as const,
+    ...begun.map((step) => ({ type: "StepStarted", at: 0, step, title: step }) as const),
+  ];
+
+  it.each([
+    [{}, []],
+    [{ reaches: ["zones", "first.seal", "zones.nodes.stop", "zones[1].nodes.stop"] }, []],
+    [{ neverReaches: ["seal", "first.raft", "zones[0].nodes[0].stop", "zones[2].nodes.stop"] }, []],
+    [{ reaches: ["first", "stop", "zones[1].nodes[1].stop"] }, ["reaches", "- stop", "- zones[1].nodes[1].stop"]],
+    [{ neverReaches: ["first.seal"] }, ["neverReaches", "+ first.seal"]],
+    [{ neverReaches: ["zones.nodes.stop"] }, ["neverReaches", "+ zones[0].nodes[1].stop", "+ zones[1].nodes[0].stop"]],
+  ])("that expects %j differs by %j", async (expected, differences) => {
+    const [{ test }, played] = [await handedOver(), await whole()];
+
+    const found = judgePlay(
+      { ...played, events: [...events, ...played.events] },
+      { ...test.expect, path: undefined, ...expected },
+    );
+
+    expect(found.flatMap(({ what, lines }) => [what, ...lines])).toEqual(differences);
   });
 });

@@ -153,3 +153,21 @@ describe("readTestFile", () => {
     ]);
   });
 });
+
+describe.each(["reaches", "neverReaches"])("%s in place of a path", (key) => {
+  const naming = (step: string) => GOOD.replace(/path: .*/u, () => `${key}: ["${step}"]`);
+
+  it.each(["why", "look.nodes", "each", "each.again", "each[10].again", "$cancel.leads"])("takes %s", async (step) => {
+    expect(await findingsOf(naming(step))).toEqual([]);
+  });
+
+  it.each([
+    ["each.agian", 'did you mean "each.again"'],
+    ["look[0].nodes", "cannot begin"],
+    ["each[0]", "cannot begin"],
+    ["each[01].again", "cannot begin"],
+    ["each[0].again[0]", "cannot begin"],
+  ])("refuses %s, which no run can have", async (step, why) => {
+    expect(await findingsOf(naming(step))).toEqual([expect.stringContaining(why)]);
+  });
+});

@@ -94,7 +94,7 @@ const NO_LEADER_TEST = `
   - name: no node leads, so the run stops
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     expect:
-      path: [look, no_leader]
+      reaches: [no_leader]
       outcome: stopped
       says: [No node leads. Repair that first]`;
 
@@ -121,14 +121,14 @@ const LOOK: Body = {
   tests: `
   - name: the cluster is well
     expect:
-      path: [look, voters, report]
+      reaches: [report]
       outcome: resolved
       says: [It can lose 1 voter., No problem is known.]
 
   - name: a node is down, so the cluster cannot lose another
     cluster: { faults: [{ stop: vault-2 }] }
     expect:
-      path: [look, voters]
+      neverReaches: [report]
       outcome: stopped
       says: [Restart nothing.]${NO_LEADER_TEST}
 
@@ -136,7 +136,7 @@ const LOOK: Body = {
     cluster: { faults: [{ deny: reading }] }
     people: [{ at: voters, abort: the token lacks its policy }]
     expect:
-      path: [look, voters]
+      neverReaches: [report]
       failures: [{ step: voters, reason: denied }]
       outcome: aborted`,
 };
@@ -167,7 +167,7 @@ function manualBody(work: string): Body {
   - name: a person does the work, and the cluster is well
     people: [{ at: work, confirm: true }]
     expect:
-      path: [look, work, after]
+      reaches: [after]
       outcome: resolved
       commands: [bao status]
 
@@ -175,14 +175,14 @@ function manualBody(work: string): Body {
     cluster: { faults: [{ seal: vault-2 }] }
     people: [{ at: work, skip: nobody has time }]
     expect:
-      path: [look, work, after]
+      reaches: [after]
       outcome: stopped
       says: [Take care, The cluster is not well.]
 
   - name: a person aborts
     people: [{ at: work, abort: it was a mistake }]
     expect:
-      path: [look, work]
+      neverReaches: [after]
       outcome: aborted`,
   };
 }
@@ -240,7 +240,6 @@ function actionTests(task: ActionTask): string {
   const [hindrance, change] = callsVault(task)
     ? ["sealwatch lacks the permission", "{ deny: actions }"]
     : ["a file of the call is missing", `{ answers: [{ call: ${flowYaml(action.name)}, missing: true }] }`];
-  const path = `[${["look", ...(starter.reads === undefined ? [] : [starter.reads.id]), "change"].join(", ")}]`;
   const phrase = gateDemand(action.danger).typedPhrase ? flowYaml(clusterNameOf(task)) : "true";
   const approve = `{ at: change, by: [${APPROVERS.slice(0, approvals).join(", ")}], approve: ${phrase} }`;
   const refused = `
@@ -250,7 +249,6 @@ function actionTests(task: ActionTask): string {
   - name: ${approvals === 1 ? "one person approves" : `${approvals} people approve`}, and the call is made
     people: [${approve}]
     expect:
-      path: ${path}
       gates: [{ step: change, danger: ${action.danger}, approvals: ${approvals}, outcome: agreed }]
       calls: [${sent.map(flowYaml).join(", ")}]
       outcome: resolved${callsVault(task) ? NO_LEADER_TEST : ""}
@@ -260,7 +258,6 @@ function actionTests(task: ActionTask): string {
       - { at: change, by: approver, reject: not today }
       - { at: change, abort: it was rejected }
     expect:
-      path: ${path}
       gates: [{ step: change, outcome: rejected }]${refused}
 
   - name: nobody answers in time, so no call is made
@@ -268,14 +265,12 @@ function actionTests(task: ActionTask): string {
       - { at: change, expire: true }
       - { at: change, abort: nobody answered }
     expect:
-      path: ${path}
       gates: [{ step: change, outcome: expired }]${refused}
 
   - name: ${hindrance}, so nobody is asked
     changes: [{ when: start, do: [${change}] }]
     people: [{ at: change, abort: the call cannot be made }]
-    expect:
-      path: ${path}${refused}
+    expect:${refused}
 
   - name: ${hindrance} by the time people approve, so their approval is void
     changes: [{ when: change, is: gate, do: [${change}] }]
@@ -283,6 +278,5 @@ function actionTests(task: ActionTask): string {
       - ${approve}
       - { at: change, abort: the call cannot be made }
     expect:
-      path: ${path}
       gates: [{ step: change, outcome: voided }]${refused}`;
 }

@@ -42,7 +42,7 @@ function onVault(rehearsed: Rehearsed, version: string): readonly Rehearsed[] {
   const { path, says, commands } = test.expect;
   const expected = {
     ...test.expect,
-    path: path.flatMap((step) => (step === path.at(-1) ? [step] : [step, STEP_AFTER[step] ?? []].flat())),
+    path: path?.flatMap((step) => (step === path.at(-1) ? [step] : [step, STEP_AFTER[step] ?? []].flat())),
     says: says.map(inVaultWords),
     commands: commands?.map(inVaultWords),
   };
