@@ -27,3 +27,6 @@ export async function impatient(alerts: readonly string[] = PROBLEM_ALERTS): Pro
     alerts: Object.fromEntries(all.map(({ alert }) => [alert, { for: "1s", enabled: alerts.includes(alert) }])),
   };
 }
+
+/** By this factor the scenes shorten the times of the rules and of Alertmanager. */
+export const SCENE_SPEED = 30;

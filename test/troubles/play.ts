@@ -17,12 +17,8 @@ import {
   waitForSeries,
   type Sought,
 } from "./places.ts";
-import { recordTrouble } from "./record.ts";
 import type { Made, Trouble } from "./trouble.ts";
 import { HANGING_SCRAPE_MS, startTroubledWorld, USUAL_SCRAPE_MS, type TroubledWorld } from "./troubled-world.ts";
-
-/** Whether the results are written down: then the rules are those that people load, to the minute. */
-const RECORDS = process.env["SEALWATCH_RECORD"] !== undefined;
 
 /** One trouble lasts minutes with the rules as shipped, and several calls take their whole time while a node hangs. */
 const LONGEST_MS = 900_000;
@@ -38,7 +34,7 @@ export function playTroubles(product: ServerProduct, troubles: readonly Trouble[
       [trouble.report ?? [], trouble.title].flat().join(": "),
       async () => {
         const { extraConfig = "", rules = "impatient" } = trouble;
-        const isShipped = RECORDS || rules === "shipped";
+        const isShipped = rules === "shipped";
         await using world = await startTroubledWorld(
           { product, nodes: 3, tls, extraConfig },
           isShipped ? {} : await impatient(),
@@ -77,17 +73,15 @@ function sceneOf(trouble: Trouble, { name, alert = name }: Problem): Scene {
 }
 
 async function play(world: TroubledWorld, trouble: Trouble): Promise<void> {
-  const { report, title, harmful = [], beside = [] } = trouble;
+  const { harmful = [], beside = [] } = trouble;
   const problem = problemOf(trouble.problem);
   const { node, heal } = await make(world, trouble);
-  const begun = performance.now();
   const sentence = fill(problem.says, { cluster: "prod", node });
   const sought: Sought = { problem, sentence };
   const series = `sealwatch_problem{problem="${problem.name}",vault_node="${node ?? ""}"}`;
 
   await waitForSeries(world.prometheus, series);
-  const { labels } = await waitForAlertAt(world, sought);
-  const seconds = Math.round((performance.now() - begun) / 1000);
+  await waitForAlertAt(world, sought);
   await waitForOnly(world, [problem], beside.map(problemOf));
 
   const first = await openFromCard(world, sought, node);
@@ -108,10 +102,6 @@ async function play(world: TroubledWorld, trouble: Trouble): Promise<void> {
     const judged = `sealwatch_problem_judged{problem="${problem.name}"} == 1`;
     await waitForSeries(world.prometheus, `${judged} unless on () ${series} and on () ${ONE_LEADER}`);
   }
-  const { alertname: alert = "", runbook = "" } = labels;
-  const told = { problem: problem.name, says: sentence, alert, runbook, seconds };
-  if (RECORDS && report !== undefined)
-    await recordTrouble({ report, trouble: title, product: world.cluster.product, ...told });
 }
 
 const ONE_LEADER = "sealwatch_cluster_active_nodes == 1";

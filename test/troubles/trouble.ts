@@ -1,13 +1,12 @@
 import type { Remedy } from "../../src/diagnosis/problem.ts";
 import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import type { RunningPrometheus } from "../support/prometheus.ts";
-import type { ReportName } from "./reports.ts";
 import type { TroubledWorld } from "./troubled-world.ts";
 
 /** Trouble is what happened to people, made again on a real cluster. */
 export type Trouble = {
-  /** Absent for one that no report tells of: it is not recorded. */
-  readonly report?: ReportName;
+  /** Its number in docs/troubles.md, which links the public reports. Absent if there is none. */
+  readonly report?: `V${number}`;
   /** What happened, as a sentence. */
   readonly title: string;
   /** The only product on which it is made; default: both. */

@@ -1,12 +1,11 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Tuning } from "../../src/alerting/tune-rules.ts";
-import { SCENE_SPEED } from "../../src/cli/docgen/alerts-seen-page.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { startDrill, type DrillOptions, type DrillWorld } from "../runbooks/drills/drill-world.ts";
 import type { TestClusterOptions } from "../support/openbao.ts";
 import { startPrometheus, type RunningPrometheus, type ScrapeJob } from "../support/prometheus.ts";
-import { impatient, writeRules } from "../support/rules.ts";
+import { impatient, SCENE_SPEED, writeRules } from "../support/rules.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { saveSnapshot } from "./operator.ts";
 import { startShippedAlertmanager, type ShippedAlertmanager } from "./shipped-alertmanager.ts";

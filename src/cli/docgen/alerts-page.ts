@@ -20,7 +20,7 @@ export function alertsPage(rules: readonly Rule[]): string {
 
 # Alerts
 
-The ${rules.length} alerts of [alerts/](../alerts/). [alerting.md](alerting.md) says how to load and route them, and [alerts-seen.md](alerts-seen.md) how each was provoked on real servers. The comment above a rule gives the reason for its shape and its threshold.
+The ${rules.length} alerts of [alerts/](../alerts/). [alerting.md](alerting.md) says how to load and route them, and [test-results.md](test-results.md) when each last fired on real servers. The comment above a rule gives the reason for its shape and its threshold.
 
 ${sections.join("\n\n")}
 

@@ -12,13 +12,11 @@ import { createCollectors } from "../../exporter/registry.ts";
 import { builtinRunbooks, packageRoot } from "../../lib/package/files.ts";
 import { mergePolicy, renderPolicy } from "../../lib/vault-policy.ts";
 import { runbookTestJsonSchema } from "../../rehearsal/test-file.ts";
-import { loadCatalog, type CatalogEntry } from "../../runbook/catalog/load.ts";
+import { loadCatalog } from "../../runbook/catalog/load.ts";
 import { runbookJsonSchema } from "../../runbook/json-schema.ts";
-import { allSteps } from "../../runbook/steps.ts";
 import { SNAPSHOT_POLICY } from "../../vault/endpoints/raft.ts";
 import { chartFiles } from "../chart-files.ts";
 import { actionsPage } from "../docgen/actions-page.ts";
-import { AlertRecord, alertsSeenPage } from "../docgen/alerts-seen-page.ts";
 import { alertsPage } from "../docgen/alerts-page.ts";
 import { configurationPage } from "../docgen/configuration-page.ts";
 import { dashboardFiles } from "../docgen/dashboards/index.ts";
@@ -28,8 +26,7 @@ import { metricsPage } from "../docgen/metrics-page.ts";
 import { problemAlerts, withProblemWords } from "../docgen/problem-alerts.ts";
 import { problemsPage } from "../docgen/problems-page.ts";
 import { referencePage } from "../docgen/reference-page.ts";
-import { DrillRecord, runbooksPage, type ShownRunbook } from "../docgen/runbooks-page.ts";
-import { TroubleRecord, troublesPage } from "../docgen/troubles-page.ts";
+import { runbooksPage } from "../docgen/runbooks-page.ts";
 import { EXIT, type Io } from "../io.ts";
 import { mintingCommands, mintingFor, operatorPolicy, operatorSetups } from "./policy.ts";
 import { manifestFiles } from "./slack-manifest.ts";
@@ -41,8 +38,6 @@ export async function generatedFiles(): Promise<ReadonlyMap<string, string>> {
   const { runbooks } = await loadCatalog({ directory: builtinRunbooks, declarations });
   const sources = { runbooks: [...runbooks.values()].map(({ runbook }) => runbook), checks, actions };
   const takesNode = (id: string): boolean => runbooks.get(id)?.runbook.inputs["node"]?.type === "node";
-  const alerts = (await shippedRuleFiles()).flatMap(rulesOf).map(({ alert }) => alert);
-  const troubles = await readTroubles();
   const alertmanager = withInhibitions(await readAlerts("alertmanager.example.yaml"), PROBLEMS);
   const files: readonly (readonly [string, string])[] = [
     ["docs/metrics.md", metricsPage(collectors, await metricsSections())],
@@ -50,11 +45,9 @@ export async function generatedFiles(): Promise<ReadonlyMap<string, string>> {
     ["docs/alerts.md", alertsPage((await shippedRuleFiles()).flatMap(rulesOf))],
     ["alerts/problems.rules.yaml", problemAlerts(PROBLEMS, takesNode)],
     ["alerts/alertmanager.example.yaml", alertmanager],
-    ...(troubles.length === 0 ? [] : [["docs/troubles.md", troublesPage(troubles)] as const]),
-    ["docs/alerts-seen.md", alertsSeenPage(alerts, await readAlertRecords())],
     ["docs/actions.md", actionsPage([...checks.values()], [...actions.values()])],
     ["docs/runbook-reference.md", referencePage()],
-    ["docs/runbooks.md", runbooksPage([...runbooks.values()].map(shownRunbook), await readDrillRecords())],
+    ["docs/runbooks.md", runbooksPage(sources.runbooks)],
     ["docs/configuration.md", configurationPage(configJsonSchema())],
     ["docs/runbook.schema.json", `${JSON.stringify(runbookJsonSchema(declarations), undefined, 2)}\n`],
     ["docs/runbook-test.schema.json", `${JSON.stringify(runbookTestJsonSchema(), undefined, 2)}\n`],
@@ -93,10 +86,6 @@ async function rulesByHand(): Promise<readonly (readonly [string, string])[]> {
     .map(({ name, text }) => [`alerts/${name}`, withProblemWords(text, PROBLEMS)]);
 }
 
-async function readTroubles(): Promise<readonly TroubleRecord[]> {
-  return TroubleRecord.array().parse(JSON.parse(await readFile(join(packageRoot, "docs", "troubles.json"), "utf8")));
-}
-
 async function readAlerts(name: string): Promise<string> {
   return await readFile(join(packageRoot, "alerts", name), "utf8");
 }
@@ -119,26 +108,4 @@ export async function writeDocs(io: Io, check: boolean): Promise<number> {
 async function write(file: string, text: string): Promise<void> {
   await mkdir(dirname(file), { recursive: true });
   await writeFile(file, text);
-}
-
-const FOLDER = join(packageRoot, "docs", "drills");
-
-export async function readDrillRecords(): Promise<readonly DrillRecord[]> {
-  const names = (await readdir(FOLDER)).filter((name) => name.endsWith(".json")).sort();
-  return await Promise.all(
-    names.map(async (name) => DrillRecord.parse(JSON.parse(await readFile(join(FOLDER, name), "utf8")))),
-  );
-}
-
-export async function readAlertRecords(): Promise<readonly AlertRecord[]> {
-  const folder = join(packageRoot, "docs", "alerts-seen");
-  const names = (await readdir(folder)).filter((name) => name.endsWith(".json")).sort();
-  return await Promise.all(
-    names.map(async (name) => AlertRecord.parse(JSON.parse(await readFile(join(folder, name), "utf8")))),
-  );
-}
-
-export function shownRunbook({ runbook, included }: CatalogEntry): ShownRunbook {
-  const { id, title, alerts, meaning, departs } = runbook;
-  return { id, title, alerts, meaning, departs, steps: allSteps({ runbook, included }).map(({ path }) => path) };
 }

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { SCENE_SPEED } from "../../../src/cli/docgen/alerts-seen-page.ts";
+import { SCENE_SPEED } from "../../support/rules.ts";
 import { DEFAULT_COLLECTORS } from "../../../src/config/sections/exporter.ts";
 import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";

@@ -1,25 +1,17 @@
-import { writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import { afterAll, expect, it } from "@jest/globals";
-import { SCENE_SPEED, type AlertRecord } from "../../../src/cli/docgen/alerts-seen-page.ts";
-import { packageRoot } from "../../../src/lib/package/files.ts";
 import type { ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import type { PrometheusAlert } from "../../support/prometheus.ts";
 import { describeSlow } from "../../support/real.ts";
 import { holds } from "../../support/slack-hands.ts";
 import { openAndRead, waitForSeries } from "../../troubles/places.ts";
-import { serverName } from "../../troubles/record.ts";
+import { SCENE_SPEED } from "../../support/rules.ts";
 import { startTroubledWorld, type TroubledWorld } from "../../troubles/troubled-world.ts";
 import type { MakeSetup, Scene, Setup } from "./scene.ts";
-
-const RECORDS = process.env["SEALWATCH_RECORD"] !== undefined;
 
 const PATIENCE_MS = 300_000;
 /** For all of a scene but firing and resolving, on a busy machine. */
 const REST_MS = 900_000;
-
-type Seen = Extract<AlertRecord, { server: string }>;
 
 /** Plays the scenes as tests, one after the other on one cluster. After a failure the next scene gets a new cluster. */
 export function playScenes(product: ServerProduct, scenes: readonly Scene[], setup: Setup | MakeSetup = {}): void {
@@ -34,11 +26,9 @@ export function playScenes(product: ServerProduct, scenes: readonly Scene[], set
 
     it.each(scenes.map((scene) => [scene.alert, scene.how, scene] as const))(
       "%s fire and resolve: %s",
-      async (alert, _, scene) => {
+      async (_alert, _how, scene) => {
         try {
-          const seen = await play((world ??= await startWorld(product, setup)), scene);
-          const file = join(packageRoot, "docs", "alerts-seen", `${alert}.${product}.json`);
-          if (RECORDS) await writeFile(file, `${JSON.stringify(seen, undefined, 2)}\n`);
+          await play((world ??= await startWorld(product, setup)), scene);
         } catch (error) {
           await end();
           throw error;
@@ -59,13 +49,11 @@ async function startWorld(product: ServerProduct, setup: Setup | MakeSetup): Pro
   return { ...world, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
 }
 
-async function play(world: TroubledWorld, scene: Scene): Promise<Seen> {
-  const { alert, how, thresholds = {}, for: wait } = scene;
+async function play(world: TroubledWorld, scene: Scene): Promise<void> {
+  const { alert, thresholds = {}, for: wait } = scene;
   await world.tune({ speed: SCENE_SPEED, thresholds, alerts: wait === undefined ? {} : { [alert]: { for: wait } } });
-  let begun = performance.now();
   const watch = async (): Promise<TroubledWorld["prometheus"]> => {
     await seeQuiet(world, scene);
-    begun = performance.now();
     return world.prometheus;
   };
   if (scene.watchesItself !== true) await watch();
@@ -74,21 +62,14 @@ async function play(world: TroubledWorld, scene: Scene): Promise<Seen> {
   const heal = await scene.provoke({ ...world, watch });
   await world.beginScrapes();
   const fired = await seeFiring(world, scene);
-  const secondsToFire = secondsSince(begun);
-  const { reached, seeEnd } =
+  const seeEnd =
     "runbook" in fired.labels ? await seeCard(world, scene, fired) : await seePaged(world, scene, pagedBefore);
 
-  const healing = performance.now();
   await heal();
   await world.prometheus.waitForAlert(alert, "inactive", scene.patienceMs ?? PATIENCE_MS);
-  const secondsToResolve = secondsSince(healing);
   await seeEnd();
   // Only now, because the trouble may have been that sealwatch was down.
   expect(await statusOf(fired.annotations["runbook_url"])).toBe(200);
-
-  const [server, summary = ""] = [await serverName(world.cluster.product), fired.annotations["summary"]];
-  const changed = wait === undefined ? {} : { for: wait };
-  return { alert, server, how, thresholds, ...changed, summary, secondsToFire, reached, secondsToResolve };
 }
 
 /** Three scrapes in a row, so that the rule has seen the healthy cluster, and its rates have their samples. */
@@ -116,10 +97,10 @@ async function seeFiring({ prometheus }: TroubledWorld, scene: Scene): Promise<P
   return await waitFor(`${scene.alert} firing`, find, { timeoutMs: scene.patienceMs ?? PATIENCE_MS, everyMs: 500 });
 }
 
-/** Where the alert arrived, and what waits until its end has arrived there too. */
-type Arrival = { readonly reached: Seen["reached"]; readonly seeEnd: () => Promise<unknown> };
+/** Waits until the end of the alert has arrived where its beginning did. */
+type SeeEnd = () => Promise<unknown>;
 
-async function seeCard(world: TroubledWorld, scene: Scene, { labels }: PrometheusAlert): Promise<Arrival> {
+async function seeCard(world: TroubledWorld, scene: Scene, { labels }: PrometheusAlert): Promise<SeeEnd> {
   const { vault_node: node } = labels;
   const { alert, inputs = node === undefined ? {} : { node } } = scene;
   const title = `"text":"${alert}"`;
@@ -132,10 +113,10 @@ async function seeCard(world: TroubledWorld, scene: Scene, { labels }: Prometheu
   const card = await cardThat("Firing");
   const { runbook } = await openAndRead(world, [title], inputs);
   expect(runbook).toBe(labels["runbook"]);
-  return { reached: { runbook }, seeEnd: async () => await cardThat("Resolved", card.ts) };
+  return async () => await cardThat("Resolved", card.ts);
 }
 
-async function seePaged(world: TroubledWorld, { alert }: Scene, from: number): Promise<Arrival> {
+async function seePaged(world: TroubledWorld, { alert }: Scene, from: number): Promise<SeeEnd> {
   const lastThat = async (wanted: string) =>
     await arrival(world, alert, `${alert} ${wanted} at a receiver`, () => {
       const last = world.alertmanager
@@ -144,8 +125,8 @@ async function seePaged(world: TroubledWorld, { alert }: Scene, from: number): P
         .findLast(({ labels }) => labels["alertname"] === alert);
       return last?.status === wanted ? last : undefined;
     });
-  const { receiver } = await lastThat("firing");
-  return { reached: { receiver }, seeEnd: async () => await lastThat("resolved") };
+  await lastThat("firing");
+  return async () => await lastThat("resolved");
 }
 
 /** Waits for what Alertmanager sends. The error lists its alerts, because the usual cause is an inhibition. */
@@ -164,8 +145,4 @@ async function statusOf(url = "the alert has no runbook_url"): Promise<number> {
   const response = await fetch(url);
   await response.body?.cancel();
   return response.status;
-}
-
-function secondsSince(begun: number): number {
-  return Math.round((performance.now() - begun) / 1000);
 }

@@ -10,10 +10,9 @@ import type { TroubledWorld, WorldOptions } from "../../troubles/troubled-world.
  * range at least 10 s), but the servers and sealwatch do not. Set a threshold rather than make a million leases, and
  * keep the trouble up until `heal`.
  *
- *     SEALWATCH_SLOW=1 npm test -- test/alerts/scenes/availability -t VaultNodeSealed
+ *     npm run test:all -- --alert VaultNodeSealed
  *
- * With `SEALWATCH_RECORD=1` as well, it writes `docs/alerts-seen/ALERT.PRODUCT.json`. For an alert that cannot be
- * provoked, write `docs/alerts-seen/ALERT.json` by hand: `{ "alert": "…", "notSeen": "Needs Vault Enterprise: …" }`.
+ * List an alert that cannot be provoked in `WITHOUT_SCENE` (`test/results/subjects.ts`).
  */
 export type Scene = {
   readonly alert: string;
@@ -21,7 +20,7 @@ export type Scene = {
   readonly how: string;
   /** As for `sealwatch alerts --set`; they hold for this scene alone. */
   readonly thresholds?: Readonly<Record<string, number>>;
-  /** In place of a `for` of many hours, which is still too long when it is sped up. The table says so. */
+  /** In place of a `for` of many hours, which is still too long when it is sped up. */
   readonly for?: string;
   /** What a person types into the card's form, where the alert's labels do not fill all inputs. Default: the node. */
   readonly inputs?: Readonly<Record<string, string>>;
@@ -37,7 +36,7 @@ export type Heal = () => unknown;
 
 /** A cluster with two audit devices and a fresh backup in `backups`, and everything around it. */
 export type Stage = TroubledWorld & {
-  /** Waits until the cluster has a leader and the alert is neither pending nor firing. The seconds count from here. */
+  /** Waits until the cluster has a leader and the alert is neither pending nor firing. */
   readonly watch: () => Promise<TroubledWorld["prometheus"]>;
 };
 

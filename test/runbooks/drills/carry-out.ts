@@ -13,11 +13,11 @@ export type Scene = (moment: Moment) => Promise<void>;
 /** What happens at which step; a step inside a loop is named with its round (`rolling[1].restart`) or for all rounds (`rolling.restart`). */
 export type Script = Readonly<Record<string, Scene>>;
 
-/** A run that people have carried out, and how long it took. */
-export type CarriedOut = { readonly ended: LoadedRun; readonly seconds: number };
+/** A run that people have carried out. */
+export type CarriedOut = { readonly ended: LoadedRun };
 
-/** Long enough for what a real cluster needs between two questions; what is recorded is larger. */
-const PATIENCE_MS = process.env["SEALWATCH_RECORD"] === undefined ? 240_000 : 900_000;
+/** Long enough for what a real cluster needs between two questions. */
+const PATIENCE_MS = 240_000;
 
 /** Begins a run and plays it to its end; a question for which there is no scene fails the drill with the run's own words. */
 export async function carryOut(world: DrillWorld, beginning: Beginning, script: Script): Promise<CarriedOut> {
@@ -35,7 +35,7 @@ export async function playOut(world: DrillWorld, runId: string, script: Script):
     const { run } = loaded;
     if (run.status === "finished") {
       await world.app.slack?.idle();
-      return { ended: loaded, seconds: Math.round((run.finishedAt - run.startedAt) / 1000) };
+      return { ended: loaded };
     }
     done.add(questionOf(run) ?? "");
     await sceneFor(loaded, script)({ world, loaded });

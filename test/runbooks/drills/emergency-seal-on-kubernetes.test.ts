@@ -74,7 +74,6 @@ slowOnOpenBao(NEEDS, "an emergency on Kubernetes", (product) => {
       cluster,
       begun: `/vault ${SEAL.command}`,
       verified: "no pod and no server's process is left, the three claims are, and no read gets anything",
-      example: true,
     });
 
     const startAgain = await world.stopApp();
@@ -102,7 +101,6 @@ slowOnOpenBao(NEEDS, "an emergency on Kubernetes", (product) => {
       cluster,
       begun: `/vault ${REOPEN.command}`,
       verified: "another client reads on every node, the stolen token on none, and the Application is as before",
-      example: true,
     });
   });
 });

@@ -106,7 +106,6 @@ async function carryOutSeal(world: DrillWorld, { name, words, itself }: Case): P
     cluster: words,
     begun: "/vault runbook emergency-seal prod",
     verified: `no read with the leaked token got anything on any node for ${QUIET_MS / 1000} s after the run said so; every node's own sys/seal-status says sealed, or its process is gone${noticed}`,
-    ...(name === "three-transit" && { example: true }),
   });
 }
 

@@ -82,7 +82,6 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
       begun: "an alert with the label runbook: high-latency",
       verified:
         "the quota was there while the client was limited (it got 429), and sys/quotas/rate-limit does not have it any more",
-      example: true,
     });
   });
 

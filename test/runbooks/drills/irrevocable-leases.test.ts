@@ -58,7 +58,6 @@ slowOnOpenBao(["vault", "openbao", "openssl", "postgresql"], "irrevocable-leases
         cluster: "1 node, Shamir 2 of 3",
         begun: "the alert's card",
         verified: "pg_roles has neither user; a healthy lease of the same role is still listed, and its user logs in",
-        example: true,
       });
     },
     PATIENCE_MS,

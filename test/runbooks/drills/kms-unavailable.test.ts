@@ -81,7 +81,6 @@ slowOnOpenBao(["vault", "openbao", "openssl"], "kms-unavailable on a real cluste
       cluster: AUTO_UNSEALED,
       begun: "alert VaultKmsUnavailable",
       verified: "sys/seal-status of every node says unsealed, and the process of the third was never restarted",
-      example: true,
     });
   }, 240_000);
 });

@@ -69,7 +69,6 @@ slowOnOpenBao(["vault", "openbao", "openssl"], "lease-explosion on a real cluste
         begun: "/vault runbook",
         verified:
           "sys/leases/lookup: below the role no lease from before the revocation, all of the other role's; no quota is left",
-        example: true,
       });
     },
     PATIENCE_MS,

@@ -54,7 +54,6 @@ slowOnOpenBao(NEEDS, "lost-peer on Kubernetes", (product) => {
       cluster: CLUSTER,
       begun: "alert VaultNodeUnreachable",
       verified: "only that node has a new claim, and raft lists three members, all of them healthy voters",
-      example: true,
     });
   });
 });

@@ -73,7 +73,6 @@ describeOnBoth(["vault", "openbao", "openssl"], "lost-peer on a real cluster", (
       cluster: "3 nodes, Shamir 2 of 3",
       begun: "alert VaultQuorumAtRisk",
       verified: "raft lists three members, all of them healthy voters",
-      example: true,
     });
   });
 });

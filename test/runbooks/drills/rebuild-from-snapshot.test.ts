@@ -91,7 +91,6 @@ async function rebuildWithShares(product: ServerProduct): Promise<void> {
     cluster: SHAMIR,
     begun,
     verified: REBUILT,
-    example: true,
   });
 }
 

@@ -97,7 +97,6 @@ slowOnOpenBao(["vault", "openbao", "openssl"], "reopen-after-seal on real cluste
         begun: "/vault runbook reopen-after-seal prod",
         verified:
           "both are refused on every node, another client reads on every node, sys/key-status tells the next term",
-        example: true,
       });
     },
     PATIENCE_MS,

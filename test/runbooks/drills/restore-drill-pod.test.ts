@@ -66,7 +66,6 @@ slowOnOpenBao(
           cluster: "3 nodes, Shamir 2 of 3; the copy in a Pod",
           begun: "VaultRestoreDrillOverdue",
           verified: "the NetworkPolicy was there before the Pods, and neither is left",
-          example: true,
         });
       });
     });

@@ -41,7 +41,6 @@ slowOnOpenBao(NEEDS, "upgrade on Kubernetes", (product) => {
       cluster: SEALS[product].cluster,
       begun: BEGUN,
       verified: `every node's own sys/health says ${NEW}; the API server counted three evictions, and the strategy is RollingUpdate again`,
-      example: true,
     });
   });
 });

@@ -93,7 +93,6 @@ describeOnBoth(
         verified:
           `every node's own sys/health says ${NEW}; of ${result.reads} reads ${result.missedReads.length} failed on every node, none outside the ` +
           `${window.to - window.from} ms without a leader; all of ${result.writes} acknowledged writes were read again`,
-        example: true,
       });
     });
   },
