@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import { shellLines, type Written } from "../repository/markdown-commands.ts";
 import { whoRuns } from "../repository/who-runs.ts";
 import { describeWith } from "../support/real.ts";
-import { openReaderShell, TRIES, type Ended, type ReaderShell } from "./reader-shell.ts";
+import { openReaderShell, type Ended, type ReaderShell } from "./reader-shell.ts";
 
 /*
  * Gives the shell lines of the Markdown files to a shell, in their order, beside a real Vault.
@@ -48,12 +48,10 @@ describeWith(NEEDS, "the commands of the manuals", () => {
 
   it.each(shellLines.filter(({ line }) => whoRuns(line) === "documented-commands"))("$file: $line", async (written) => {
     const how = { cwd: folderOf(written), until: saysOf(GOES_ON, written.line) };
-    let verdict = "";
 
-    for (let tries = 0; tries < TRIES && verdict !== "it works"; tries++)
-      verdict = judge(written.line, await shell.run(await fill(shorten(written.line)), how));
+    const ended = await shell.run(await fill(shorten(written.line)), how);
 
-    expect(verdict).toBe("it works");
+    expect(judge(written.line, ended)).toBe("it works");
   });
 
   function folderOf({ file, line }: Written): string | undefined {

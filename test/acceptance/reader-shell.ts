@@ -32,8 +32,6 @@ export type Ended = { readonly code: number | null; readonly said: string };
 
 /** Only ends what hangs. */
 const HANGS_MS = 300_000;
-/** A busy machine may keep a node from answering in time, which sealwatch rightly reports. A wrong command fails each time. */
-export const TRIES = 3;
 
 export async function openReaderShell(): Promise<ReaderShell> {
   await using stack = new AsyncDisposableStack();
@@ -75,7 +73,7 @@ export async function openReaderShell(): Promise<ReaderShell> {
 
 async function prepare(run: ReaderShell["run"], lines: readonly string[]): Promise<void> {
   for (const line of lines) {
-    const { code, said } = await run(Array.from({ length: TRIES }, () => `{ ${line}; }`).join(" || "));
+    const { code, said } = await run(line);
     if (code !== 0) throw new Error(`cannot prepare the shell with ${line}: ${said}`);
   }
 }

@@ -5,7 +5,8 @@ import { exporterView } from "../exporter/exporter-view.ts";
 import { serve } from "../exporter/serve.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
-import { restart, waitForVoters, write } from "../troubles/operator.ts";
+import { waitUntilSettled } from "../support/settled.ts";
+import { restart, write } from "../troubles/operator.ts";
 
 const PATIENCE = { timeoutMs: 240_000, everyMs: 500 };
 
@@ -29,7 +30,7 @@ register(`the series behind VaultKmsUnavailable${why}`, () => {
         const read = async () => await (await fetch(`${exporter.url}/metrics`)).text();
         return await waitFor(String(line), async () => [await read()].find((page) => line.test(page)), PATIENCE);
       };
-      await waitForVoters(bao);
+      await waitUntilSettled(bao);
       for (const node of kms.nodes) await node.kill();
       await pageWith(/^sealwatch_kms_healthy\S+ 0$/mu);
       const witness = await bao.activeNode();

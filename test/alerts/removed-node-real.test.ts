@@ -2,7 +2,8 @@ import { expect, it } from "@jest/globals";
 import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
 import { describeSlow, describeWith } from "../support/real.ts";
-import { waitForVoters, write } from "../troubles/operator.ts";
+import { waitUntilSettled } from "../support/settled.ts";
+import { write } from "../troubles/operator.ts";
 import { waitForSeries } from "../troubles/places.ts";
 import { startTroubledWorld, type TroubledWorld } from "../troubles/troubled-world.ts";
 
@@ -34,7 +35,7 @@ function removals(product: ServerProduct): void {
       async () => {
         await using world = await startWorld(product);
         const { cluster, prometheus } = world;
-        await Promise.all([world.beginScrapes(), waitForVoters(cluster)]);
+        await Promise.all([world.beginScrapes(), waitUntilSettled(cluster)]);
         const [node] = await standbysOf(cluster);
 
         await write(cluster, "sys/storage/raft/remove-peer", { server_id: node.name });
@@ -53,7 +54,7 @@ function removals(product: ServerProduct): void {
       async () => {
         await using world = await startWorld(product);
         const { cluster, prometheus } = world;
-        await Promise.all([world.beginScrapes(), waitForVoters(cluster)]);
+        await Promise.all([world.beginScrapes(), waitUntilSettled(cluster)]);
         const [node] = await standbysOf(cluster);
         await node.seal();
         await prometheus.waitForAlert("VaultNodeSealed", "firing", PATIENCE_MS);

@@ -2,6 +2,7 @@ import { startOpenBao } from "../../src/sandbox/openbao/start-openbao.ts";
 import type { OpenBaoCluster, OpenBaoOptions, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import { requireBinary } from "./binaries.ts";
 import { portsOfWorker } from "./ports.ts";
+import { waitUntilSettled } from "./settled.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 /** Options of a test's cluster: the program and the directory are found for it. */
@@ -13,21 +14,17 @@ export type TestClusterOptions = Omit<OpenBaoOptions, "binary" | "directory"> &
 
 /** Starts a real cluster, of OpenBao or of HashiCorp Vault, in a temporary directory; `await using` (or the disposal) ends it and removes the directory. */
 export async function openBaoForTest(options: TestClusterOptions): Promise<OpenBaoCluster> {
-  const directory = await temporaryDirectory();
-  try {
-    const cluster = await startOpenBao({
+  await using resources = new AsyncDisposableStack();
+  const directory = resources.use(await temporaryDirectory());
+  const cluster = resources.use(
+    await startOpenBao({
       binary: options.binary ?? requireBinary(options.product ?? "openbao"),
       ports: portsOfWorker(),
       ...options,
       directory: directory.path,
-    });
-    const dispose = async (): Promise<void> => {
-      await cluster[Symbol.asyncDispose]();
-      await directory[Symbol.asyncDispose]();
-    };
-    return { ...cluster, [Symbol.asyncDispose]: dispose };
-  } catch (error) {
-    await directory[Symbol.asyncDispose]();
-    throw error;
-  }
+    }),
+  );
+  if (options.initialize !== false) await waitUntilSettled(cluster);
+  const held = resources.move();
+  return { ...cluster, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
 }

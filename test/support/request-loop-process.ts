@@ -11,8 +11,8 @@ export type RequestLoop = {
   readonly body: string;
   /** How many requests are under way at a time. */
   readonly parallel: number;
-  /** The time between an answer and the next request. Default 0. */
-  readonly pauseMs?: number;
+  /** The time between an answer and the next request. With 0 the rate depends on the machine: use it only to saturate one. */
+  readonly pauseMs: number;
 };
 
 const BACK_OFF_MS = 200;
@@ -23,7 +23,7 @@ function loop(settings: RequestLoop): void {
   const seen = new Set<number>();
   let number = 0;
   const ask = (): void => {
-    const { address, path, method, token, body, pauseMs = 0 } = settings;
+    const { address, path, method, token, body, pauseMs } = settings;
     const url = `${address}/v1/${path.replace("#", String(number++))}`;
     const asked = request(url, { agent, method, headers: { "x-vault-token": token } }, (answer) => {
       const { statusCode = 0 } = answer;

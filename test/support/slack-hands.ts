@@ -28,11 +28,8 @@ export async function begin(world: SlackWorld, beginning: Beginning): Promise<st
     return await openRunbook(world, by, [beginning.alert]);
   }
   return await newRunOf(world, async () => {
-    // Right after the start the bot may not be connected yet; Slack then says "dispatch_failed", and a person types again.
-    await waitFor("the command taken", async () => {
-      const { outcome } = await world.slack.as(PEOPLE[by]).slash(COMMAND, beginning.command);
-      return outcome === "acked" ? true : undefined;
-    });
+    const { outcome } = await world.slack.as(PEOPLE[by]).slash(COMMAND, beginning.command);
+    if (outcome !== "acked") throw new Error(`cannot type "${beginning.command}": Slack says ${outcome}`);
   });
 }
 
@@ -147,19 +144,14 @@ export async function reject(
   return await submit(world, person, VIEWS.rejectGate, { [BLOCKS.reason]: reason }, "rejected");
 }
 
-/** Presses a button; again when Slack says that the app did not answer in time, unless the button is gone by then. */
 async function press(
   { slack }: Pick<SlackWorld, "slack">,
   person: PersonName,
   { ts }: StandInMessage,
   action: string,
 ): Promise<void> {
-  for (let tries = 0; tries < 5; tries++) {
-    const { outcome } = await slack.as(PEOPLE[person]).click(ts, action);
-    const isThere = slack.messages().some((message) => message.ts === ts && holds(message, action));
-    if (outcome === "acked" || !isThere) return;
-  }
-  throw new Error(`cannot press "${action}": the app answered none of 5 clicks in time`);
+  const { outcome } = await slack.as(PEOPLE[person]).click(ts, action);
+  if (outcome !== "acked") throw new Error(`cannot press "${action}": Slack says ${outcome}`);
 }
 
 async function submit(

@@ -7,7 +7,8 @@ import type { OpenBaoCluster, OpenBaoNode } from "../../src/sandbox/openbao/open
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { termAt } from "../runbooks/drills/seen.ts";
 import { isStopped } from "../support/is-running.ts";
-import { restart, waitForVoters, write } from "./operator.ts";
+import { waitUntilSettled } from "../support/settled.ts";
+import { restart, write } from "./operator.ts";
 
 /** Twice this must stay below the half second after which a leader without a majority steps down. */
 const HOLD_MS = 100;
@@ -17,7 +18,7 @@ const [ACTIVE, SEALED] = [200, 503];
 /** Cuts off a rotation of the keyring and changes the leader, until the new one has a key that the old one had not. */
 export async function leaveStandbysWithoutKey(cluster: OpenBaoCluster): Promise<void> {
   const tryOnce = async (): Promise<true | undefined> => {
-    await waitForVoters(cluster);
+    await waitUntilSettled(cluster);
     const leader = await cluster.activeNode();
     const term = await waitForTerm(cluster, leader);
     await rotateAndHangUp(cluster, leader);

@@ -4,8 +4,9 @@ import type { PortRange } from "../../src/sandbox/openbao/free-ports.ts";
 import type { OpenBaoCluster, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
 import { requireBinary } from "../support/binaries.ts";
+import { waitUntilSettled } from "../support/settled.ts";
 import { every } from "./application.ts";
-import { restart, rollOut, waitForVoters, write } from "./operator.ts";
+import { restart, rollOut, write } from "./operator.ts";
 import { waitForSeries } from "./places.ts";
 import { startTroubledWorld, USUAL_SCRAPE_MS, type TroubledWorld } from "./troubled-world.ts";
 
@@ -76,7 +77,7 @@ export async function liveHealthily(life: HealthyLife): Promise<LifeSeen> {
   for (const [name, happen] of Object.entries(EVENTS)) {
     tell(name);
     await Promise.all([happen({ ...life, cluster, prometheus, stopApp }), pause(betweenMs)]);
-    await waitForVoters(cluster);
+    await waitUntilSettled(cluster);
   }
   return await readLife(world);
 }

@@ -9,7 +9,8 @@ import { standbysOf } from "../runbooks/drills/seen.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { portsOfWorker } from "../support/ports.ts";
 import { describeWith } from "../support/real.ts";
-import { editConfig, joinAnew, restart, waitForVoters, write } from "./operator.ts";
+import { waitUntilSettled } from "../support/settled.ts";
+import { editConfig, joinAnew, restart, write } from "./operator.ts";
 import { playTroubles } from "./play.ts";
 import type { Stage, Trouble } from "./trouble.ts";
 
@@ -53,10 +54,10 @@ const TROUBLES: readonly Trouble[] = [
       await restart(first);
       await cluster.activeNode();
       for (const node of others) await joinAnew(node);
-      await waitForVoters(cluster);
+      await waitUntilSettled(cluster);
       const heal = async (): Promise<void> => {
         await joinAnew(first);
-        await waitForVoters(cluster);
+        await waitUntilSettled(cluster);
       };
       return { node: first.name, heal };
     },
@@ -75,7 +76,7 @@ const TROUBLES: readonly Trouble[] = [
       const heal = async (): Promise<void> => {
         await copy.kill();
         await joinAnew(node);
-        await waitForVoters(stage.cluster);
+        await waitUntilSettled(stage.cluster);
       };
       return { node: node.name, heal };
     },
@@ -91,7 +92,7 @@ const TROUBLES: readonly Trouble[] = [
       const { cluster, watch } = stage;
       const [model] = await standbysOf(cluster);
       const replaced = await joinCopy(stage, model, "vault-old");
-      await waitForVoters(cluster, 4);
+      await waitUntilSettled(cluster, 4);
       await watch();
       await replaced.kill();
       return { heal: async () => await write(cluster, "sys/storage/raft/remove-peer", { server_id: replaced.name }) };

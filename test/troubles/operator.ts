@@ -6,9 +6,9 @@ import { promisify } from "node:util";
 import type { OpenBaoCluster, OpenBaoNode } from "../../src/sandbox/openbao/openbao.ts";
 import { configFile } from "../../src/sandbox/openbao/server-node.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
-import { readPeers } from "../runbooks/drills/raft-of.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
 import { requireBinary } from "../support/binaries.ts";
+import { waitUntilSettled } from "../support/settled.ts";
 
 /** Changes a node's configuration file, which counts from its next start; gives what puts it back. */
 export async function editConfig(
@@ -65,7 +65,7 @@ export async function rollOut(cluster: OpenBaoCluster, change: (node: OpenBaoNod
   for (const node of [...(await standbysOf(cluster)), await cluster.activeNode()]) {
     await change(node);
     await restart(node, "SIGTERM");
-    await waitForVoters(cluster);
+    await waitUntilSettled(cluster);
   }
 }
 
@@ -74,13 +74,6 @@ export async function joinAnew(node: OpenBaoNode): Promise<void> {
   await node.kill();
   await node.removeData();
   await restart(node);
-}
-
-/** Waits until the leader lists so many healthy voters. */
-export async function waitForVoters(cluster: OpenBaoCluster, count = cluster.nodes.length): Promise<void> {
-  const areThere = async (): Promise<true | undefined> =>
-    (await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy).length === count ? true : undefined;
-  await waitFor(`${count} healthy voters`, areThere, { timeoutMs: 180_000, everyMs: 500 });
 }
 
 /** `operator raft snapshot save`. */

@@ -84,11 +84,7 @@ async function play(world: TroubledWorld, trouble: Trouble): Promise<void> {
   await waitForAlertAt(world, sought);
   await waitForOnly(world, [problem], beside.map(problemOf));
 
-  const first = await openFromCard(world, sought, node);
-  // A leader that the trouble keeps busy may not answer in time. The run says so, and a person opens it once more.
-  const wasUnknown = new RegExp(`could not check: [^.]*${problem.name}`, "u").test(oneLine(first.said));
-  const opened =
-    wasUnknown && !oneLine(first.said).includes(sentence) ? await openFromCard(world, sought, node) : first;
+  const opened = await openFromCard(world, sought, node);
   expect(oneLine(opened.said)).toContain(sentence);
   expect(oneLine(opened.said)).toContain(trouble.advice ?? fill(problem.helps, { cluster: "prod", node }));
   expect(harmfulOffers(opened, harmful)).toEqual([]);

@@ -1,6 +1,7 @@
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { describeWith } from "../../support/real.ts";
-import { restart, waitForVoters } from "../../troubles/operator.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
+import { restart } from "../../troubles/operator.ts";
 import { playScenes } from "./play-scenes.ts";
 import type { Scene } from "./scene.ts";
 
@@ -18,7 +19,7 @@ const SCENES: readonly Scene[] = [
     alert: "VaultQuorumAtRisk",
     how: "One of three voters is killed",
     provoke: async ({ cluster }) => {
-      await waitForVoters(cluster);
+      await waitUntilSettled(cluster);
       const [standby] = await standbysOf(cluster);
       await standby.kill();
       return async () => await restart(standby);

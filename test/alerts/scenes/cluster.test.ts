@@ -1,8 +1,9 @@
 import type { OpenBaoCluster, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { describeWith } from "../../support/real.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";
-import { editConfig, joinAnew, repeat, restart, waitForVoters, write } from "../../troubles/operator.ts";
+import { editConfig, joinAnew, repeat, restart, write } from "../../troubles/operator.ts";
 import { waitForSeries } from "../../troubles/places.ts";
 import { USUAL_SCRAPE_MS } from "../../troubles/troubled-world.ts";
 import { playScenes } from "./play-scenes.ts";
@@ -17,7 +18,7 @@ const OUTAGES: readonly Scene[] = [
     how: "Each new leader is told to step down",
     thresholds: { leaderChanges: 2 },
     provoke: async ({ cluster, prometheus, hold }) => {
-      await waitForVoters(cluster);
+      await waitUntilSettled(cluster);
       return keepDoing(hold, async () => {
         const { name } = await cluster.activeNode();
         await waitForSeries(prometheus, `sealwatch_cluster_leader_info{vault_node="${name}"}`);
@@ -47,7 +48,7 @@ const OUTAGES: readonly Scene[] = [
     alert: "VaultProblemUnconfirmed",
     how: "A voter is removed, and then the leader that lists the voters loses its majority",
     provoke: async ({ cluster, prometheus }) => {
-      await waitForVoters(cluster);
+      await waitUntilSettled(cluster);
       const [removed, other] = await standbysOf(cluster);
       await removed.kill();
       await removePeer(cluster, removed.name);
@@ -67,7 +68,7 @@ const LAGGING: Scene = {
   how: "A standby that missed 2500 writes comes back with a disk that takes a second for each sync, and clients write on",
   watchesItself: true,
   provoke: async ({ cluster, hold, watch }) => {
-    await waitForVoters(cluster);
+    await waitUntilSettled(cluster);
     const leader = await cluster.activeNode();
     const [standby] = await standbysOf(cluster);
     const writeSecrets = async (count: number): Promise<void> =>
@@ -89,7 +90,7 @@ const STUCK: Scene = {
   how: "A node joins while autopilot's `server_stabilization_time` is longer than the alert waits",
   watchesItself: true,
   provoke: async ({ cluster, prometheus, watch }) => {
-    await waitForVoters(cluster);
+    await waitUntilSettled(cluster);
     const [joining, permanent] = await standbysOf(cluster);
     if (cluster.product === "openbao") {
       await removePeer(cluster, permanent.name);

@@ -5,8 +5,9 @@ import { createMotoKey, REGION } from "../../kms/moto-key.ts";
 import { MOTO_KEYS, startMoto } from "../../support/moto.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { restart, waitForVoters, write } from "../../troubles/operator.ts";
+import { restart, write } from "../../troubles/operator.ts";
 import { playScenes } from "./play-scenes.ts";
 import type { MakeSetup, Scene } from "./scene.ts";
 
@@ -25,7 +26,7 @@ function playOutage(product: ServerProduct): void {
       ? "The transit server that unseals the cluster is killed, and the leader steps down so that the next one checks"
       : "The transit server that unseals the cluster is killed; the leader checks it every 2 s",
     provoke: async ({ cluster }) => {
-      await waitForVoters(cluster);
+      await waitUntilSettled(cluster);
       for (const node of kms.nodes) await node.kill();
       if (isVault) await write(cluster, "sys/step-down");
       return async () => await Promise.all(kms.nodes.map(async (node) => await restart(node)));

@@ -4,10 +4,11 @@ import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
 import { dataDirectory } from "../../../src/sandbox/openbao/server-config.ts";
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { describeWith } from "../../support/real.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
 import { startApplication } from "../../troubles/application.ts";
 import { blockTakeovers } from "../../troubles/audit-pipes.ts";
 import { leaveStandbysWithoutKey, nodesWithoutKey } from "../../troubles/cut-rotation.ts";
-import { editConfig, joinAnew, reload, restart, waitForVoters, write } from "../../troubles/operator.ts";
+import { editConfig, joinAnew, reload, restart, write } from "../../troubles/operator.ts";
 import { playScenes } from "./play-scenes.ts";
 import type { Heal, Scene, Stage } from "./scene.ts";
 
@@ -18,12 +19,12 @@ async function cutOffStandby({ cluster }: Stage): Promise<Heal> {
   return async () => {
     using _ = application;
     link?.mend();
-    await waitForVoters(cluster);
+    await waitUntilSettled(cluster);
   };
 }
 
 async function removeStandby(cluster: OpenBaoCluster) {
-  await waitForVoters(cluster);
+  await waitUntilSettled(cluster);
   const [node] = await standbysOf(cluster);
   await write(cluster, "sys/storage/raft/remove-peer", { server_id: node.name });
   return node;
@@ -37,7 +38,7 @@ const WITHOUT_KEY: Scene = {
     await leaveStandbysWithoutKey(cluster);
     return async () => {
       for (const node of await nodesWithoutKey(cluster)) await restart(node);
-      await waitForVoters(cluster);
+      await waitUntilSettled(cluster);
     };
   },
 };
@@ -70,7 +71,7 @@ const ON_VAULT: readonly Scene[] = [
         await restore();
         await write(cluster, "sys/storage/raft/remove-peer", { server_id: node.name });
         await joinAnew(node);
-        await waitForVoters(cluster);
+        await waitUntilSettled(cluster);
       };
     },
   },

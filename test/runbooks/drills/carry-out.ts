@@ -64,15 +64,9 @@ export async function seeRun(
   }
 }
 
-const OVERLOADED = /^cannot read .*: no complete answer within|: no node calls itself active;/u;
-
 /** The scene in which each of them approves the gate. */
 export function approvedBy(...people: readonly PersonName[]): Scene {
   return async ({ world, loaded }) => {
-    const { run } = loaded;
-    // On a busy machine the reads before the gate may meet a slow node or an election. A person then tries again.
-    if (run.status === "open" && run.phase.name === "stuck" && OVERLOADED.test(run.phase.failure.message))
-      return await retry(world, loaded, "alice");
     for (const person of people) {
       const said = await approve(world, loaded, person);
       if (said !== "approved") throw new Error(`${person} was told: ${said}`);

@@ -1,8 +1,8 @@
 import { expect, it, jest } from "@jest/globals";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { carryOut, doneBy } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
+import { loseQuorum } from "./lose-quorum.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 
@@ -12,27 +12,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "diagnose on a real cluster", (p
   it("says that no node leads, and ends by itself when the lost nodes are back", async () => {
     await using world = await startDrill({ product, nodes: 3 });
     const { cluster } = world;
-    const active = await cluster.activeNode();
-    const lost = [active, ...cluster.nodes.filter((node) => node !== active).slice(0, 1)];
-    for (const node of lost) await node.kill();
-    // HashiCorp's standbys believe in a lost leader for 12 s.
-    await waitFor(
-      "the loss of the majority",
-      async () =>
-        (await world.scrape()).includes('sealwatch_problem{vault_cluster="prod",problem="majority-lost"') || undefined,
-      { everyMs: 1000 },
-    );
-
-    const looked = await carryOut(world, { command: "runbook first-look prod" }, {});
-    expect(textOf(looked.ended, "nodes")).toBe("1 of 3 nodes unsealed, 0 sealed, 2 unreachable.");
-    expect(textOf(looked.ended, "leader")).toBe("No node leads.");
-    await endDrill(world, looked, {
-      name: "first-look-two-nodes-killed",
-      fault: "the leader and a standby killed",
-      cluster: "3 nodes, Shamir 2 of 3",
-      begun: "/vault runbook first-look prod",
-      verified: "the two processes have ended, and the exporter reports the loss of the majority",
-    });
+    const lost = await loseQuorum(world);
 
     const carried = await carryOut(
       world,

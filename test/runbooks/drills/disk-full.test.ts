@@ -7,7 +7,8 @@ import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/o
 import { AUDIT_DEVICES, dataDirectory } from "../../../src/sandbox/openbao/server-config.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { describeSlow, slowOnOpenBao } from "../../support/real.ts";
-import { reload, waitForVoters, write } from "../../troubles/operator.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
+import { reload, write } from "../../troubles/operator.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, type Moment, type Scene } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
@@ -239,7 +240,7 @@ async function moveDataToSmallDisk(
   await symlink(to, from);
   await node.start();
   await node.unseal();
-  await waitForVoters(cluster);
+  await waitUntilSettled(cluster);
   return disk;
 }
 
@@ -260,7 +261,7 @@ async function moveAuditTo(cluster: OpenBaoCluster, node: OpenBaoNode, disk: Sma
 
 async function makeLead(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<void> {
   const leads = async (): Promise<true | undefined> => {
-    await waitForVoters(cluster);
+    await waitUntilSettled(cluster);
     const active = await cluster.activeNode();
     if (active === node) return true;
     await cluster.call(active, "PUT", "sys/step-down");

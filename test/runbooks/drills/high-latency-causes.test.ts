@@ -32,6 +32,7 @@ slowOnOpenBao(
         path: "auth/token/lookup-self",
         body: "",
         parallel: 4,
+        pauseMs: 20,
       });
       await waitFor("an answer", async () => (client.statuses().includes(200) ? true : undefined));
       collector.stall();
@@ -83,6 +84,8 @@ slowOnOpenBao(
         path: "auth/token/create",
         body,
         parallel: 12,
+        // At most 240 a second: a storm begins at 50, and a flooding client at 1000.
+        pauseMs: 50,
       });
       await waitFor("1000 leases", async () => ((await leasesOf(cluster, active)) > before + 1000 ? true : undefined), {
         timeoutMs: 60_000,

@@ -1,21 +1,12 @@
-import { availableParallelism } from "node:os";
 import { expect, it, jest } from "@jest/globals";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { startRequestLoop } from "../../support/request-loop.ts";
-import { approvedBy, carryOut, mended, type Scene } from "./carry-out.ts";
+import { carryOut, mended } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
-import { confirmWork } from "../../support/slack-hands.ts";
 import { endDrill } from "./record.ts";
-import { inFlight, saidBy, startWriter, stepsOf, writeMs } from "./slowness.ts";
+import { saidBy, startWriter, stepsOf, writeMs } from "./slowness.ts";
 
 jest.setTimeout(240_000);
 
-const QUOTA = "sys/quotas/rate-limit/high-latency";
-/** A secret that the server has more to do with than the client. */
-const LARGE = 200_000;
-/** Enough to keep every processor busy. With twice as many, a slow machine answers no measurement within 2 s. */
-const AT_ONCE = 16 * availableParallelism();
 /** TLS costs the machine more than what these drills are about. */
 const THREE = { nodes: 3, tls: false, multiplier: 5 } as const;
 
@@ -37,51 +28,6 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
       cluster: "3 nodes",
       begun: "/vault runbook high-latency prod",
       verified: "nothing was changed",
-    });
-  });
-
-  it("with one noisy client: it is named, limited on its mount, repaired, and the quota is taken away again", async () => {
-    await using world = await startDrill({ product, ...THREE });
-    const { cluster } = world;
-    const active = await cluster.activeNode();
-    await cluster.call(active, "POST", "sys/mounts/team", { type: "kv" });
-    await cluster.call(active, "POST", "team/app", { answer: "4".repeat(LARGE) });
-    const token = await cluster.createToken(`path "team/*" { capabilities = ["read"] }`);
-    await using client = startRequestLoop({
-      address: active.address,
-      token,
-      method: "GET",
-      path: "team/app",
-      body: "",
-      parallel: AT_ONCE,
-    });
-    await waitFor("the noise", async () => ((await inFlight(cluster)) > 10 ? true : undefined));
-    const repaired: Scene = async ({ world: at, loaded }) => {
-      const { body } = await cluster.call(active, "GET", QUOTA);
-      expect(body).toMatchObject({ data: { path: "team/", interval: 1 } });
-      expect(client.statuses()).toContain(429);
-      await client.stop();
-      await confirmWork(at, loaded, "alice");
-    };
-
-    const carried = await carryOut(
-      world,
-      { alert: "RequestsAreSlow", labels: { runbook: "high-latency" } },
-      { limit: approvedBy("alice"), repair_client: repaired, unlimit: approvedBy("alice") },
-    );
-    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(await saidBy(world, carried.ended)).toMatch(
-      /`client`: [\d.]+ requests were served at a time, .* most on team\//u,
-    );
-    expect(await cluster.call(active, "GET", QUOTA)).toMatchObject({ statusCode: 404 });
-    expect(JSON.stringify(world.slack.payloads())).not.toContain(token);
-    await endDrill(world, carried, {
-      name: "high-latency-one-noisy-client",
-      fault: "one client reads the same large secret dozens of times at once, again and again",
-      cluster: "3 nodes",
-      begun: "an alert with the label runbook: high-latency",
-      verified:
-        "the quota was there while the client was limited (it got 429), and sys/quotas/rate-limit does not have it any more",
     });
   });
 

@@ -5,6 +5,9 @@ import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/o
 
 const AT_ONCE = 128;
 const BACK_OFF_MS = 100;
+
+/** At most 100 leases a second, however fast the machine is. */
+const PACE_MS = 10;
 const MOST_ROUNDS = 20;
 
 /** The role whose leases explode, and one that is used as it should be. */
@@ -48,7 +51,7 @@ export async function makeLeasesAt(cluster: OpenBaoCluster, path: string, count:
   }
 }
 
-/** Starts a client that asks for a lease as soon as it has one. */
+/** Starts a client that asks for one lease after the other. */
 export async function startNoisyClient(cluster: OpenBaoCluster, path: string): Promise<NoisyClient> {
   const lender = await openLender(cluster, await cluster.activeNode());
   const codes = new Map<number, number>();
@@ -58,7 +61,7 @@ export async function startNoisyClient(cluster: OpenBaoCluster, path: string): P
       const code = await lender.ask(path).catch(() => 0);
       codes.set(code, (codes.get(code) ?? 0) + 1);
       // One that is refused tries again a little later, as a client library would.
-      if (code !== 200) await delay(BACK_OFF_MS);
+      await delay(code === 200 ? PACE_MS : BACK_OFF_MS);
     }
   })();
   const stop = async (): Promise<void> => {

@@ -1,8 +1,8 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { slowOnOpenBao } from "../../support/real.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
 import { answeredBy, carryOut, doneBy, mended } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { FIRST_LOOK, pathOf } from "./path-of.ts";
@@ -105,13 +105,10 @@ slowOnOpenBao(["vault", "openbao", "openssl"], "no-leader on a real cluster whos
     await expect(readFile(join(survivor.directory, "data", "raft", "peers.json"))).rejects.toMatchObject({
       code: "ENOENT",
     });
-    for (const node of lost) {
+    for (const [index, node] of lost.entries()) {
       await node.start();
       await node.unseal();
-      await waitFor(`${node.name} a healthy voter`, async () => {
-        const peers = await readPeers(cluster);
-        return peers.some(({ id, voter, healthy }) => id === node.name && voter && healthy) ? true : undefined;
-      });
+      await waitUntilSettled(cluster, index + 2);
     }
     await endDrill(world, carried, {
       name: "no-leader-data-of-two-lost",

@@ -3,8 +3,9 @@ import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
 import { slowOnBoth } from "../../support/real.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
 import { nodesWithoutKey, stepDown } from "../../troubles/cut-rotation.ts";
-import { restart, waitForVoters } from "../../troubles/operator.ts";
+import { restart } from "../../troubles/operator.ts";
 import { approvedBy, carryOut, skippedBy } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { standbysOf, termAt, wordsOf } from "./seen.ts";
@@ -41,7 +42,7 @@ slowOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cut of
     const { ended } = await carryOut(world, COMMAND, SCRIPT);
     for (const node of await standbysOf(cluster)) {
       await restart(node);
-      await waitForVoters(cluster);
+      await waitUntilSettled(cluster);
     }
 
     expect(ended.run).toMatchObject({ text: expect.stringMatching(/restart and unseal/iu) });
@@ -58,7 +59,7 @@ slowOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cut of
     expect(ended.run).toMatchObject({ result: "resolved" });
     expect(ended.run.gates.map(({ outcome }) => outcome)).toEqual(["agreed", "agreed"]);
     expect(await stepDown(cluster, leader)).toBeDefined();
-    await waitForVoters(cluster);
+    await waitUntilSettled(cluster);
   });
 });
 
@@ -73,7 +74,7 @@ async function startCutOff(product: ServerProduct, write: number) {
   };
   const options = { product, nodes: 3, tls: false, links: true, multiplier: 5 } as const;
   const world = stack.use(await startDrill(options, { addresses, runbooks: ["rotate-keyring"] }));
-  await waitForVoters(world.cluster);
+  await waitUntilSettled(world.cluster);
   const leader = await world.cluster.activeNode();
   expect(leader.name).toBe("vault-0");
   const started = stack.move();

@@ -2,6 +2,7 @@ import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { describeSlow, slowOnOpenBao } from "../../support/real.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
 import { approve } from "../../support/slack-hands.ts";
 import { AUTO_UNSEALED, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
 import { approvedBy, carryOut, type Scene } from "./carry-out.ts";
@@ -59,9 +60,9 @@ slowOnOpenBao(["vault", "openbao", "openssl"], "rotate-keyring on a real cluster
       await standby.seal();
       const sealed = await carryOut(world, COMMAND, {});
       await standby.unseal();
-      await waitForAutopilot(cluster, { healthy: true });
+      await waitUntilSettled(cluster);
       standby.link?.cut();
-      await waitForAutopilot(cluster, { healthy: false });
+      await waitUntilUnhealthy(cluster);
       const lagging = await carryOut(world, COMMAND, {});
 
       expect(sealed.ended.run).toMatchObject({
@@ -140,10 +141,10 @@ async function standbyOf(cluster: OpenBaoCluster): Promise<OpenBaoNode> {
   return cluster.node(active.name === "vault-2" ? "vault-1" : "vault-2");
 }
 
-async function waitForAutopilot(cluster: OpenBaoCluster, { healthy }: { readonly healthy: boolean }): Promise<void> {
+async function waitUntilUnhealthy(cluster: OpenBaoCluster): Promise<void> {
   const look = async () => {
     const { body } = await cluster.call(await cluster.activeNode(), "GET", "sys/storage/raft/autopilot/state");
-    return (body as { readonly data?: { readonly healthy: boolean } }).data?.healthy === healthy || undefined;
+    return (body as { readonly data?: { readonly healthy: boolean } }).data?.healthy === false || undefined;
   };
   await waitFor("autopilot's judgement", look, { timeoutMs: 90_000 });
 }

@@ -3,6 +3,7 @@ import { describe, expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { describeSlow, slowOnOpenBao } from "../../support/real.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
 import { AUTO_UNSEALED, startKms } from "./auto-unsealed.ts";
 import { abortedBy, answeredBy, approvedBy, carryOut, type Scene, type Script } from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
@@ -180,7 +181,7 @@ slowOnOpenBao(["vault", "openbao", "openssl"], "seal-migration on a real cluster
       for (const node of standbys) {
         await restartWith(node, migrating);
         await cluster.call(node, "PUT", "sys/unseal", { key: cluster.unsealKeys[0], migrate: true });
-        await waitForHealth(cluster);
+        await waitUntilSettled(cluster);
       }
       // Vault tries a key service that has failed only once a minute, and until then a run refuses to restart a node.
       await waitFor(
@@ -261,10 +262,3 @@ slowOnOpenBao(["vault", "openbao", "openssl"], "seal-migration on a real cluster
     });
   });
 });
-
-async function waitForHealth(cluster: OpenBaoCluster): Promise<void> {
-  await waitFor("a cluster that autopilot calls healthy", async () => {
-    const { body } = await cluster.call(await cluster.activeNode(), "GET", "sys/storage/raft/autopilot/state");
-    return (body as { readonly data?: { readonly healthy: boolean } }).data?.healthy === true ? true : undefined;
-  });
-}

@@ -3,7 +3,8 @@ import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { readVersion, requireBinary, type Tool } from "../../support/binaries.ts";
 import { describeSlow, describeWith } from "../../support/real.ts";
-import { joinAnew, restart, waitForVoters, write } from "../../troubles/operator.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
+import { joinAnew, restart, write } from "../../troubles/operator.ts";
 import { answeredBy, carryOut, type Scene, type Script } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
@@ -92,7 +93,7 @@ describeSlow("slow:", () =>
         node.useBinary(requireBinary("vault"));
         await joinAnew(node);
       }
-      await waitForVoters(cluster);
+      await waitUntilSettled(cluster);
       expect((await cluster.call(survivor, "GET", "cubbyhole/kept")).body).toMatchObject({
         data: { word: "still here" },
       });

@@ -1,10 +1,9 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { slowOnBoth } from "../../support/real.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
 import { abortedBy, answeredBy, carryOut, doneBy, inTurn, type Script } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
@@ -88,9 +87,7 @@ slowOnBoth(
       await cluster.node(first).unseal();
       await lost.start();
       await lost.unseal();
-      await waitFor("a cluster that is well again", async () => ((await isHealthy(cluster)) ? true : undefined), {
-        timeoutMs: 60_000,
-      });
+      await waitUntilSettled(cluster);
       const touched: string[] = [];
       const finished = await carryOut(
         world,
@@ -121,9 +118,3 @@ slowOnBoth(
     });
   },
 );
-
-/** Autopilot's own word, from the active node. */
-async function isHealthy(cluster: OpenBaoCluster): Promise<boolean> {
-  const { body } = await cluster.call(await cluster.activeNode(), "GET", "sys/storage/raft/autopilot/state");
-  return (body as { data?: { healthy: boolean } }).data?.healthy === true;
-}

@@ -1,0 +1,27 @@
+import { expect, it, jest } from "@jest/globals";
+import { describeOnBoth } from "../../support/real.ts";
+import { carryOut } from "./carry-out.ts";
+import { startDrill } from "./drill-world.ts";
+import { loseQuorum } from "./lose-quorum.ts";
+import { textOf } from "./path-of.ts";
+import { endDrill } from "./record.ts";
+
+jest.setTimeout(240_000);
+
+describeOnBoth(["vault", "openbao", "openssl"], "first-look on a real cluster", (product) => {
+  it("counts the unreachable nodes, and finds no leader", async () => {
+    await using world = await startDrill({ product, nodes: 3 });
+    await loseQuorum(world);
+
+    const looked = await carryOut(world, { command: "runbook first-look prod" }, {});
+    expect(textOf(looked.ended, "nodes")).toBe("1 of 3 nodes unsealed, 0 sealed, 2 unreachable.");
+    expect(textOf(looked.ended, "leader")).toBe("No node leads.");
+    await endDrill(world, looked, {
+      name: "first-look-two-nodes-killed",
+      fault: "the leader and a standby killed",
+      cluster: "3 nodes, Shamir 2 of 3",
+      begun: "/vault runbook first-look prod",
+      verified: "the two processes have ended, and the exporter reports the loss of the majority",
+    });
+  });
+});
