@@ -1,20 +1,28 @@
 import { availableParallelism } from "node:os";
-import { THOROUGH } from "./test/support/suites.ts";
+import { FULL_RUN } from "./test/support/tiers.ts";
 
-/** Node loads the modules and strips their types; Jest does the rest. */
-export default {
+/** Node loads the modules and strips their types. That uses Jest's internals, so package.json pins its version. */
+const shared = {
   testEnvironment: "<rootDir>/test/support/jest/environment.js",
   runtime: "<rootDir>/test/support/jest/runtime.js",
   runner: "<rootDir>/test/support/jest/runner.js",
   transform: {},
-  testMatch: ["<rootDir>/test/**/*.test.ts"],
-  modulePathIgnorePatterns: ["<rootDir>/.cache/"],
+  roots: ["<rootDir>/test"],
+};
+
+export default {
+  projects: [
+    { ...shared, displayName: "unit", testMatch: ["**/*.test.ts", "!**/*.{core,slow}.test.ts"] },
+    { ...shared, displayName: "core", testMatch: ["**/*.core.test.ts"] },
+    { ...shared, displayName: "slow", testMatch: ["**/*.slow.test.ts"] },
+  ],
   globalSetup: "<rootDir>/test/support/global-setup.ts",
+  reporters: ["default", "<rootDir>/test/support/jest/left-out.js", "<rootDir>/test/results/reporter.js"],
   // Only ends what hangs, on a busy machine too: a test that waits has its own, shorter deadline with a better message.
-  testTimeout: THOROUGH ? 360_000 : 120_000,
+  testTimeout: FULL_RUN ? 360_000 : 120_000,
   testSequencer: "<rootDir>/test/support/jest/sequencer.js",
-  // Some tests wait for servers and processes; those with real servers mostly do.
-  maxWorkers: Math.ceil(availableParallelism() * (THOROUGH ? 2 : 1.5)),
+  // Some unit tests wait for a process. The runner gives the other tiers fewer workers.
+  maxWorkers: Math.ceil(availableParallelism() * 1.5),
   // Of `it.concurrent`: each of these starts the whole program in one process, and its calls must be answered within two seconds.
   maxConcurrency: 2,
   // On a busy machine a worker needs a moment to go; one that stays has leaked something, and Jest says so.

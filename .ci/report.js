@@ -1,8 +1,8 @@
 /*
  * Tells how the steps and the tests went: node .ci/report.js FOLDER PART...
  *
- * FOLDER/steps has a line for each step. Each part of the tests left FOLDER/results/PART.json, as Jest writes it, or PART.txt with a line "passed TITLE" or
- * "failed TITLE: WHY" for each test. A part without results, and a file that does not load, count as one failed test.
+ * FOLDER/steps has a line for each step. Each part of the tests left FOLDER/results/PART.json, as Jest writes it, or PART.txt with a line "passed TITLE",
+ * "skipped TITLE: WHY" or "failed TITLE: WHY" for each test. A part without results, and a file that does not load, count as one failed test.
  *
  * Of a long output often only the end is kept. So this comes last, has few lines when something failed, and first names each failure with why.
  */
@@ -17,18 +17,22 @@ const [folder, ...parts] = process.argv.slice(2);
 const steps = linesOf(readFileSync(join(folder, "steps"), "utf8"));
 const results = parts.map(readPart);
 const passed = results.reduce((sum, part) => sum + part.passed, 0);
+const skipped = results.flatMap((part) => part.skipped);
 const failures = results.flatMap((part) => part.failures);
 const failedSteps = steps.filter((line) => line.startsWith("FAILED"));
 const isGood = failures.length === 0 && failedSteps.length === 0;
 
 process.stdout.write(`\n${(isGood ? tellGood() : tellFailures()).join("\n")}\n`);
-process.stdout.write(`tests: ${passed} passed, ${failures.length} failed\n`);
+process.stdout.write(`tests: ${passed} passed, ${failures.length} failed, ${skipped.length} skipped\n`);
 process.exitCode = isGood ? 0 : 1;
 
 function tellGood() {
   const times = results.flatMap((part) => part.times).sort((left, right) => right.seconds - left.seconds);
   const slowest = times.slice(0, SLOWEST).map(({ seconds, name }) => `${seconds.toFixed(1).padStart(8)} s  ${name}`);
-  return [...steps, "", "slowest test files", ...slowest];
+  const counts = [...new Set(skipped)].map(
+    (what) => `${String(skipped.filter((each) => each === what).length).padStart(8)}  ${what}`,
+  );
+  return [...steps, "", "slowest test files", ...slowest, ...(counts.length === 0 ? [] : ["", "skipped", ...counts])];
 }
 
 /** Names come first; what room they leave is for the beginnings of their messages. */
@@ -76,7 +80,12 @@ function readPart(part) {
   const path = join(folder, "results", part);
   if (existsSync(`${path}.json`)) return readJest(`${path}.json`);
   if (existsSync(`${path}.txt`)) return readLines(`${path}.txt`);
-  return { passed: 0, failures: [{ name: part, message: "it has no results; see the logs of the steps" }], times: [] };
+  return {
+    passed: 0,
+    skipped: [],
+    failures: [{ name: part, message: "it has no results; see the logs of the steps" }],
+    times: [],
+  };
 }
 
 function readJest(path) {
@@ -86,9 +95,16 @@ function readJest(path) {
   }));
   return {
     passed: files.flatMap((file) => file.assertionResults).filter(({ status }) => status === "passed").length,
+    skipped: files.flatMap(skippedOf),
     failures: files.flatMap(failuresOf),
     times: files.map(({ name, startTime, endTime }) => ({ name, seconds: (endTime - startTime) / 1000 })),
   };
+}
+
+/** For each skipped test, the line under which it is counted. */
+function skippedOf({ name, assertionResults }) {
+  const where = name.endsWith(".slow.test.ts") ? "in *.slow.test.ts: npm run test:all runs them" : `in ${name}`;
+  return assertionResults.filter(({ status }) => status !== "passed" && status !== "failed").map(() => where);
 }
 
 function failuresOf({ name, status, message, assertionResults }) {
@@ -103,12 +119,13 @@ function failuresOf({ name, status, message, assertionResults }) {
 
 function readLines(path) {
   const lines = linesOf(readFileSync(path, "utf8"));
-  const failed = lines.filter((line) => !line.startsWith("passed "));
+  const skipped = lines.flatMap((line) => /(?<=^skipped ).*/u.exec(line)?.[0] ?? []);
+  const failed = lines.filter((line) => !/^(?:passed|skipped) /u.test(line));
   const failures = failed.map((line) => {
     const [name, ...why] = line.replace(/^failed /u, "").split(": ");
     return { name, message: why.join(": ") };
   });
-  return { passed: lines.length - failed.length, failures, times: [] };
+  return { passed: lines.length - failed.length - skipped.length, skipped, failures, times: [] };
 }
 
 function linesOf(text) {

@@ -5,7 +5,7 @@ export type Value = number | { readonly perSecond: number; readonly from?: numbe
 export type Series = Readonly<Record<string, Value>>;
 
 /**
- * What an alert's series look like, from which `every-case.test.ts` makes its cases. Each file of `examples/` exports
+ * What an alert's series look like, from which `every-case.core.test.ts` makes its cases. Each file of `examples/` exports
  * `examples`, a list of these. The cluster is `prod` and the node `vault-0`; promtool's clock starts at 0.
  */
 export type Example = {

@@ -12,7 +12,7 @@ import { ALERTS, readRules, readTests, SUBJECTS } from "./read-alerts.ts";
 const RUNBOOKS = fileURLToPath(new URL("../../runbooks/", import.meta.url));
 const rules = (await Promise.all(SUBJECTS.map(readRules))).flat();
 
-/** The first words of a case's name. `every-case.test.ts` makes a case of each kind for each alert. */
+/** The first words of a case's name. `every-case.core.test.ts` makes a case of each kind for each alert. */
 const KINDS = [
   "fires",
   "does not fire",

@@ -4,7 +4,7 @@ import { catalogSource } from "../../src/app/load-settings.ts";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
 import { loadSettings } from "./load-settings.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { writeSettings } from "./settings-files.ts";
+import { FEW_RUNBOOKS, writeSettings } from "./settings-files.ts";
 
 describe("loadSettings", () => {
   it("gives the configuration with its defaults, and its runbooks by id", async () => {
@@ -12,11 +12,7 @@ describe("loadSettings", () => {
     const { file } = await writeSettings(directory.path);
     const loading = await loadSettings(file, {});
     expect(loading).toMatchObject({ ok: true, warnings: [], settings: { file, config: { log: { level: "info" } } } });
-    const shipped = (await readdir(builtinRunbooks)).filter((name) => !name.endsWith(".test.yaml"));
-    expect(loading.ok && [...loading.settings.runbooks.keys()].map((id) => `${id}.yaml`).sort()).toEqual(
-      shipped.sort(),
-    );
-    expect(shipped).toContain("sealed-node.yaml");
+    expect(loading.ok && [...loading.settings.runbooks.keys()].sort()).toEqual(FEW_RUNBOOKS);
   });
 
   it("uses the runbooks that sealwatch ships when the configuration names none", async () => {

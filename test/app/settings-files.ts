@@ -1,8 +1,8 @@
-import { cp, mkdir, readFile, writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import type { Settings } from "../../src/app/load-settings.ts";
-import { packageRoot } from "../../src/lib/package/files.ts";
+import { copyRunbooks } from "../support/copy-runbooks.ts";
 import { loadSettings } from "./load-settings.ts";
 
 /** A configuration with runbooks of its own, on the disk, that a test may change. */
@@ -15,12 +15,16 @@ export type SettingsFiles = {
   readonly change: (parts: object) => Promise<void>;
 };
 
-/** Writes a configuration of one cluster of which nobody answers, and copies of the shipped runbooks. */
-export async function writeSettings(directory: string, parts: object = {}): Promise<SettingsFiles> {
+export const FEW_RUNBOOKS = ["diagnose", "first-look", "lost-peer", "sealed-node"];
+
+/** Writes a configuration of one cluster of which nobody answers, and copies of some shipped runbooks. */
+export async function writeSettings(
+  directory: string,
+  parts: object = {},
+  ids: readonly string[] = FEW_RUNBOOKS,
+): Promise<SettingsFiles> {
   const file = join(directory, "sealwatch.yaml");
-  const runbooks = join(directory, "runbooks");
-  await mkdir(runbooks, { recursive: true });
-  await cp(join(packageRoot, "runbooks"), runbooks, { recursive: true });
+  const runbooks = await copyRunbooks(ids, join(directory, "runbooks"));
   const base = {
     listen: "127.0.0.1:0",
     store: { path: join(directory, "sealwatch.db") },

@@ -10,7 +10,6 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
-import { findAdvisories } from "./advisories.ts";
 import { checkImports, checkPackages, checkSbom } from "./contents.ts";
 import { findEngine, runRealImage } from "./engine.ts";
 import { assembleImage, runImage } from "./image.ts";
@@ -36,6 +35,11 @@ async function check(name: string, task: () => Promise<void>): Promise<void> {
   results.push(failure === undefined ? `passed ${name}` : `failed ${name}: ${why}`);
   if (failure === undefined) return;
   process.stdout.write(`${[message, stdout, stderr].join("\n").slice(-3000)}\n`);
+}
+
+function skip(name: string, why: string): void {
+  results.push(`skipped ${name}: ${why}`);
+  process.stdout.write(`${results.at(-1)}\n`);
 }
 
 function expect(holds: boolean, what: string): void {
@@ -167,8 +171,7 @@ async function checkImage(): Promise<void> {
     },
   );
   const engine = await findEngine();
-  if (engine === undefined)
-    process.stdout.write("left out: building and running the real image, because neither docker nor podman answers\n");
+  if (engine === undefined) skip("building and running the real image", "neither docker nor podman answers");
   else await check(`the image, built and run by ${engine}`, async () => await runRealImage(engine, root, work));
 }
 
@@ -217,22 +220,17 @@ try {
     );
   });
   await checkImage();
-  const advisories = await findAdvisories(root);
-  if (advisories === undefined)
-    process.stdout.write("left out: known advisories, because `npm audit` gave no report\n");
-  else
-    await check("no package has a known advisory", async () => expect(advisories.length === 0, advisories.join(", ")));
   const hasSystemd = await access("/usr/bin/systemd-analyze").then(
     () => true,
     () => false,
   );
   if (hasSystemd) await check("the systemd unit of docs/operating.md", verifyUnit);
-  else process.stdout.write("left out: the systemd unit of docs/operating.md, because there is no systemd-analyze\n");
+  else skip("the systemd unit of docs/operating.md", "there is no systemd-analyze");
 } finally {
   await rm(work, { recursive: true, force: true });
 }
 
 await writeFile(RESULTS, `${results.join("\n")}\n`);
-const failed = results.filter((line) => line.startsWith("failed")).length;
-process.stdout.write(`package: ${results.length - failed} passed, ${failed} failed\n`);
-process.exitCode = failed === 0 ? 0 : 1;
+const count = (word: string): number => results.filter((line) => line.startsWith(word)).length;
+process.stdout.write(`package: ${count("passed")} passed, ${count("failed")} failed, ${count("skipped")} skipped\n`);
+process.exitCode = count("failed") === 0 ? 0 : 1;

@@ -12,12 +12,12 @@ export const RUN_ELSEWHERE: readonly (readonly [form: RegExp, file: string, word
   [/^GOBIN=\S+ go install github\.com\/fsouza\/fake-gcs-server@/u, ".ci/run", 'go install "$module@'],
   [/^test\/support\/fetch (?:vault|kube-apiserver|weed) /u, ".ci/run", "test/support/fetch"],
   [/^npm install -g --prefix \S+ \.\/sealwatch-\S+\.tgz$/u, "test/package/run.ts", "npm install of the tarball"],
-  [/^export SEALWATCH_SERVER=/u, "test/acceptance/without-slack.test.ts", "SEALWATCH_SERVER:"],
-  [/^sealwatch login$/u, "test/acceptance/without-slack.test.ts", '["login"]'],
-  [/^sealwatch logout$/u, "test/acceptance/without-slack.test.ts", '["logout"]'],
-  [/^sealwatch approve RUN$/u, "test/acceptance/without-slack.test.ts", '["approve", id]'],
-  [/^sealwatch drill restore --from nightly --report /u, "test/backup/drill/drill-real.test.ts", "`--report="],
-  [/^helm install sealwatch helm\/sealwatch /u, "test/helm/installed.test.ts", '["install", release'],
+  [/^export SEALWATCH_SERVER=/u, "test/acceptance/without-slack.slow.test.ts", "SEALWATCH_SERVER:"],
+  [/^sealwatch login$/u, "test/acceptance/without-slack.slow.test.ts", '["login"]'],
+  [/^sealwatch logout$/u, "test/acceptance/without-slack.slow.test.ts", '["logout"]'],
+  [/^sealwatch approve RUN$/u, "test/acceptance/without-slack.slow.test.ts", '["approve", id]'],
+  [/^sealwatch drill restore --from nightly --report /u, "test/backup/drill/drill-real.core.test.ts", "`--report="],
+  [/^helm install sealwatch helm\/sealwatch /u, "test/helm/installed.slow.test.ts", '["install", release'],
   // These need a container engine or a kubelet, so that test is not part of the CI.
   [/^docker build /u, "test/whole-cluster/run.ts", 'documented("docker build ")'],
   [/^docker run /u, "test/whole-cluster/run.ts", 'documented("docker run ")'],
@@ -32,7 +32,7 @@ export const NOT_RUN: readonly (readonly [form: RegExp, why: string])[] = [
   [/^npm run bench -- growth$/u, "Its sizes are fixed, and too large for the CI. Another bench runs in its place."],
 ];
 
-/** What documented-commands.test.ts can give to a shell. */
+/** What documented-commands.slow.test.ts can give to a shell. */
 const KNOWN_HERE =
   /^(?:(?:sealwatch|vault|promtool|amtool|sed|umask|useradd) |(?:SEALWATCH_\w+=1 )+npm test -- |\(umask |source <\(sealwatch |npm run (?:generate|bench)$|npm run (?:chaos|fuzz) -- )/u;
 

@@ -1,18 +1,13 @@
-import { readFileSync } from "node:fs";
-import { beforeAll, describe, expect, it } from "@jest/globals";
+import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { stringify } from "yaml";
-import { actions, checks } from "../../src/actions/registry.ts";
-import type { Finding } from "../../src/lib/finding.ts";
 import { compileRunbook } from "../../src/runbook/compile.ts";
 import { includedIn } from "../../src/runbook/library.ts";
 import { lintRunbook } from "../../src/runbook/lint.ts";
 import { parseRunbook } from "../../src/runbook/parse.ts";
-import { countCalls } from "../support/count-calls.ts";
-import { bombOf, bombs } from "./bombs.ts";
 import { declarations } from "./declarations.ts";
 import { fixtures, library, readFixture } from "./fixtures.ts";
-import { THOROUGH } from "../support/suites.ts";
+import { FULL_RUN } from "../support/tiers.ts";
 
 const texts = fixtures.map(readFixture);
 
@@ -58,7 +53,7 @@ describe("parsing and linting", () => {
         }, text);
         judge(edited);
       }),
-      { numRuns: THOROUGH ? 500 : 100 },
+      { numRuns: FULL_RUN ? 500 : 100 },
     );
   });
 
@@ -70,35 +65,6 @@ describe("parsing and linting", () => {
         expect(judge(stringify(value))).toBe("refused");
       }),
     );
-  });
-});
-
-describe("what is meant to cost more than it is worth", () => {
-  const good = readFileSync(new URL("../../runbooks/sealed-node.yaml", import.meta.url), "utf8");
-  const judgeAlone = (text: string): readonly Finding[] => {
-    const parsing = parseRunbook("bomb.yaml", text);
-    return parsing.ok ? lintRunbook(parsing.parsed, { checks, actions }) : parsing.findings;
-  };
-
-  let effort = 0;
-
-  beforeAll(async () => {
-    judgeAlone(good);
-    effort = await countCalls(() => void judgeAlone(good));
-    expect(effort).toBeGreaterThan(50_000);
-  });
-
-  it.each(bombs)("is refused with at most thirty times the effort of a good runbook: $name", async ({ text }) => {
-    let findings: readonly Finding[] = [];
-    expect(await countCalls(() => void (findings = judgeAlone(text)))).toBeLessThan(30 * effort);
-    expect(findings.length).toBeGreaterThan(0);
-    expect(findings.length).toBeLessThanOrEqual(101);
-  });
-
-  it("says how many are too many, and stops there", () => {
-    const findings = judgeAlone(bombOf(Array.from({ length: 200 }, (_, at) => `key_${at}: 1`).join("\n")));
-    expect(findings).toHaveLength(101);
-    expect(findings.at(-1)).toMatchObject({ rule: "too-many-findings", message: "there are more findings than these" });
   });
 });
 

@@ -34,6 +34,9 @@ async function report(steps: readonly string[], failures: readonly string[], ...
   await mkdir(join(folder.path, "results"));
   await mkdir(join(folder.path, "logs"));
   await writeFile(join(folder.path, "results", "tests.json"), JSON.stringify({ testResults: [file] }));
+  const slow = { ...file, name: "test/y.slow.test.ts", assertionResults: [{ status: "pending" }, { status: "todo" }] };
+  await writeFile(join(folder.path, "results", "slow.json"), JSON.stringify({ testResults: [slow] }));
+  await writeFile(join(folder.path, "results", "package.txt"), "passed install\nskipped the image: no engine\n");
   await writeFile(join(folder.path, "logs", "chart--helm.log"), "linting\nError: a bad value\n\n");
   await writeFile(join(folder.path, "steps"), steps.join("\n"));
   return await new Promise((resolve) => {
@@ -47,8 +50,18 @@ describe("the end of the CI's output", () => {
   it("tells how long each step and the slowest files took when all is well", async () => {
     expect(await report([PASSED], [])).toEqual({
       code: 0,
-      lines: [PASSED, "", "slowest test files", "     1.5 s  test/x.test.ts", "tests: 1 passed, 0 failed"],
+      lines: [PASSED, "", "slowest test files", "     1.5 s  test/x.test.ts", "tests: 1 passed, 0 failed, 0 skipped"],
     });
+  });
+
+  it("counts what was skipped, and does not call it passed", async () => {
+    const { code, lines } = await report([PASSED], [], "slow", "package");
+    expect([code, ...lines.slice(-3)]).toEqual([
+      0,
+      "       2  in *.slow.test.ts: npm run test:all runs them",
+      "       1  the image: no engine",
+      "tests: 2 passed, 0 failed, 3 skipped",
+    ]);
   });
 
   it("first names each test and step that failed, with why in the same line: what differs, and the seed of a random test", async () => {
@@ -62,14 +75,14 @@ describe("the end of the CI's output", () => {
       "FAILED test/x.test.ts: bad 1: cannot ask vault: no answer in 2s",
       "FAILED     2.2 s  chart: helm: Error: a bad value",
     ]);
-    expect(lines.at(-1)).toBe("tests: 1 passed, 2 failed");
+    expect(lines.at(-1)).toBe("tests: 1 passed, 2 failed, 0 skipped");
   });
 
   it.each([1, 3, 10, 21, 22, 200])("has at most 25 lines when %d tests failed", async (count) => {
     const { lines } = await report([PASSED], Array<string>(count).fill(PROPERTY));
     expect(lines.length).toBeLessThan(25);
     expect(lines.filter((line) => line.startsWith("FAILED"))).toHaveLength(Math.min(count, 22));
-    expect(lines.at(-1)).toBe(`tests: 1 passed, ${count} failed`);
+    expect(lines.at(-1)).toBe(`tests: 1 passed, ${count} failed, 0 skipped`);
   });
 
   it("is bad when a step failed although all tests are good, and when a part of the tests left no results", async () => {

@@ -3,9 +3,13 @@ import { readFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, it } from "@jest/globals";
+import config from "../../jest.config.js";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
+
+const { projects, ...global } = config;
+const FIXTURES = { ...global, ...projects[0], rootDir: ROOT, testMatch: ["**/test/fixtures/jest/*.ts"] };
 
 type Report = {
   readonly testResults: readonly {
@@ -20,7 +24,7 @@ type Report = {
 async function runFixtures(): Promise<{ readonly exitCode: unknown; readonly report: Report }> {
   await using directory = await temporaryDirectory();
   const file = join(directory.path, "report.json");
-  const flags = ["--maxWorkers=1", "--testMatch=**/test/fixtures/jest/*.ts", "--json", `--outputFile=${file}`];
+  const flags = ["--maxWorkers=1", `--config=${JSON.stringify(FIXTURES)}`, "--json", `--outputFile=${file}`];
   const jest = [join(ROOT, "node_modules/jest/bin/jest.js"), ...flags, "test/fixtures/jest"];
   const exitCode = await new Promise((resolve) => {
     execFile(process.execPath, jest, { cwd: ROOT }, (error) => resolve(error?.code ?? 0));

@@ -1,8 +1,10 @@
 import type { PortRange } from "../../src/sandbox/openbao/free-ports.ts";
 
+export const PORT_RANGES = 8;
+
 /** Jest runs files beside each other, each worker in a process of its own: none looks for ports where another does. */
 export function portsOfWorker(): PortRange {
   const worker = Number(process.env["JEST_WORKER_ID"] ?? "1");
-  const from = 12_000 + ((worker - 1) % 8) * 2500;
+  const from = 12_000 + ((worker - 1) % PORT_RANGES) * 2500;
   return { from, to: from + 2500 };
 }

@@ -5,7 +5,6 @@ import { oneLine } from "../../src/rehearsal/judge.ts";
 import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import { playScenes } from "../alerts/scenes/play-scenes.ts";
 import type { Scene } from "../alerts/scenes/scene.ts";
-import { describeSlow } from "../support/real.ts";
 import { impatient } from "../support/rules.ts";
 import { startApplication } from "./application.ts";
 import {
@@ -23,10 +22,7 @@ import { HANGING_SCRAPE_MS, startTroubledWorld, USUAL_SCRAPE_MS, type TroubledWo
 /** One trouble lasts minutes with the rules as shipped, and several calls take their whole time while a node hangs. */
 const LONGEST_MS = 900_000;
 
-/**
- * Makes each trouble in a cluster of its own, as a test; and again as a scene, if it is one. The CI has time for each
- * trouble once, so one that both products have is slow on OpenBao.
- */
+/** Makes each trouble in a cluster of its own, as a test; and again as a scene, if it is one. */
 export function playTroubles(product: ServerProduct, troubles: readonly Trouble[], { tls = false } = {}): void {
   const played = troubles.filter(({ only = product }) => only === product);
   const register = (trouble: Trouble): void =>
@@ -45,12 +41,8 @@ export function playTroubles(product: ServerProduct, troubles: readonly Trouble[
       },
       LONGEST_MS + problemOf(trouble.problem).settlesMs,
     );
-  const twice = played.filter(({ only }) => product === "openbao" && only === undefined);
-  for (const trouble of played) if (!twice.includes(trouble)) register(trouble);
-  describeSlow("as on Vault,", () => {
-    for (const trouble of twice) register(trouble);
-  });
   for (const trouble of played) {
+    register(trouble);
     const { scenes = {}, extraConfig = "" } = trouble;
     const setup = { cluster: { tls, extraConfig }, scrapeMs: HANGING_SCRAPE_MS };
     for (const [problem, on] of Object.entries(scenes))

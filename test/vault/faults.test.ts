@@ -12,7 +12,7 @@ import { faults, startListener, startRedirecting } from "./fault-servers.ts";
 
 /*
  * Every endpoint meets every fault: the call ends in its time with a failure that has a reason, and never with a crash, a hang, or a token
- * in the wrong hands. What a whole scrape makes of the same faults is in test/exporter/faults.test.ts, faults of TLS are in
+ * in the wrong hands. What a whole scrape makes of the same faults is in test/exporter/faults.slow.test.ts, faults of TLS are in
  * test/vault/dispatcher.test.ts.
  */
 

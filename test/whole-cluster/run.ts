@@ -8,7 +8,6 @@ import { delimiter, dirname, join } from "node:path";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { findEngine } from "../package/engine.ts";
 import { CACHE, readVersion, requireBinary } from "../support/binaries.ts";
-import { extractKubernetesTools } from "../support/kubernetes-tools.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { documented, shell } from "./shell.ts";
 
@@ -52,7 +51,6 @@ if (!(await readFile(join(work, "sealwatch.cdx.json"), "utf8")).includes("Cyclon
   throw new Error("the manual's command gave no SBOM");
 await archive(image);
 
-await extractKubernetesTools();
 const tools = [join(CACHE, "whole-cluster/bin"), dirname(requireBinary("helm")), dirname(requireBinary("kubectl"))];
 const checks = [process.execPath, join(import.meta.dirname, "checks.ts"), program, ...versions];
 const { status } = spawnSync(join(import.meta.dirname, "with-cluster"), [archives, ...checks], {

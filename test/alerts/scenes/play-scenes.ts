@@ -1,8 +1,8 @@
-import { afterAll, expect, it } from "@jest/globals";
+import { afterAll, describe, expect, it } from "@jest/globals";
 import type { ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import type { PrometheusAlert } from "../../support/prometheus.ts";
-import { describeSlow } from "../../support/real.ts";
+import { PRODUCTS } from "../../support/real.ts";
 import { holds } from "../../support/slack-hands.ts";
 import { openAndRead, waitForSeries } from "../../troubles/places.ts";
 import { SCENE_SPEED } from "../../support/rules.ts";
@@ -15,7 +15,7 @@ const REST_MS = 900_000;
 
 /** Plays the scenes as tests, one after the other on one cluster. After a failure the next scene gets a new cluster. */
 export function playScenes(product: ServerProduct, scenes: readonly Scene[], setup: Setup | MakeSetup = {}): void {
-  describeSlow("the real stack sees", () => {
+  describe(`the real stack with ${PRODUCTS[product]} sees`, () => {
     let world: TroubledWorld | undefined;
     const end = async (): Promise<void> => {
       const ending = world;

@@ -2,7 +2,7 @@ import type { TestClusterOptions } from "../../support/openbao.ts";
 import type { TroubledWorld, WorldOptions } from "../../troubles/troubled-world.ts";
 
 /**
- * A scene provokes one alert on the real stack, and cures it. `availability.test.ts` has examples.
+ * A scene provokes one alert on the real stack, and cures it. `availability.slow.test.ts` has examples.
  *
  * List the scenes that can follow each other on one cluster, and give them to `playScenes` inside `describeWith`. A
  * scene must leave the cluster well; one that cannot, or needs another `Setup`, gets a `playScenes` of its own. The

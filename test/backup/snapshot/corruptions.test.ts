@@ -4,7 +4,7 @@ import { runInNewContext } from "node:vm";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { describe, expect, it } from "@jest/globals";
 import { NotWhole, readSnapshot } from "../../../src/backup/read-snapshot.ts";
-import { SLOW } from "../../support/suites.ts";
+import { FULL_RUN } from "../../support/tiers.ts";
 import { inPieces, realSnapshot } from "../make-snapshot.ts";
 
 /*
@@ -15,7 +15,7 @@ import { inPieces, realSnapshot } from "../make-snapshot.ts";
  *   covers neither its own spelling nor the order of the bytes after the type, which no reader needs.
  */
 
-const CASES = SLOW ? 10_000 : 500;
+const CASES = FULL_RUN ? 10_000 : 500;
 const SEED = process.env["SEALWATCH_SEED"] ?? "1";
 const { signal } = new AbortController();
 
@@ -107,7 +107,7 @@ describe.each(["vault-1.21.4-awskms", "openbao-2.7.2-static"] as const)("a snaps
 
   it("is damaged or unchanged, and never foreign, with any one bit of its first 64 bytes flipped", async () => {
     const facts = await read(file, file.length);
-    for (let bit = 0; bit < 64 * 8; bit += SLOW ? 1 : 7) {
+    for (let bit = 0; bit < 64 * 8; bit += FULL_RUN ? 1 : 7) {
       const at = bit >> 3;
       const told = await read(Buffer.from(file).fill((file[at] ?? 0) ^ (1 << (bit % 8)), at, at + 1), file.length);
       expect([facts, "corrupt", "truncated"]).toContainEqual(told);

@@ -8,6 +8,7 @@ import type { Actor } from "../../../src/people/access/person.ts";
 import { startSlackStandIn } from "../../../src/sandbox/slack/stand-in.ts";
 import { loadSettings } from "../../app/load-settings.ts";
 import { AUDIENCE, startIssuer, type Issuer, type TokenParts } from "../../people/identity/issuer.ts";
+import { copyRunbooks } from "../../support/copy-runbooks.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 
 const SLACK = { appToken: { env: "APP" }, botToken: { env: "BOT" }, channel: "C0INCIDENTS" };
@@ -30,6 +31,7 @@ async function open(access: object, { issuer, parts = {} }: { issuer?: Issuer; p
       file,
       stringify({
         clusters: [{ name: "prod", nodes: [{ name: "vault-0", address: "http://127.0.0.1:1" }] }],
+        runbooks: { directory: await copyRunbooks(["first-look"], join(directory.path, "runbooks")) },
         access: next,
         ...more,
       }),

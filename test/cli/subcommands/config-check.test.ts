@@ -22,7 +22,9 @@ steps:
 async function check(text: string, files: Readonly<Record<string, string>> = {}) {
   await using directory = await temporaryDirectory();
   await mkdir(join(directory.path, "own"));
-  for (const [name, content] of Object.entries({ ...files, "c.yaml": CLUSTERS + text }))
+  // Checking the shipped runbooks takes a second, so only the plain file has them.
+  const quick = text === "" || text.includes("runbooks:") ? "" : "\nrunbooks: { directory: own }";
+  for (const [name, content] of Object.entries({ ...files, "c.yaml": CLUSTERS + text + quick }))
     await writeFile(join(directory.path, name), content);
   const before = await readdir(directory.path);
   const { code, out, err } = await call(["config", "check", join(directory.path, "c.yaml")], { HOME: directory.path });

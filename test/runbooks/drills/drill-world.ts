@@ -1,16 +1,16 @@
-import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { createCleanup, startWholeApp, type WholeApp } from "../../../src/app/app.ts";
 import { createLogger } from "../../../src/app/logger.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import { policyText } from "../../../src/cli/subcommands/policy.ts";
-import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
 import { startSlackStandIn, type SlackStandIn } from "../../../src/sandbox/slack/stand-in.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { settingsOf } from "../../acceptance/night-world.ts";
 import { call } from "../../cli/captured-io.ts";
+import { copyRunbooks } from "../../support/copy-runbooks.ts";
 import { openBaoForTest, type TestClusterOptions } from "../../support/openbao.ts";
 import { ACCESS, USERS } from "../../support/slack-people.ts";
 import { tellAlert, type Webhook } from "../../support/tell-alert.ts";
@@ -179,10 +179,4 @@ async function writeConfig(place: Place, { addresses, runbooks, config, entry }:
   });
   await writeFile(file, text);
   return file;
-}
-
-async function copyRunbooks(ids: readonly string[], folder: string): Promise<string> {
-  await mkdir(folder);
-  for (const id of ids) await copyFile(join(builtinRunbooks, `${id}.yaml`), join(folder, `${id}.yaml`));
-  return folder;
 }

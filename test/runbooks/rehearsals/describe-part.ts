@@ -1,18 +1,17 @@
-import { fileURLToPath } from "node:url";
+import { basename, join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
-import { loadTests } from "../../../src/rehearsal/load-tests.ts";
+import { builtinRunbooks } from "../../../src/lib/package/files.ts";
+import { loadTests, type TestSuite } from "../../../src/rehearsal/load-tests.ts";
 import { rehearse, type Flop } from "../../../src/rehearsal/rehearse.ts";
-import type { CrashPoint } from "../../../src/rehearsal/stage/stage.ts";
-import { SLOW, THOROUGH } from "../../support/suites.ts";
+import { RUNBOOKS } from "../../results/subjects.ts";
 
-/** The runbooks that are shipped, and those of the fixtures. */
-export const folders = ["../../../runbooks/", "../../fixtures/rehearsal/"].map((path) =>
-  fileURLToPath(new URL(path, import.meta.url)),
+/** Listed by runbook and not by test file, so that a runbook without tests fails. */
+export const SHIPPED = RUNBOOKS.map((id) => join(builtinRunbooks, `${id}.yaml`));
+export const FIXTURES = ["every-action", "hand-over"].map((id) =>
+  join(import.meta.dirname, `../../fixtures/rehearsal/${id}.yaml`),
 );
-/** Their tests, or what is wrong with them. */
-export const loaded = await loadTests(folders);
 
-/** Some hundred plays; no test of ours waits by the clock, but the CI gives them only the time that the other tests leave. */
+/** With crashes a runbook has thousands of plays. */
 const PATIENCE_MS = 3_600_000;
 
 /** Seals node by node: killed between two of them, the seal is half there, and only people can say what is to become of it. */
@@ -24,35 +23,23 @@ const UNPROVABLE = "rotate-database-root";
 /** Has one test for all actions: what matters of it is that none is called twice, whenever the program dies. */
 const SAMPLER = "every-action";
 
-const TITLE = `comes out as its tests say${THOROUGH ? ", also when the program is killed on the way" : ""}`;
-
-/** Limits the crashes after a stored event in each test, because their cost grows with the square of its length. */
-const APPENDS = 2;
-
-/** Every fate of every call, and some stored events. With `SEALWATCH_SLOW=1`, and for the sampler, every point. */
-function choosePoints(all: readonly CrashPoint[], id: string): readonly CrashPoint[] {
-  if (id === SAMPLER || SLOW) return all;
-  const every = Math.ceil(all.filter(({ kind }) => kind === "append").length / APPENDS);
-  return all.filter(({ kind, number }) => kind === "call" || number % every === Math.floor(every / 2));
+/** A third of the runbooks: each part is a file, so that they run beside each other. */
+export function partOf(files: readonly string[], part: 0 | 1 | 2): readonly string[] {
+  return files.filter((_, index) => index % 3 === part);
 }
 
-/** Rehearses every `of`-th runbook from the `part`-th on: each part is a file, so that they run beside each other. */
-export function describePart(part: number, of: number): void {
-  const mine = loaded.suites
-    .map((suite) => ({ id: suite.entry.runbook.id, suite }))
-    .filter((_, index) => index % of === part);
-  describe.each(mine)("the runbook $id", ({ id, suite }) => {
+export function describeRehearsals(files: readonly string[], { crashEverywhere }: { crashEverywhere: boolean }): void {
+  describe.each(files.map((file) => ({ id: basename(file, ".yaml"), file })))("the runbook $id", ({ id, file }) => {
     it(
-      TITLE,
+      `comes out as its tests say${crashEverywhere ? ", also when the program is killed on the way" : ""}`,
       async () => {
-        const { tests, coverage } = await rehearse(suite, {
-          crashEverywhere: THOROUGH,
-          choosePoints: (all) => choosePoints(all, id),
-          wanted: () => true,
-        });
+        const { suites, findings } = await loadTests([file]);
+        expect(findings).toEqual([]);
+
+        const { tests, coverage } = await rehearse(suites[0] as TestSuite, { crashEverywhere, wanted: () => true });
 
         expect(tests.flatMap(({ name, flops }) => flops.map((flop) => `${name}: ${inWords(flop)}`))).toEqual([]);
-        if (THOROUGH) expect(tests.filter(({ crashes }) => crashes === 0)).toEqual([]);
+        if (crashEverywhere) expect(tests.filter(({ crashes }) => crashes === 0)).toEqual([]);
         if (id === SAMPLER) return;
         // Every other call has a probe that can tell, so nothing is left to people, and no branch is left to chance.
         if (id !== HALF && id !== UNPROVABLE) expect(tests.filter(({ leftToPeople }) => leftToPeople > 0)).toEqual([]);

@@ -1,3 +1,3 @@
-import { describePart } from "./describe-part.ts";
+import { describeRehearsals, partOf, SHIPPED } from "./describe-part.ts";
 
-describePart(1, 3);
+describeRehearsals(partOf(SHIPPED, 1), { crashEverywhere: false });

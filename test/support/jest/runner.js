@@ -1,10 +1,14 @@
+import { availableParallelism } from "node:os";
 import { relative } from "node:path";
 import TestRunner from "jest-runner";
+import { PORT_RANGES } from "../ports.ts";
+import { tierOf } from "../tiers.ts";
 
 /** These hold servers, scrapes or clicks to a time: beside other tests they would measure those. */
-const ALONE = /\/test\/(?:runbooks\/drills\/high-latency|exporter\/faults|acceptance\/slack-rolling-restart)/u;
+const ALONE =
+  /\/test\/(?:runbooks\/drills\/high-latency|troubles\/healthy|exporter\/faults|acceptance\/slack-rolling-restart)/u;
 
-/** Jest's own runner: what must run alone does so at the end, and who ends a run that hangs is told which files were still running. */
+/** Jest's own runner, with fewer workers for real servers. Who ends a run that hangs is told which files were still running. */
 // oxlint-disable-next-line no-default-export -- Jest takes the default export
 export default class Runner extends TestRunner {
   #running = new Set();
@@ -19,21 +23,21 @@ export default class Runner extends TestRunner {
       process.exit(143);
     };
     process.once("SIGTERM", tellAndExit);
+    const config = this._globalConfig;
+    const groups = Map.groupBy(tests, ({ path }) => Math.min(config.maxWorkers, mostWorkers(path)));
     try {
-      const alone = tests.filter(({ path }) => ALONE.test(path));
-      if (alone.length < tests.length) {
-        await super.runTests(
-          tests.filter((test) => !alone.includes(test)),
-          watcher,
-          options,
-        );
-      }
-      if (alone.length > 0) {
-        this._globalConfig = { ...this._globalConfig, maxWorkers: 1 };
-        await super.runTests(alone, watcher, options);
+      for (const [maxWorkers, group] of [...groups].sort(([left], [right]) => right - left)) {
+        this._globalConfig = { ...config, maxWorkers };
+        await super.runTests(group, watcher, options);
       }
     } finally {
       process.off("SIGTERM", tellAndExit);
     }
   }
+}
+
+/** A file runs one cluster at a time. With more clusters than cores, heartbeats come late and leaders change by chance. */
+function mostWorkers(path) {
+  if (ALONE.test(path)) return 1;
+  return Math.min(PORT_RANGES, tierOf(path) === "unit" ? Infinity : availableParallelism());
 }

@@ -1,33 +1,21 @@
 import { statSync } from "node:fs";
-import { chooseFiles } from "../suites.ts";
+import { tierOf } from "../tiers.ts";
 
-/*
- * Jest starts large files first when it has no times of earlier runs, as on a new machine. Ours that take minutes are small: begun last,
- * one of them would keep every other worker waiting.
- */
-const SLOW = [
-  /\/test\/troubles\//u,
-  /\/test\/acceptance\/chaos\//u,
-  /\/test\/runbooks\/(?:drills|rehearsals)\//u,
-  /\/test\/acceptance\//u,
-  /\/test\/(?:alerts\/promtool|app\/(?:app|reload)|runs\/runner\/promises|slack\/draw\/chart\/draw-png|runbook\/(?:random|robust)|slack\/publish\/(?:alert-storm|waiting)|runs\/store\/sqlite\/races)/u,
-  /[-/]real(?:-[a-z]+)?\.test\.ts$/u,
-];
+/** These files are small and take the longest. Begun last, one of them would keep every other worker waiting. */
+const LONG = /\/test\/(?:troubles|runbooks|acceptance|alerts)\//u;
 
-/** Chooses the test files of a run, and sorts them: those of the slow list first, in its order, then large before small. */
+/** Sorts the test files the same way on every machine: by tier, the long ones first, then large before small. */
 // oxlint-disable-next-line no-default-export -- Jest takes the default export
 export default class Sequencer {
-  #isChosen;
-
-  constructor({ globalConfig }) {
-    this.#isChosen = chooseFiles(globalConfig);
-  }
-
   sort(tests) {
-    const ranked = tests
-      .filter(({ path }) => this.#isChosen(path))
-      .map((test) => ({ test, rank: rankOf(test.path), size: statSync(test.path).size }));
-    ranked.sort((left, right) => left.rank - right.rank || right.size - left.size);
+    const ranked = tests.map((test) => ({ test, path: test.path, size: statSync(test.path).size }));
+    ranked.sort(
+      (left, right) =>
+        tierOf(left.path).localeCompare(tierOf(right.path)) ||
+        LONG.test(right.path) - LONG.test(left.path) ||
+        right.size - left.size ||
+        (left.path < right.path ? -1 : 1),
+    );
     return ranked.map(({ test }) => test);
   }
 
@@ -43,9 +31,4 @@ export default class Sequencer {
   cacheResults() {
     // Every run begins as on a new machine.
   }
-}
-
-function rankOf(path) {
-  const rank = SLOW.findIndex((pattern) => pattern.test(path));
-  return rank === -1 ? SLOW.length : rank;
 }

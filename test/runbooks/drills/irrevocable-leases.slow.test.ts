@@ -1,0 +1,190 @@
+import { describe, expect, it } from "@jest/globals";
+import { Client } from "pg";
+import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
+import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { startPostgresql, type RunningPostgresql } from "../../support/postgresql.ts";
+import { describeOnBoth } from "../../support/real.ts";
+import { answeredBy, approvedBy, carryOut, doneBy, inTurn, skippedBy, triedAgainBy, type Scene } from "./carry-out.ts";
+import { startDrill } from "./drill-world.ts";
+import { commandsOf, openShell } from "./operator-shell.ts";
+import { textOf } from "./path-of.ts";
+import { endDrill } from "./record.ts";
+
+const PATIENCE_MS = 300_000;
+const PASSWORD = "canary-of-the-database";
+
+type Lent = { readonly lease_id: string; readonly data: { readonly username: string; readonly password: string } };
+
+describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "irrevocable-leases on a real cluster", (product) => {
+  it(
+    "with a database that will not drop two users: a retry revokes only what was repaired, and a healthy lease lives on",
+    async () => {
+      await using world = await startDrill({ product, nodes: 1 });
+      await using database = await startPostgresql();
+      const { cluster } = world;
+      const { accessor, lend } = await mountDatabase(cluster, database);
+      const [first, second, healthy] = [await lend(), await lend(), await lend()];
+      for (const lent of [first, second]) await makeIrrevocable(cluster, database, lent);
+      expect(await logsIn(database, first)).toBe(true);
+      const repairsOne: Scene = async (moment) => {
+        await handOver(database, first);
+        await doneBy("alice")(moment);
+      };
+      const repairsTheOther: Scene = async (moment) => {
+        const message = expect.stringContaining("1 revoked, and the backend still refuses 1 like `ERROR: role");
+        expect(moment.loaded.run).toMatchObject({ phase: { name: "stuck", failure: { message } } });
+        expect([await logsIn(database, first), await logsIn(database, second)]).toEqual([false, true]);
+        await handOver(database, second);
+        await triedAgainBy("alice")(moment);
+      };
+
+      const carried = await carryOut(
+        world,
+        { alert: "VaultLeasesIrrevocable", labels: { mount: "database/", mount_accessor: accessor } },
+        { repair: repairsOne, revoke: inTurn(approvedBy("bob"), repairsTheOther, approvedBy("bob")) },
+      );
+
+      expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+      expect(textOf(carried.ended, "found")).toMatch(
+        /^`database\/` has 2 irrevocable leases\..*\n- 2 like `ERROR: role "v-[^"]+" cannot be dropped[^\n]*`$/u,
+      );
+      expect(await lentUsers(database)).toEqual([healthy.data.username]);
+      expect(await logsIn(database, healthy)).toBe(true);
+      expect(await leaseIds(cluster)).toEqual([healthy.lease_id]);
+      const secrets = () => [...world.secrets(), PASSWORD, first.data.password, first.lease_id];
+      await endDrill({ ...world, secrets }, carried, {
+        name: "irrevocable-leases-repaired",
+        fault: "PostgreSQL will not drop the users of two leases; it still refuses one at the first retry",
+        cluster: "1 node, Shamir 2 of 3",
+        begun: "the alert's card",
+        verified: "pg_roles has neither user; a healthy lease of the same role is still listed, and its user logs in",
+      });
+    },
+    PATIENCE_MS,
+  );
+
+  describe("as the last resort", () => {
+    it(
+      "a user that was dropped by hand is forced with the printed commands, and a healthy lease lives on",
+      async () => {
+        await using world = await startDrill({ product, nodes: 3, multiplier: 5 });
+        await using database = await startPostgresql();
+        const { cluster } = world;
+        const { lend } = await mountDatabase(cluster, database);
+        const [stuck, healthy] = [await lend(), await lend()];
+        await makeIrrevocable(cluster, database, stuck);
+        const shell = await openShell(world);
+        await shell(
+          `${product === "vault" ? "vault" : "bao"} login -no-print -address=${(await cluster.activeNode()).address}`,
+          cluster.rootToken,
+        );
+        const dropsTheUser: Scene = async (moment) => {
+          await handOver(database, stuck);
+          await database.execute("postgres", `DROP ROLE "${stuck.data.username}"`);
+          await answeredBy("alice", "all are removed")(moment);
+        };
+        const forces: Scene = async (moment) => {
+          const [list = "", force = ""] = commandsOf(moment);
+          const [id = "none"] = /database\/creds\/app\/\w+/u.exec((await shell(list)).printed) ?? [];
+          expect((await shell(force.replace("LEASE_ID", id))).code).toBe(0);
+        };
+        const beyondRepair = { repair: doneBy("alice") };
+        const refused = () => inTurn(approvedBy("bob"), skippedBy("alice", "the database still refuses"));
+        const command = { command: "runbook irrevocable-leases" };
+
+        const early = await carryOut(world, command, {
+          ...beyondRepair,
+          revoke: refused(),
+          removed: answeredBy("alice", "not yet"),
+        });
+        expect(early.ended.run).toMatchObject({ status: "finished", result: "stopped" });
+        expect(await logsIn(database, stuck)).toBe(true);
+        const carried = await carryOut(world, command, {
+          ...beyondRepair,
+          revoke: refused(),
+          removed: dropsTheUser,
+          force: forces,
+        });
+
+        expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+        expect(textOf(carried.ended, "done")).toContain("only your word");
+        expect(await leaseIds(cluster)).toEqual([healthy.lease_id]);
+        expect(await logsIn(database, healthy)).toBe(true);
+        await endDrill(world, carried, {
+          name: "irrevocable-leases-forced",
+          fault:
+            "PostgreSQL refuses every retry; a first run stops because the user is still there, then it is dropped by hand",
+          cluster: "3 nodes, Shamir 2 of 3",
+          begun: "/vault runbook, twice",
+          verified: "sys/leases/lookup lists only the healthy lease of the same role, and its user logs in",
+        });
+      },
+      PATIENCE_MS,
+    );
+  });
+});
+
+async function asRoot<T>(cluster: OpenBaoCluster, method: string, path: string, body?: object): Promise<T> {
+  const answer = await cluster.call(await cluster.activeNode(), method, path, body);
+  if (answer.statusCode >= 300) throw new Error(`cannot ${method} ${path}: ${JSON.stringify(answer)}`);
+  return answer.body as T;
+}
+
+async function mountDatabase(cluster: OpenBaoCluster, database: RunningPostgresql) {
+  await database.execute("postgres", `CREATE ROLE vault LOGIN CREATEROLE PASSWORD '${PASSWORD}'`);
+  await asRoot(cluster, "POST", "sys/mounts/database", { type: "database" });
+  await asRoot(cluster, "POST", "database/config/orders", {
+    plugin_name: "postgresql-database-plugin",
+    connection_url: `postgresql://{{username}}:{{password}}@127.0.0.1:${database.port}/postgres?sslmode=disable`,
+    username: "vault",
+    password: PASSWORD,
+    allowed_roles: ["app"],
+  });
+  await asRoot(cluster, "POST", "database/roles/app", {
+    db_name: "orders",
+    creation_statements: [`CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'`],
+    revocation_statements: [`DROP ROLE "{{name}}"`],
+  });
+  const { data } = await asRoot<{ data: { accessor: string } }>(cluster, "GET", "sys/mounts/database");
+  return { accessor: data.accessor, lend: async () => await asRoot<Lent>(cluster, "GET", "database/creds/app") };
+}
+
+/** PostgreSQL drops no user that owns a table. Each request is one of Vault's six attempts, which else take minutes. */
+async function makeIrrevocable(cluster: OpenBaoCluster, database: RunningPostgresql, lent: Lent): Promise<void> {
+  const { username } = lent.data;
+  await database.execute("postgres", `CREATE TABLE "${username}" (); ALTER TABLE "${username}" OWNER TO "${username}"`);
+  const isGivenUp = async (): Promise<true | undefined> => {
+    if (JSON.stringify(await asRoot(cluster, "GET", "sys/leases?type=irrevocable")).includes(lent.lease_id))
+      return true;
+    await asRoot(cluster, "PUT", "sys/leases/revoke", { lease_id: lent.lease_id, sync: false });
+    return undefined;
+  };
+  await waitFor("an irrevocable lease", isGivenUp, { timeoutMs: 120_000, everyMs: 300 });
+}
+
+async function handOver(database: RunningPostgresql, { data: { username } }: Lent): Promise<void> {
+  await database.execute("postgres", `REASSIGN OWNED BY "${username}" TO postgres; DROP OWNED BY "${username}"`);
+}
+
+async function logsIn({ host, port }: RunningPostgresql, { data }: Lent): Promise<boolean> {
+  const client = new Client({ host, port, database: "postgres", user: data.username, password: data.password });
+  try {
+    await client.connect();
+    return true;
+  } catch {
+    return false;
+  } finally {
+    await client.end();
+  }
+}
+
+async function lentUsers(database: RunningPostgresql): Promise<readonly unknown[]> {
+  const rows = await database.execute("postgres", "SELECT rolname FROM pg_roles WHERE rolname LIKE 'v-%'");
+  return rows.map(({ rolname }) => rolname);
+}
+
+async function leaseIds(cluster: OpenBaoCluster): Promise<readonly string[]> {
+  const path = "sys/leases/lookup/database/creds/app?list=true";
+  const { data } = await asRoot<{ data: { keys: string[] } }>(cluster, "GET", path);
+  return data.keys.map((key) => `database/creds/app/${key}`);
+}

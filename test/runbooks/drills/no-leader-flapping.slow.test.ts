@@ -1,0 +1,45 @@
+import { expect, it, jest } from "@jest/globals";
+import { describeOnBoth } from "../../support/real.ts";
+import { answeredBy, carryOut, mended } from "./carry-out.ts";
+import { startDrill } from "./drill-world.ts";
+import { startFlapping } from "./flapping.ts";
+import { pathOf } from "./path-of.ts";
+import { readPeers } from "./raft-of.ts";
+import { endDrill } from "./record.ts";
+
+const CAUSES = ["clocks", "ports", "host", "numbers", "now"];
+
+describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster whose lead comes and goes", (product) => {
+  jest.setTimeout(300_000);
+
+  it("with a lead that comes and goes: says how often, and waits until one leader stays", async () => {
+    await using world = await startDrill({ product, nodes: 3 });
+    const { cluster } = world;
+    await using flapping = startFlapping(cluster);
+    await flapping.turned(2);
+
+    const stopped = mended(async () => await flapping.stop());
+
+    const carried = await carryOut(
+      world,
+      { alert: "VaultNoActiveNode" },
+      { hand_over: answeredBy("alice", "no"), cause: stopped, repair: stopped },
+    );
+
+    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [] });
+    // A run that looks while the standbys still hear the frozen leader names that as the cause.
+    const path = pathOf(carried.ended);
+    expect(path).toEqual(
+      expect.arrayContaining(path.includes("cause") ? ["mended", "over"] : [...CAUSES, "repair", "final", "done"]),
+    );
+    expect(pathOf(carried.ended)).not.toContain("fine");
+    expect((await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy)).toHaveLength(3);
+    await endDrill(world, carried, {
+      name: "no-leader-flapping",
+      fault: "whoever leads is stopped (SIGSTOP) until another leads, again and again",
+      cluster: "3 nodes, Shamir 2 of 3",
+      begun: "alert VaultNoActiveNode",
+      verified: "one node calls itself active, three healthy voters by autopilot",
+    });
+  });
+});

@@ -1,0 +1,149 @@
+import { expect, it, jest } from "@jest/globals";
+import type { OpenBaoCluster, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
+import { describeOnBoth } from "../../support/real.ts";
+import { answeredBy, approvedBy, carryOut, doneBy, mended, type Scene } from "./carry-out.ts";
+import type { KubernetesDrillWorld } from "./on-kubernetes.ts";
+import { endDrill } from "./record.ts";
+import { backup, bao, joined, led, NAME, read, saveSnapshot, versionsOf, write } from "./rollback-hands.ts";
+import { standbysOf } from "./seen.ts";
+import { VERSIONS } from "./upgrade-hands.ts";
+import { countEvictions, newImageOf, recreatePod, SEALS, startOldPods } from "./upgrade-pods.ts";
+
+const NEEDS = ["vault", "vault-previous", "openbao", "openbao-previous", "openssl", "etcd", "kube-apiserver"] as const;
+
+jest.setTimeout(600_000);
+
+const BEGUN = "command /vault runbook rollback-upgrade";
+
+const seenByTheRun: Scene = async () => {};
+
+describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
+  const { OLD, NEW } = VERSIONS[product];
+
+  it("takes the upgraded standby out of raft, deletes its claim and evicts its pod, and it joins empty and old", async () => {
+    await using world = await startUpgrade(product);
+    const { cluster, pods } = world;
+    const leader = await cluster.activeNode();
+    const [standby] = await standbysOf(cluster);
+    await recreatePod(world, standby);
+    await write(cluster, "after", 2);
+    const before = await claimsOf(world);
+
+    const carried = await carryOut(
+      world,
+      { command: `runbook rollback-upgrade prod vault-0 version=${OLD} snapshot=${NAME}` },
+      {
+        image: mended(async () => await pods.setImage(pods.firstImage)),
+        "standbys.remove": approvedBy("bob", "carol"),
+        "standbys.delete": approvedBy("bob", "carol"),
+        "standbys.restart": approvedBy("bob"),
+        "standbys.rejoin": seenByTheRun,
+        "standbys.unseal": mended(async () => await standby.unseal()),
+      },
+    );
+
+    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+    expect(await versionsOf(cluster)).toEqual([OLD, OLD, OLD]);
+    expect((await cluster.activeNode()).name).toBe(leader.name);
+    expect(await read(cluster, leader, "after")).toBe(2);
+    const replaced = [...(await claimsOf(world))].filter(([name, uid]) => before.get(name) !== uid);
+    expect(replaced.map(([name]) => name)).toEqual([`data-${standby.name}`]);
+    expect(await countEvictions(world)).toBe(1);
+    await endDrill(world, carried, {
+      name: "rollback-upgrade-standby-on-kubernetes",
+      fault: `one standby's pod upgraded to ${NEW}, which is not wanted, while the leader has ${OLD}`,
+      cluster: SEALS[product].cluster,
+      begun: BEGUN,
+      verified: `every node's own sys/health says ${OLD}, the same node leads, only the standby's claim is new, and what was written after the upgrade is read`,
+    });
+  });
+});
+
+describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
+  const { OLD, NEW } = VERSIONS[product];
+  const isShamir = SEALS[product].seal.type === "shamir";
+
+  it("when all are new, scales to 0 and up again around the restore, and deletes no claim", async () => {
+    await using world = await startUpgrade(product);
+    const { cluster, pods } = world;
+    await write(cluster, "before", 1);
+    await saveSnapshot(world);
+    for (const node of [...(await standbysOf(cluster)), await cluster.activeNode()]) await recreatePod(world, node);
+    await write(cluster, "after", 2);
+    const claims = await claimsOf(world);
+    const first = cluster.node("vault-0");
+    let root = "";
+
+    const carried = await carryOut(
+      world,
+      { command: `runbook rollback-upgrade prod vault-0 version=${OLD} snapshot=${NAME}` },
+      {
+        loss: answeredBy("alice", "everything since the snapshot is lost"),
+        image_for_all: mended(async () => await pods.setImage(pods.firstImage)),
+        scale_down: approvedBy("bob", "carol"),
+        aside: async (moment) => {
+          for (const node of cluster.nodes) await node.removeData();
+          await doneBy("alice")(moment);
+        },
+        emptied: answeredBy("alice", "yes"),
+        scale_to_one: approvedBy("bob"),
+        first: seenByTheRun,
+        throw_away: mended(async () => (root = await initialise(cluster, isShamir))),
+        restore: mended(async () => {
+          await led(cluster, first);
+          await bao(world, first, ["operator", "raft", "snapshot", "restore", "-force", backup(world)], root);
+        }),
+        halt_pod: approvedBy("bob", "carol"),
+        start_pod: approvedBy("bob"),
+        reopen: mended(async () => {
+          await joined(cluster, first);
+          if (isShamir) await first.unseal();
+        }),
+        data: doneBy("alice"),
+        scale_to_all: approvedBy("bob"),
+        join: mended(async () => {
+          for (const node of isShamir ? cluster.nodes.slice(1) : []) {
+            await joined(cluster, node);
+            await node.unseal();
+          }
+        }),
+      },
+    );
+
+    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+    expect(await versionsOf(cluster)).toEqual([OLD, OLD, OLD]);
+    const active = await cluster.activeNode();
+    expect([await read(cluster, active, "before"), await read(cluster, active, "after")]).toEqual([1, undefined]);
+    expect(await claimsOf(world)).toEqual(claims);
+    await endDrill(world, carried, {
+      name: "rollback-upgrade-snapshot-on-kubernetes",
+      fault: `all pods upgraded to ${NEW}, which is not wanted`,
+      cluster: SEALS[product].cluster,
+      begun: BEGUN,
+      verified: `every node says ${OLD}, and has its claim from before; a secret of the snapshot is read, one written after it is gone`,
+    });
+  });
+});
+
+/** The StatefulSet has the new image, and no pod has it yet. */
+async function startUpgrade(product: ServerProduct): Promise<KubernetesDrillWorld> {
+  const world = await startOldPods(product);
+  await world.cluster.call(await world.cluster.activeNode(), "POST", "sys/mounts/kept", { type: "kv" });
+  await world.pods.setImage(newImageOf(product));
+  return world;
+}
+
+/** The uid of each claim, by its name. */
+async function claimsOf({ pods }: KubernetesDrillWorld): Promise<ReadonlyMap<string, string>> {
+  return new Map((await pods.read()).claims.map(({ metadata }) => [metadata.name, metadata.uid]));
+}
+
+/** Makes vault-0 a throw-away cluster, and gives its root token. */
+async function initialise(cluster: OpenBaoCluster, isShamir: boolean): Promise<string> {
+  const first = cluster.node("vault-0");
+  const shares = isShamir ? { secret_shares: 1, secret_threshold: 1 } : { recovery_shares: 1, recovery_threshold: 1 };
+  const { body } = await cluster.call(first, "PUT", "sys/init", shares, "");
+  const made = body as { readonly root_token: string; readonly keys_base64: readonly string[] };
+  if (isShamir) await first.unsealWith(made.keys_base64[0] ?? "");
+  return made.root_token;
+}

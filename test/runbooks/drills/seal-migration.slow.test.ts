@@ -1,0 +1,264 @@
+import { readdir } from "node:fs/promises";
+import { describe, expect, it, jest } from "@jest/globals";
+import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
+import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { describeOnBoth } from "../../support/real.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
+import { AUTO_UNSEALED, startKms } from "./auto-unsealed.ts";
+import { abortedBy, answeredBy, approvedBy, carryOut, type Scene, type Script } from "./carry-out.ts";
+import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { commandsOf } from "./operator-shell.ts";
+import { endDrill } from "./record.ts";
+import {
+  backupsOf,
+  expectMigrated,
+  handsFor,
+  nodeOf,
+  restartWith,
+  seeProgress,
+  writeSecret,
+  type Target,
+} from "./seal-migration-hands.ts";
+import { standbysOf, stepsOf, wordsOf } from "./seen.ts";
+import { saidIn } from "./upgrade-hands.ts";
+
+jest.setTimeout(600_000);
+
+const SHAMIR = "3 nodes, Shamir 2 of 3";
+const VERIFIED = "sys/seal-status of every node has the new seal and no migration, and a secret from before is read";
+
+/** A cluster that holds a secret, and has the other seal. Its leader must not change by itself on a busy machine. */
+async function startBefore(to: Target, kms: OpenBaoCluster, nodes: 1 | 3 = 3): Promise<DrillWorld> {
+  const seal = to === "shamir" ? ({ type: "transit", from: kms } as const) : ({ type: "shamir" } as const);
+  const world = await startDrill({ product: kms.product, nodes, seal, multiplier: 2 });
+  await writeSecret(world);
+  return world;
+}
+
+async function migrate(world: DrillWorld, to: Target, script: Script) {
+  return await carryOut(world, { command: `runbook seal-migration prod to=${to}` }, script);
+}
+
+/** The step before keeps its button until Slack has taken the edit. */
+function aborted(reason: string): Scene {
+  return async (moment) => {
+    await moment.world.app.slack?.idle();
+    await abortedBy("alice", reason)(moment);
+  };
+}
+
+async function bringBack(kms: OpenBaoCluster): Promise<void> {
+  const node = kms.node("kms-0");
+  await node.start();
+  await node.unseal();
+  await kms.activeNode();
+}
+
+describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluster", (product) => {
+  describe("from Shamir to transit", () => {
+    it("migrates, and every node then unseals itself after a restart", async () => {
+      await using kms = await startKms(product);
+      await using world = await startBefore("auto-unseal", kms);
+      const hands = await handsFor(world, kms);
+
+      const carried = await migrate(world, "auto-unseal", hands.script("auto-unseal"));
+
+      expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+      await expectMigrated(world, "auto-unseal");
+      const done = Object.entries(stepsOf(carried.ended)).flatMap(([id, status]) => (status === "done" ? [id] : []));
+      expect(done.filter((id) => /[.](?:start_again|unseal)$/u.test(id))).toEqual(
+        [0, 1, 2].map((round) => `restarts[${round}].start_again`),
+      );
+      const snapshots = (await readdir(backupsOf(world), { recursive: true })).filter((name) => name.endsWith(".snap"));
+      expect(snapshots.sort()).toEqual([expect.stringContaining("new-seal-"), expect.stringContaining("old-seal-")]);
+      await endDrill(world, carried, {
+        name: "seal-migration-to-transit",
+        fault: "none: the cluster goes from Shamir to a transit key",
+        cluster: SHAMIR,
+        begun: "/vault runbook seal-migration",
+        verified: `${VERIFIED}; each node unsealed itself after a restart`,
+      });
+    });
+  });
+
+  describe("from transit to Shamir", () => {
+    it("migrates, and the recovery key then unseals every node while the key service is stopped", async () => {
+      await using kms = await startKms(product);
+      await using world = await startBefore("shamir", kms);
+      const script = (await handsFor(world, kms)).script("shamir");
+      const withoutKeyService: Scene = async (moment) => {
+        await kms.stop();
+        await script["restarts.stop"]?.(moment);
+      };
+
+      const carried = await migrate(world, "shamir", { ...script, "restarts[0].stop": withoutKeyService });
+
+      expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+      await expectMigrated(world, "shamir");
+      await endDrill(world, carried, {
+        name: "seal-migration-to-shamir",
+        fault: "none: the cluster goes from a transit key to Shamir",
+        cluster: AUTO_UNSEALED,
+        begun: "/vault runbook seal-migration",
+        verified: `${VERIFIED}; each node was restarted and unsealed while the key service was stopped`,
+      });
+    });
+  });
+
+  describe("with wrong turns", () => {
+    it("names an old configuration and a missing key service, refuses a share without -migrate, and goes on after an abort", async () => {
+      await using kms = await startKms(product);
+      await using world = await startBefore("auto-unseal", kms);
+      const hands = await handsFor(world, kms);
+      const { old, migrating, final } = hands.stanzas("auto-unseal");
+      const script = hands.script("auto-unseal");
+
+      const begun = await migrate(world, "auto-unseal", {
+        ...script,
+        "prepare[0].configure": async (moment) => {
+          await restartWith(nodeOf(moment), old);
+          await seeProgress(moment, "it started with the OLD configuration");
+          await kms.stop();
+          await expect(restartWith(nodeOf(moment), migrating)).rejects.toThrow("the process ended");
+          await seeProgress(moment, "it does not answer");
+          await bringBack(kms);
+          await nodeOf(moment).start();
+        },
+        "prepare[0].migrate": async (moment) => {
+          const [command = ""] = commandsOf(moment);
+          const { printed } = await hands.shell(command.replace(" -migrate", ""), world.cluster.unsealKeys[0]);
+          expect(printed.includes("migrate option not provided")).toBe(true);
+          await seeProgress(moment, "0 of 2 shares entered");
+          await hands.enterShares(moment);
+        },
+        "prepare[1].migrate": aborted("the second key holder has left"),
+      });
+      expect(await saidIn(world, begun)).toContain("The migration is half done");
+      const carried = await migrate(world, "auto-unseal", {
+        ...script,
+        "restarts[0].start_again": async (moment) => {
+          await expect(restartWith(nodeOf(moment), old)).rejects.toThrow("the process ended");
+          expect(await nodeOf(moment).log()).toContain("cannot seal migrate");
+          await restartWith(nodeOf(moment), final);
+        },
+      });
+
+      expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+      expect(stepsOf(carried.ended)).toMatchObject({ "pending[0].resume": "done", step_down: "done" });
+      await expectMigrated(world, "auto-unseal");
+      await endDrill(world, carried, {
+        name: "seal-migration-wrong-turns",
+        fault:
+          "a first run met an old configuration, a stopped key service and a share without -migrate, and was aborted while a node waited; in this one the old leader is started with the old configuration",
+        cluster: SHAMIR,
+        begun: "/vault runbook seal-migration",
+        verified: VERIFIED,
+      });
+    });
+
+    it("stops when the key service is away at the step-down, and ends after the repair that it names", async () => {
+      await using kms = await startKms(product);
+      await using world = await startBefore("shamir", kms);
+      const { cluster } = world;
+      const hands = await handsFor(world, kms);
+      const { old, migrating, final } = hands.stanzas("shamir");
+      const script = hands.script("shamir");
+      const standbys = await standbysOf(cluster);
+
+      const stopped = await migrate(world, "shamir", {
+        ...script,
+        step_down: async (moment) => {
+          await kms.stop();
+          await approvedBy("bob")(moment);
+        },
+      });
+      expect(stopped.ended.run).toMatchObject({ status: "finished", result: "stopped" });
+      expect(wordsOf(stopped.ended)).toContain("The migration was not seen to end");
+      expect((await Promise.all(standbys.map(async (node) => await node.log()))).join("")).toContain(
+        "seal migration error",
+      );
+      await bringBack(kms);
+      for (const node of standbys) {
+        await restartWith(node, migrating);
+        await cluster.call(node, "PUT", "sys/unseal", { key: cluster.unsealKeys[0], migrate: true });
+        await waitUntilSettled(cluster);
+      }
+      // Vault tries a key service that has failed only once a minute, and until then a run refuses to restart a node.
+      await waitFor(
+        "the key service seen again",
+        async () => !/^sealwatch_problem\{.*"key-service-away".*\} 1$/mu.test(await world.scrape()) || undefined,
+        { timeoutMs: 180_000, everyMs: 1000 },
+      );
+      const carried = await migrate(world, "shamir", {
+        ...script,
+        finished: answeredBy("alice", "no"),
+        "restarts[0].start_again": async (moment) => {
+          await restartWith(nodeOf(moment), old);
+          await seeProgress(moment, "with `-migrate` it would migrate the seal back");
+          await restartWith(nodeOf(moment), final);
+        },
+      });
+
+      expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+      await expectMigrated(world, "shamir");
+      await endDrill(world, carried, {
+        name: "seal-migration-key-service-away",
+        fault:
+          "the key service was stopped when the leader stepped down, which stopped a first run; in this one the old leader is started with the old configuration",
+        cluster: AUTO_UNSEALED,
+        begun: "/vault runbook seal-migration",
+        verified: VERIFIED,
+      });
+    });
+
+    it("goes back as its rollback says before the step-down, and refuses while a node is stopped", async () => {
+      await using kms = await startKms(product);
+      await using world = await startBefore("auto-unseal", kms);
+      const hands = await handsFor(world, kms);
+      const [standby] = await standbysOf(world.cluster);
+      const script = hands.script("auto-unseal");
+      await migrate(world, "auto-unseal", { ...script, "prepare[1].configure": aborted("not today") });
+
+      await restartWith(standby, hands.stanzas("auto-unseal").old);
+      await standby.unseal();
+      await expectMigrated(world, "shamir");
+      await standby.kill();
+      const carried = await migrate(world, "auto-unseal", {});
+
+      expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
+      expect(wordsOf(carried.ended)).toContain(`Not now: ${standby.name} is unreachable`);
+      await endDrill(world, carried, {
+        name: "seal-migration-node-stopped",
+        fault: "a prepared standby got its old configuration back, and was then killed",
+        cluster: SHAMIR,
+        begun: "/vault runbook seal-migration",
+        verified:
+          "before the kill, sys/seal-status of every node has Shamir and no migration; the run asked for nothing",
+      });
+    });
+
+    it("takes a single node to transit and back, and goes on while no node leads", async () => {
+      await using kms = await startKms(product);
+      await using world = await startBefore("auto-unseal", kms, 1);
+      const hands = await handsFor(world, kms);
+
+      await migrate(world, "auto-unseal", hands.script("auto-unseal"));
+      await expectMigrated(world, "auto-unseal");
+      await migrate(world, "shamir", { ...hands.script("shamir"), "prepare.migrate": aborted("a pause") });
+      const carried = await migrate(world, "shamir", {
+        ...hands.script("shamir"),
+        finished: answeredBy("alice", "no"),
+      });
+
+      expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+      await expectMigrated(world, "shamir");
+      await endDrill(world, carried, {
+        name: "seal-migration-single-node",
+        fault: "after a run to transit, the run back to Shamir was aborted while the node waited for its shares",
+        cluster: "1 node, Shamir 2 of 3 at first",
+        begun: "/vault runbook seal-migration",
+        verified: VERIFIED,
+      });
+    });
+  });
+});

@@ -1,0 +1,171 @@
+import { expect, it, jest } from "@jest/globals";
+import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
+import { isReady } from "../../support/kubernetes/objects.ts";
+import { describeOnBoth } from "../../support/real.ts";
+import { disableTransitKey, enableTransitKey } from "../../support/transit-key.ts";
+import { AUTO_UNSEALED, isSealed, startKms } from "./auto-unsealed.ts";
+import { answeredBy, approvedBy, carryOut, doneBy, mended, type Scene } from "./carry-out.ts";
+import { runKubectl } from "./kubectl.ts";
+import { startKubernetesDrill, type KubernetesDrillWorld } from "./on-kubernetes.ts";
+import { commandsOf } from "./operator-shell.ts";
+import { textOf } from "./path-of.ts";
+import { endDrill } from "./record.ts";
+import { standbysOf, stepsOf, wordsOf } from "./seen.ts";
+
+const NEEDS = ["vault", "openbao", "openssl", "etcd", "kube-apiserver"] as const;
+const CLUSTER = `${AUTO_UNSEALED}, as pods`;
+
+jest.setTimeout(400_000);
+
+describeOnBoth(NEEDS, "sealed-node on Kubernetes", (product) => {
+  it("with auto-unseal: evicts the sealed node's pod, and no other, and follows the new one until it has caught up", async () => {
+    await using kms = await startKms(product);
+    await using world = await startKubernetesDrill(unsealedBy(kms));
+    const sealed = await sealLeader(world);
+    const before = await readUids(world);
+
+    const carried = await carryOut(
+      world,
+      { alert: "VaultNodeSealed", labels: { vault_node: sealed.name } },
+      { "kms.state": answeredBy("alice", "works"), "kms.restart.evict": approvedBy("bob") },
+    );
+
+    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [{ outcome: "agreed" }] });
+    expect(textOf(carried.ended, "log")).toContain("vault is sealed");
+    expect(stepsOf(carried.ended)).toMatchObject({ "kms.restart[0].again": "skipped", caught_up: "done" });
+    expect(await readReplaced(world, before)).toEqual([sealed.name]);
+    expect(await isSealed(world, sealed)).toBe(false);
+    await endDrill(world, carried, {
+      name: "sealed-node-evicted",
+      fault: "the leader sealed by a call; the key service works",
+      cluster: CLUSTER,
+      begun: "alert VaultNodeSealed",
+      verified: "only that pod is a new one, and the node's own sys/seal-status says unsealed",
+    });
+  });
+});
+
+describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubernetes", (product) => {
+  it("with a Shamir seal: shows why the server restarted, and gives the command for the shares in its pod", async () => {
+    await using world = await startKubernetesDrill({ product, nodes: 3 });
+    const [node] = await standbysOf(world.cluster);
+    const before = await readUids(world);
+    await crash(world, node);
+    const program = product === "vault" ? "vault" : "bao";
+
+    const carried = await carryOut(
+      world,
+      { alert: "VaultNodeSealed", labels: { vault_node: node.name } },
+      {
+        "each.key_shares": async (moment) => {
+          expect(commandsOf(moment)).toEqual([`kubectl exec -it -n vault ${node.name} -- ${program} operator unseal`]);
+          await node.unseal();
+        },
+      },
+    );
+
+    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [] });
+    expect(textOf(carried.ended, "pod")).toContain("not ready, restarted once, last ended with Error, code 137");
+    expect(textOf(carried.ended, "events")).toContain("Back-off restarting failed container");
+    expect(stepsOf(carried.ended)).toMatchObject({ host: "done", crash: "done", log: "done", caught_up: "done" });
+    expect(await readReplaced(world, before)).toEqual([]);
+    expect(await isSealed(world, node)).toBe(false);
+    await endDrill(world, carried, {
+      name: "sealed-node-crashed-pod-shamir",
+      fault: "a standby's process is killed, and its container starts again",
+      cluster: "3 nodes, Shamir 2 of 3, as pods",
+      begun: "alert VaultNodeSealed",
+      verified: "every pod is the one from before, and the node's own sys/seal-status says unsealed",
+    });
+  });
+
+  it("without a leader: leaves to people what the budget forbids, and evicts once it allows", async () => {
+    await using kms = await startKms(product);
+    await using world = await startKubernetesDrill(unsealedBy(kms));
+    const sealed = [await sealLeader(world), await sealLeader(world)].map(({ name }) => name).sort();
+    const before = await readUids(world);
+    const deletedByHand: Scene = async (moment) => await runKubectl(world, commandsOf(moment).join());
+
+    const carried = await carryOut(
+      world,
+      { alert: "VaultNodeSealed", labels: { vault_node: sealed[0] ?? "" } },
+      {
+        "kms.state": answeredBy("alice", "works"),
+        "kms.restart[1].evict": approvedBy("bob"),
+        // Also the second, if Kubernetes has not yet counted the first pod as ready.
+        "kms.restart.again": deletedByHand,
+      },
+    );
+
+    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+    expect(textOf(carried.ended, "kms.restart[0].budget")).toContain("forbids the eviction (ready pods: 1, needed: 2)");
+    expect(stepsOf(carried.ended)).toMatchObject({ "kms.restart[0].evict": "skipped", "kms.restart[0].again": "done" });
+    expect(await readReplaced(world, before)).toEqual(sealed);
+    for (const node of world.cluster.nodes) expect(await isSealed(world, node)).toBe(false);
+    await endDrill(world, carried, {
+      name: "sealed-node-budget-forbids",
+      fault: "two of three nodes sealed by a call",
+      cluster: CLUSTER,
+      begun: "alert VaultNodeSealed",
+      verified: "the third pod is the one from before, and sys/seal-status of every node says unsealed",
+    });
+  });
+
+  it("with the key disabled: shows the refusal from the pod's log, and restarts nothing", async () => {
+    await using kms = await startKms(product);
+    await using world = await startKubernetesDrill(unsealedBy(kms));
+    const [node] = await standbysOf(world.cluster);
+    const before = await readUids(world);
+    await disableTransitKey(kms, "prod");
+    await crash(world, node);
+
+    const carried = await carryOut(
+      world,
+      { alert: "VaultKmsUnavailable" },
+      {
+        state: answeredBy("alice", "disabled"),
+        freeze: doneBy("alice"),
+        returns: mended(async () => await enableTransitKey(kms, "prod")),
+      },
+    );
+
+    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [] });
+    expect(textOf(carried.ended, "logs[0].log")).toContain("disallowed by policy");
+    expect(wordsOf(carried.ended)).toContain("The servers have no liveness probe.");
+    expect(await readReplaced(world, before)).toEqual([]);
+    expect(await isSealed(world, node)).toBe(false);
+    await endDrill(world, carried, {
+      name: "kms-unavailable-crashed-pod",
+      fault: "the key is disabled, and a standby's container starts again",
+      cluster: CLUSTER,
+      begun: "alert VaultKmsUnavailable",
+      verified: "every pod is the one from before, and the node's own sys/seal-status says unsealed",
+    });
+  });
+});
+
+function unsealedBy(kms: OpenBaoCluster) {
+  return { product: kms.product, nodes: 3, seal: { type: "transit", from: kms } } as const;
+}
+
+/** On Vault only the leader can be sealed by a call. */
+async function sealLeader({ cluster, pods }: KubernetesDrillWorld): Promise<OpenBaoNode> {
+  const leader = await cluster.activeNode();
+  await leader.seal();
+  await pods.waitForPod(leader.name, (pod) => !isReady(pod));
+  return leader;
+}
+
+/** Kills the server, and waits until its container runs again, sealed. */
+async function crash({ cluster, pods }: KubernetesDrillWorld, node: OpenBaoNode): Promise<void> {
+  await node.kill();
+  await pods.waitForPod(node.name, ({ metadata }) => metadata.labels?.[`${cluster.product}-sealed`] === "true");
+}
+
+async function readUids({ pods }: KubernetesDrillWorld): Promise<readonly string[]> {
+  return (await pods.read()).pods.map(({ metadata }) => metadata.uid);
+}
+
+async function readReplaced({ pods }: KubernetesDrillWorld, uids: readonly string[]): Promise<readonly string[]> {
+  return (await pods.read()).pods.flatMap(({ metadata: { name, uid } }) => (uids.includes(uid) ? [] : [name])).sort();
+}

@@ -1,0 +1,204 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, it, jest } from "@jest/globals";
+import type { ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
+import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { serveProcess } from "../../acceptance/served-process.ts";
+import { ROLE, startPostgresql } from "../../support/postgresql.ts";
+import { describeWith, describeOnBoth } from "../../support/real.ts";
+import { temporaryDirectory } from "../../support/temporary-directory.ts";
+import { answeredBy, approvedBy, carryOut, inTurn, mended, seeRun, skippedBy, triedAgainBy } from "./carry-out.ts";
+import type { CarriedOut, Moment, Scene, Script } from "./carry-out.ts";
+import type { KubernetesDrillWorld } from "./on-kubernetes.ts";
+import { endDrill } from "./record.ts";
+import { versionsOf } from "./rollback-hands.ts";
+import { preparedBy, saidIn, turnOf, unsealed, VERSIONS } from "./upgrade-hands.ts";
+import { countEvictions, newImageOf, recreatePod, SEALS, startOldPods } from "./upgrade-pods.ts";
+
+const NEEDS = ["vault", "vault-previous", "openbao", "openbao-previous", "openssl", "etcd", "kube-apiserver"] as const;
+
+jest.setTimeout(600_000);
+
+const BEGUN = "command /vault runbook upgrade";
+const OUTAGE_MS = 60_000;
+
+describeOnBoth(NEEDS, "upgrade on Kubernetes", (product) => {
+  const { OLD, NEW } = VERSIONS[product];
+
+  it("pauses the rolling update, evicts each pod once and the leader's last, and resumes it", async () => {
+    await using world = await startOldPods(product, { pods: { strategy: "RollingUpdate" } });
+    const leader = await world.cluster.activeNode();
+
+    const carried = await upgrade(world, { pause: approvedBy("bob"), resume: approvedBy("bob") });
+
+    await expectUpgraded(world, carried);
+    expect((await evictedIn(world, carried)).at(-1)).toBe(leader.name);
+    expect(await countEvictions(world)).toBe(3);
+    expect((await world.pods.read()).set.spec.updateStrategy?.type).toBe("RollingUpdate");
+    await endDrill(world, carried, {
+      name: "upgrade-on-kubernetes",
+      fault: `an upgrade from ${OLD}, of a StatefulSet with the strategy RollingUpdate`,
+      cluster: SEALS[product].cluster,
+      begun: BEGUN,
+      verified: `every node's own sys/health says ${NEW}; the API server counted three evictions, and the strategy is RollingUpdate again`,
+    });
+  });
+});
+
+describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
+  it("stops, and evicts nothing, when somebody else makes the pod anew while its gate is open", async () => {
+    await using world = await startOldPods("vault");
+    const overtaken: Scene = async (moment) => {
+      await recreatePod(world, turnOf(moment));
+      await approvedBy("bob")(moment);
+    };
+
+    const carried = await upgrade(world, {
+      "rolling.restart": inTurn(overtaken, skippedBy("alice", "it is refused")),
+    });
+
+    expect(carried.ended.run).toMatchObject({
+      result: "stopped",
+      text: expect.stringContaining("Do not restart it again"),
+    });
+    expect(await saidIn(world, carried)).toContain("was replaced since this run looked at it, and not by this run");
+    expect(await countEvictions(world)).toBe(0);
+    await endDrill(world, carried, {
+      name: "upgrade-pod-recreated",
+      fault: "somebody else deleted the first standby's pod while the gate of its eviction was open",
+      cluster: SEALS.vault.cluster,
+      begun: BEGUN,
+      verified: "the API server counted no eviction",
+    });
+  });
+
+  it("outlasts an API server that crashes during one eviction, and is away for a minute before the next", async () => {
+    await using world = await startOldPods("vault");
+    const { api, cluster } = world;
+    const seen = { evictions: 0, killedAt: 0 };
+    const crash = async (): Promise<void> => {
+      seen.evictions += await countEvictions(world);
+      await api.kill();
+      seen.killedAt = Date.now();
+    };
+    const comeBack: Scene = async (moment) => {
+      expect(JSON.stringify(moment.loaded.run)).toContain("cannot read the StatefulSet vault at the Kubernetes API");
+      await waitFor("the end of the outage", async () => (Date.now() >= seen.killedAt + OUTAGE_MS ? true : undefined), {
+        timeoutMs: 2 * OUTAGE_MS,
+      });
+      for (const node of cluster.nodes)
+        expect((await cluster.call(node, "GET", "sys/seal-status")).body).toMatchObject({ sealed: false });
+      await api.start();
+      await triedAgainBy("alice")(moment);
+    };
+
+    const carried = await upgrade(world, {
+      "rolling[0].restart": async (moment) => {
+        await approveEviction(world, moment);
+        await crash();
+        await api.start();
+      },
+      "rolling[1].restart": inTurn(
+        async (moment) => await crash().then(async () => await approvedBy("bob")(moment)),
+        comeBack,
+        approvedBy("bob"),
+      ),
+    });
+
+    await expectUpgraded(world, carried);
+    expect(seen.evictions + (await countEvictions(world))).toBe(3);
+    await endDrill(world, carried, {
+      name: "upgrade-api-server-away",
+      fault: "the API server crashed during the first eviction, and was away for a minute when the second was approved",
+      cluster: SEALS.vault.cluster,
+      begun: BEGUN,
+      verified: `all nodes were unsealed at the end of that minute; the API server counted three evictions, and every node says ${VERSIONS.vault.NEW}`,
+    });
+  });
+});
+
+describeWith([...needsOf("openbao"), "postgresql"], "OpenBao: upgrade on Kubernetes, by two replicas", () => {
+  it("is finished by the other replica when the one that carries it is killed during an eviction", async () => {
+    await using postgresql = await startPostgresql();
+    await using home = await temporaryDirectory();
+    const password = { file: join(home.path, "password") };
+    await writeFile(password.file, ROLE.password);
+    const place = { host: postgresql.host, port: postgresql.port, database: await postgresql.createDatabase() };
+    const postgres = { ...place, user: ROLE.user, password, tls: { mode: "disable" } };
+    await using world = await startOldPods("openbao", { config: () => ({ store: { postgres } }) });
+    await using doomed = await serveProcess(world.configFile, world.env);
+
+    const carried = await upgrade(world, {
+      // The replica in this process restarts, so that the run is with the one that can be killed.
+      "rolling[0].restart": async (moment) => {
+        const startAgain = await world.stopApp();
+        await waitFor("the other replica to carry the run", async () => {
+          const rows = await postgresql.execute(place.database, "SELECT text FROM sealwatch.events");
+          return JSON.stringify(rows).includes(`:${doomed.pid}:`) ? true : undefined;
+        });
+        await startAgain();
+        await approvedBy("bob")(moment);
+      },
+      "rolling[1].restart": async (moment) => {
+        await approveEviction(world, moment);
+        const { run } = await seeRun(world, moment.loaded.run.id, "is there", () => true);
+        await doomed.kill("SIGKILL");
+        expect(run).toMatchObject({ driver: expect.stringContaining(`:${doomed.pid}:`) });
+      },
+    });
+
+    await expectUpgraded(world, carried);
+    expect(await countEvictions(world)).toBe(3);
+    await endDrill(world, carried, {
+      name: "upgrade-two-replicas",
+      fault:
+        "of two replicas of sealwatch on PostgreSQL, the one that carried the run was killed during the second eviction",
+      cluster: SEALS.openbao.cluster,
+      begun: BEGUN,
+      verified: `the API server counted three evictions, and every node's own sys/health says ${VERSIONS.openbao.NEW}`,
+    });
+  });
+});
+
+function needsOf(product: ServerProduct): readonly (typeof NEEDS)[number][] {
+  return NEEDS.filter((tool) => !tool.startsWith(product === "vault" ? "openbao" : "vault"));
+}
+
+async function upgrade(world: KubernetesDrillWorld, scenes: Script): Promise<CarriedOut> {
+  const { product } = world.cluster;
+  const { NEW } = VERSIONS[product];
+  return await carryOut(
+    world,
+    { command: `runbook upgrade prod version=${NEW} snapshot=before-${NEW}.snap stable=1s` },
+    {
+      ...preparedBy("alice"),
+      between: answeredBy("alice", "0"),
+      image: mended(async () => await world.pods.setImage(newImageOf(product))),
+      "rolling.restart": approvedBy("bob"),
+      "rolling.unseal": unsealed,
+      ...scenes,
+    },
+  );
+}
+
+/** Approves the gate, and returns as soon as the API server has taken the eviction. */
+async function approveEviction({ pods }: KubernetesDrillWorld, moment: Moment): Promise<void> {
+  const { name } = turnOf(moment);
+  const { uid } = (await pods.waitForPod(name)).metadata;
+  await approvedBy("bob")(moment);
+  await pods.waitForPod(name, ({ metadata }) => metadata.deletionTimestamp !== undefined || metadata.uid !== uid);
+}
+
+async function expectUpgraded(world: KubernetesDrillWorld, carried: CarriedOut): Promise<void> {
+  const { NEW } = VERSIONS[world.cluster.product];
+  expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+  expect(await versionsOf(world.cluster)).toEqual([NEW, NEW, NEW]);
+  expect((await evictedIn(world, carried)).toSorted()).toEqual(["vault-0", "vault-1", "vault-2"]);
+}
+
+/** The nodes whose pods the run tried to evict, in order. */
+async function evictedIn(world: KubernetesDrillWorld, { ended }: CarriedOut): Promise<string[]> {
+  const stored = await world.app.core.store.runs.read(ended.run.id);
+  const calls = stored.flatMap(({ event }) => (event.type === "StepAttempted" ? [event.plan.call] : []));
+  return calls.filter(({ name }) => name === "kubernetes.restart-pod").map((call) => call.with["node"] as string);
+}

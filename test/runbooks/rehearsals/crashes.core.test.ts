@@ -1,0 +1,3 @@
+import { describeRehearsals, FIXTURES } from "./describe-part.ts";
+
+describeRehearsals(FIXTURES, { crashEverywhere: true });

@@ -1,0 +1,68 @@
+import { describe, expect, it, jest } from "@jest/globals";
+import { builtinRunbooks } from "../../../src/lib/package/files.ts";
+import { loadTests } from "../../../src/rehearsal/load-tests.ts";
+import { rehearse } from "../../../src/rehearsal/rehearse.ts";
+import type { Rehearsed } from "../../../src/rehearsal/test-file.ts";
+import { FULL_RUN } from "../../support/tiers.ts";
+
+jest.setTimeout(1_800_000);
+
+/** These ask people for other things on Vault, and have tests of their own for it. */
+const WITH_OWN_TESTS = new Set(["audit-device-failure", "emergency-seal"]);
+
+/** Tests of what only OpenBao does, by the beginning of their names. */
+const ONLY_OPENBAO = [
+  // Its standbys answer for themselves, of their machines and of raft's members.
+  "the audit hangs, the server's metrics with it",
+  "the network between the nodes is slow",
+  "a node leads again before anybody looks",
+  "the lost nodes are gone for good",
+  "enough nodes are unsealed, and the network between them is cut",
+  "a disk is full and processors are busy",
+  "the leader's machine alone is short of CPU",
+  // Its standbys tell their own term.
+  "the key is rotated, and OpenBao's standby",
+  // Its nodes do not notice their removal.
+  "nobody leads after the call",
+  "OpenBao's removed node",
+  "raft is asked as soon as there is a leader",
+];
+
+/** In `upgrade`, Vault has one more step after each of these. */
+const STEP_AFTER: Readonly<Record<string, string>> = { ceremonies: "audit", notes_of_target: "pitfalls" };
+
+const inVaultWords = (text: string): string => text.replaceAll(/\b(?:open)?bao\b/gu, "vault");
+
+/** A test that names a version keeps it. */
+function onVault(rehearsed: Rehearsed, version: string): readonly Rehearsed[] {
+  const { test, entry } = rehearsed;
+  const setting = { version, ...rehearsed.setting, product: "vault" } as const;
+  if (rehearsed.setting.product === "vault") return [{ ...rehearsed, setting }];
+  if (WITH_OWN_TESTS.has(entry.runbook.id) || ONLY_OPENBAO.some((name) => test.name.startsWith(name))) return [];
+  const { path, says, commands } = test.expect;
+  const expected = {
+    ...test.expect,
+    path: path?.flatMap((step) => (step === path.at(-1) ? [step] : [step, STEP_AFTER[step] ?? []].flat())),
+    says: says.map(inVaultWords),
+    commands: commands?.map(inVaultWords),
+  };
+  return [{ ...rehearsed, setting, test: { ...test, expect: expected } }];
+}
+
+const { suites } = await loadTests([builtinRunbooks]);
+
+// The drills play Vault 1.21.4 itself.
+const VERSIONS = FULL_RUN ? ["1.21.4", "2.2.2"] : ["2.2.2"];
+
+describe.each(VERSIONS)("on a simulated HashiCorp Vault %s", (version) => {
+  it.each(suites)("$entry.runbook.id comes out as its tests say, with Vault's commands", async (suite) => {
+    const tests = suite.tests.flatMap((test) => onVault(test, version));
+
+    const played = await rehearse({ ...suite, tests }, { crashEverywhere: false, wanted: () => true });
+
+    expect(tests).not.toEqual([]);
+    expect(played.tests.flatMap(({ name, flops }) => flops.map(({ differences }) => ({ name, differences })))).toEqual(
+      [],
+    );
+  });
+});

@@ -1,0 +1,49 @@
+import { join } from "node:path";
+import { describe } from "@jest/globals";
+import { AUDIT_DEVICES } from "../../src/sandbox/openbao/server-config.ts";
+import { standbysOf } from "../runbooks/drills/seen.ts";
+import { describeWith } from "../support/real.ts";
+import { slowDownDisk } from "../support/slow-disk.ts";
+import { joinAnew, write } from "./operator.ts";
+import { playTroubles } from "./play.ts";
+import type { Trouble } from "./trouble.ts";
+
+const TROUBLES: readonly Trouble[] = [
+  {
+    title: "Each write to the leader's audit log takes 100 ms, and requests queue for it",
+    problem: "slow-requests",
+    rules: "shipped",
+    make: async ({ cluster, watch, hold }) => {
+      await watch();
+      const { name, pid = 0, directory } = await cluster.activeNode();
+      const logs = AUDIT_DEVICES.map(({ file }) => join(directory, file));
+      return { node: name, heal: hold(slowDownDisk(pid, 100, logs)).mend };
+    },
+  },
+  {
+    title: "A dead node is removed from raft, and none takes its place",
+    problem: "too-few-voters",
+    beside: ["stopped-node"],
+    harmful: ["restart"],
+    rules: "shipped",
+    scenes: { "too-few-voters": "vault" },
+    make: async ({ cluster, watch }) => {
+      await watch();
+      const [node] = await standbysOf(cluster);
+      await node.kill();
+      await write(cluster, "sys/storage/raft/remove-peer", { server_id: node.name });
+      return { heal: async () => await joinAnew(node) };
+    },
+  },
+];
+
+// Their alerts wait for up to 15 minutes.
+describe("troubles that no report tells of,", () => {
+  describeWith(["vault", "strace", "prometheus", "alertmanager"], "on HashiCorp Vault", () => {
+    playTroubles("vault", TROUBLES);
+  });
+
+  describeWith(["openbao", "strace", "prometheus", "alertmanager"], "on OpenBao", () => {
+    playTroubles("openbao", TROUBLES);
+  });
+});
