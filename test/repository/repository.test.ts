@@ -11,6 +11,7 @@ const EXPECTED = {
     ".ci",
     ".dependency-cruiser.js",
     ".dockerignore",
+    ".github",
     ".gitignore",
     ".npmrc",
     ".oxlintrc.json",
