@@ -7,7 +7,7 @@ import { openReaderShell, type Ended, type ReaderShell } from "./reader-shell.ts
 
 /*
  * Gives the shell lines of the Markdown files to a shell, in their order, beside a real Vault.
- * test/repository/who-runs.ts lists those that another test runs, and those that none can.
+ * test/repository/who-runs.ts lists those that it cannot run.
  */
 jest.setTimeout(600_000);
 
@@ -56,7 +56,7 @@ describeWith(NEEDS, "the commands of the manuals", () => {
 
   function folderOf({ file, line }: Written): string | undefined {
     if (file.startsWith("docs/examples/")) return join(shell.checkout, dirname(file));
-    return /^(?:\w+=1 )*npm /u.test(line) ? shell.checkout : undefined;
+    return line.startsWith("npm ") ? shell.checkout : undefined;
   }
 
   /** Puts in what a reader would. A standby takes the node's place, so that no run waits for an approver. */
@@ -82,7 +82,7 @@ function shorten(line: string): string {
     .replace(/--minutes \d+/u, "--minutes 0.000001")
     .replace(/--inputs \d+/u, "--inputs 100 --seed 1")
     .replace(/^npm run bench$/u, "npm run bench -- refuse")
-    .replace(/^SEALWATCH_SLOW=1 .*/u, "$& --listTests | grep test/alerts/scenes/");
+    .replace(/^npm run test:all .*/u, "$& --listTests | grep slow.test.ts");
 }
 
 /** `source` also takes an empty script, so each shell is asked whether it completes sealwatch now. */

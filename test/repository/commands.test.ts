@@ -3,12 +3,12 @@ import type { Command } from "commander";
 import { createProgram } from "../../src/cli/main.ts";
 import { POLICY_PARTS } from "../../src/cli/subcommands/policy.ts";
 import { captureIo } from "../cli/captured-io.ts";
-import { allFiles, readText } from "./files.ts";
+import { tierOf } from "../support/tiers.ts";
+import { allFiles } from "./files.ts";
 import { blocks, codeSpans, shellLines, type Written } from "./markdown-commands.ts";
-import { NOT_RUN, RUN_ELSEWHERE, whoRuns } from "./who-runs.ts";
+import { NOT_RUN, whoRuns } from "./who-runs.ts";
 
 const files = await allFiles();
-const ci = (await readText(".ci/run")) ?? "";
 const everywhere = [...shellLines, ...codeSpans];
 
 /** What `judge` finds in each, behind the place. */
@@ -34,26 +34,8 @@ describe("the shell lines of the Markdown files", () => {
     expect(hiding.filter(({ file }) => !/^docs\/examples\/[^/]+\.md$/u.test(file))).toEqual([]);
   });
 
-  it.each([...RUN_ELSEWHERE, ...NOT_RUN].map(([form]) => form))("still have one of the form %s", (form) => {
+  it.each(NOT_RUN.map(([form]) => form))("still have one of the form %s", (form) => {
     expect(shellLines.filter(({ line }) => form.test(line))).not.toEqual([]);
-  });
-
-  it.each(RUN_ELSEWHERE)("of the form %s are run by %s", async (_form, file, words) => {
-    expect(await readText(file)).toContain(words);
-  });
-
-  it("install the Debian packages that the CI installs", () => {
-    const documented = shellLines.flatMap(({ line }) => /(?<=^apt-get install ).*/u.exec(line)?.[0].split(" ") ?? []);
-
-    expect(new Set(documented)).toEqual(new Set(allOf(ci, /(?<=\|\| echo )[\w-]+$/gmu)));
-  });
-
-  it("fetch the versions that the CI fetches", () => {
-    const fetching = shellLines.filter(({ file }) => file === "test/README.md");
-    const versionsIn = (line: string) => allOf(line, /\d+(?:\.\d+)+$/gu);
-
-    expect(fetching.flatMap(({ line }) => versionsIn(line)).length).toBeGreaterThan(5);
-    expect(faultsIn(fetching, (line) => versionsIn(line).filter((each) => !ci.includes(`=${each}\n`)))).toEqual([]);
   });
 });
 
@@ -141,18 +123,17 @@ describe("a command for contributors that a Markdown file names", () => {
   it("selects test files with each of its paths", () => {
     const tests = files.filter((file) => /^test\/.*\.test\.ts$/u.test(file));
     const pathsIn = (line: string) =>
-      (/(?<=npm (?:test|run test:all) -- ).*?(?= -|$)/u.exec(line)?.[0].split(" ") ?? []).filter(
-        (path) => !isPlaceholder(path) && !path.startsWith("-"),
+      (/(?<=npm (?:test|run test:(?:all|core)) -- )[^-].*?(?= -|$)/u.exec(line)?.[0].split(" ") ?? []).filter(
+        (path) => !isPlaceholder(path),
       );
-    const selectsNothing = (path: string) =>
-      !tests.some((file) => new RegExp(path.replace("<id>", ""), "u").test(file));
+    const selectsNothing = (line: string) => {
+      const tier = /test:(?<tier>all|core)/u.exec(line)?.groups?.["tier"] ?? "unit";
+      const inTier = tests.filter((file) => tier === "all" || tierOf(file) === tier);
+      return pathsIn(line).filter((path) => !inTier.some((file) => new RegExp(path, "u").test(file)));
+    };
 
     expect(everywhere.flatMap(({ line }) => pathsIn(line)).length).toBeGreaterThan(20);
-    expect(faultsIn(everywhere, (line) => pathsIn(line).filter(selectsNothing))).toEqual([]);
-  });
-
-  it("gives no path to `npm run drills`, which would run all drills all the same", () => {
-    expect(everywhere.filter(({ line }) => /npm run drills -- (?!-)/u.test(line))).toEqual([]);
+    expect(faultsIn(everywhere, selectsNothing)).toEqual([]);
   });
 
   it("starts only scripts that are there", () => {

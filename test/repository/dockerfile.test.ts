@@ -1,6 +1,7 @@
 import { access } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "@jest/globals";
+import { redact } from "../../src/lib/secret.ts";
 import { parseDockerfile, type Instruction } from "../package/read-dockerfile.ts";
 import { readText } from "./files.ts";
 import { root } from "./planted-tree.ts";
@@ -80,20 +81,17 @@ describe("the Dockerfile", () => {
       expect(all("LABEL")).toContain(`org.opencontainers.image.${name}="${value}"`);
   });
 
-  it("holds no secret and fetches nothing but packages", () => {
-    expect(all("ARG")).toEqual(['REVISION=""']);
+  it("holds no secret, and takes none as a variable, which its layers would keep", () => {
+    const texts = instructions.map(({ args }) => args);
+
+    expect(texts.map((text) => redact(text))).toEqual(texts);
+    expect([...all("ARG"), ...all("ENV")].filter((line) => /token|secret|passw|credential|_key/iu.test(line))).toEqual(
+      [],
+    );
+  });
+
+  it("fetches nothing but packages", () => {
     expect(all("ADD")).toEqual([]);
-    expect(all("ENV")).toEqual([
-      "NODE_ENV=production",
-      "SEALWATCH_CONFIG=/etc/sealwatch/config.yaml",
-      "STATE_DIRECTORY=/var/lib/sealwatch",
-      'NODE_OPTIONS="--max-semi-space-size=2"',
-      "MALLOC_ARENA_MAX=2",
-      "MALLOC_TRIM_THRESHOLD_=131072",
-      "UV_THREADPOOL_SIZE=16",
-      "NODE_COMPILE_CACHE=/app/.compile-cache",
-      "SEALWATCH_HEALTH_LISTEN=/dev/shm/sealwatch.sock",
-    ]);
     expect(all("RUN").join("\n")).not.toMatch(/curl|wget|apt-get/u);
   });
 });

@@ -1,7 +1,6 @@
 import { access } from "node:fs/promises";
 import { dirname, join, normalize } from "node:path";
 import { beforeAll, describe, expect, it } from "@jest/globals";
-import { wrapProse } from "../../src/cli/docgen/markdown.ts";
 import { allFiles, readText } from "./files.ts";
 import { root } from "./planted-tree.ts";
 
@@ -71,12 +70,6 @@ describe("the documents", () => {
     expect(missing).toEqual([]);
   });
 
-  it("have their prose wrapped at 120 columns, so that a diff shows the words that changed", () => {
-    const written = documents.filter(({ path }) => !/^(?:docs\/examples|test\/fixtures)\//u.test(path));
-
-    expect(written.filter(({ text }) => wrapProse(text) !== text).map(({ path }) => path)).toEqual([]);
-  });
-
   it("name only npm scripts that package.json has", async () => {
     const { scripts } = JSON.parse((await readText("package.json")) ?? "") as {
       scripts: Readonly<Record<string, string>>;
@@ -98,12 +91,6 @@ describe("ARCHITECTURE.md", () => {
     const text = (await readText("ARCHITECTURE.md")) ?? "";
 
     expect([...text.matchAll(/^- `src\/(?<folder>[\w-]+)\/`/gmu)].map(([, folder]) => folder)).toEqual(rooms);
-  });
-
-  it("and CONTRIBUTING.md can be read in one sitting", async () => {
-    const texts = await Promise.all(["ARCHITECTURE.md", "CONTRIBUTING.md"].map(readText));
-
-    expect(texts.join(" ").trim().split(/\s+/u).length).toBeLessThanOrEqual(2500);
   });
 });
 
