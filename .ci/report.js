@@ -1,8 +1,8 @@
 /*
  * Tells how the steps and the tests went: node .ci/report.js FOLDER PART...
  *
- * FOLDER/steps has a line for each step. Each part of the tests left FOLDER/results/PART.json, as Jest writes it, or PART.txt with a line "passed TITLE",
- * "skipped TITLE: WHY" or "failed TITLE: WHY" for each test. A part without results, and a file that does not load, count as one failed test.
+ * FOLDER/steps has a line for each step. Each part of the tests left FOLDER/results/PART.json, as Jest writes it.
+ * A part without results, and a file that does not load, count as one failed test.
  *
  * Of a long output often only the end is kept. So this comes last, has few lines when something failed, and first names each failure with why.
  */
@@ -79,7 +79,6 @@ function lastWords(step) {
 function readPart(part) {
   const path = join(folder, "results", part);
   if (existsSync(`${path}.json`)) return readJest(`${path}.json`);
-  if (existsSync(`${path}.txt`)) return readLines(`${path}.txt`);
   return {
     passed: 0,
     skipped: [],
@@ -103,8 +102,9 @@ function readJest(path) {
 
 /** For each skipped test, the line under which it is counted. */
 function skippedOf({ name, assertionResults }) {
-  const where = name.endsWith(".slow.test.ts") ? "in *.slow.test.ts: npm run test:all runs them" : `in ${name}`;
-  return assertionResults.filter(({ status }) => status !== "passed" && status !== "failed").map(() => where);
+  return assertionResults
+    .filter(({ status }) => status !== "passed" && status !== "failed")
+    .map(() => (name.endsWith(".slow.test.ts") ? "in *.slow.test.ts: npm run test:all runs them" : `in ${name}`));
 }
 
 function failuresOf({ name, status, message, assertionResults }) {
@@ -115,17 +115,6 @@ function failuresOf({ name, status, message, assertionResults }) {
     name: `${name}: ${test.fullName}`,
     message: plain(test.failureMessages.join("\n")),
   }));
-}
-
-function readLines(path) {
-  const lines = linesOf(readFileSync(path, "utf8"));
-  const skipped = lines.flatMap((line) => /(?<=^skipped ).*/u.exec(line)?.[0] ?? []);
-  const failed = lines.filter((line) => !/^(?:passed|skipped) /u.test(line));
-  const failures = failed.map((line) => {
-    const [name, ...why] = line.replace(/^failed /u, "").split(": ");
-    return { name, message: why.join(": ") };
-  });
-  return { passed: lines.length - failed.length - skipped.length, skipped, failures, times: [] };
 }
 
 function linesOf(text) {

@@ -36,7 +36,6 @@ async function report(steps: readonly string[], failures: readonly string[], ...
   await writeFile(join(folder.path, "results", "tests.json"), JSON.stringify({ testResults: [file] }));
   const slow = { ...file, name: "test/y.slow.test.ts", assertionResults: [{ status: "pending" }, { status: "todo" }] };
   await writeFile(join(folder.path, "results", "slow.json"), JSON.stringify({ testResults: [slow] }));
-  await writeFile(join(folder.path, "results", "package.txt"), "passed install\nskipped the image: no engine\n");
   await writeFile(join(folder.path, "logs", "chart--helm.log"), "linting\nError: a bad value\n\n");
   await writeFile(join(folder.path, "steps"), steps.join("\n"));
   return await new Promise((resolve) => {
@@ -55,12 +54,11 @@ describe("the end of the CI's output", () => {
   });
 
   it("counts what was skipped, and does not call it passed", async () => {
-    const { code, lines } = await report([PASSED], [], "slow", "package");
-    expect([code, ...lines.slice(-3)]).toEqual([
+    const { code, lines } = await report([PASSED], [], "slow");
+    expect([code, ...lines.slice(-2)]).toEqual([
       0,
       "       2  in *.slow.test.ts: npm run test:all runs them",
-      "       1  the image: no engine",
-      "tests: 2 passed, 0 failed, 3 skipped",
+      "tests: 1 passed, 0 failed, 2 skipped",
     ]);
   });
 

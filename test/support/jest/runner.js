@@ -4,9 +4,9 @@ import TestRunner from "jest-runner";
 import { PORT_RANGES } from "../ports.ts";
 import { tierOf } from "../tiers.ts";
 
-/** These hold servers, scrapes or clicks to a time: beside other tests they would measure those. */
+/** These hold servers, scrapes or clicks to a time: beside other tests they would measure those. The package takes every core, and rebuilds dist. */
 const ALONE =
-  /\/test\/(?:runbooks\/drills\/high-latency|troubles\/healthy|exporter\/faults|acceptance\/slack-rolling-restart)/u;
+  /\/test\/(?:runbooks\/drills\/high-latency|troubles\/healthy|package\/installed|exporter\/faults|acceptance\/slack-rolling-restart)/u;
 
 /** Jest's own runner, with fewer workers for real servers. Who ends a run that hangs is told which files were still running. */
 // oxlint-disable-next-line no-default-export -- Jest takes the default export

@@ -1,50 +1,36 @@
 /*
  * Installs sealwatch as people do, outside the checkout, and runs it on the Nodes that it supports: the packed tarball, and the git URL of this checkout's last
- * commit; then runs the image. The results are in .cache/ci/results/package.txt too, where .ci/report.js counts them.
+ * commit; then runs the image.
  */
+import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { access, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
+import { afterAll, beforeAll, describe, it, jest } from "@jest/globals";
 import { checkImports, checkPackages, checkSbom } from "./contents.ts";
 import { findEngine, runRealImage } from "./engine.ts";
 import { assembleImage, runImage } from "./image.ts";
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, "..", "..");
-const RESULTS = join(root, ".cache", "ci", "results", "package.txt");
-const work = await mkdtemp(join(tmpdir(), "sealwatch-package-"));
-const home = join(work, "home");
-const temporary = join(work, "tmp");
-const results: string[] = [];
+const { version } = JSON.parse(await readFile(join(root, "package.json"), "utf8")) as { version: string };
+const engine = await findEngine();
+let [work, home, temporary] = ["", "", ""];
 
-async function check(name: string, task: () => Promise<void>): Promise<void> {
-  const startedAt = performance.now();
-  const failure: unknown = await task().then(
-    () => undefined,
-    (error: unknown) => error ?? "failed",
-  );
-  const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
-  process.stdout.write(`${failure === undefined ? "passed" : "FAILED"} ${seconds.padStart(7)} s  ${name}\n`);
-  const { stdout = "", stderr = "", message = String(failure) } = (failure ?? {}) as Partial<Record<string, string>>;
-  const why = `${message}\n${stderr}`.trimEnd().split("\n").at(-1);
-  results.push(failure === undefined ? `passed ${name}` : `failed ${name}: ${why}`);
-  if (failure === undefined) return;
-  process.stdout.write(`${[message, stdout, stderr].join("\n").slice(-3000)}\n`);
-}
+jest.setTimeout(900_000);
 
-function skip(name: string, why: string): void {
-  results.push(`skipped ${name}: ${why}`);
-  process.stdout.write(`${results.at(-1)}\n`);
-}
-
-function expect(holds: boolean, what: string): void {
-  if (!holds) throw new Error(what);
-}
+beforeAll(async () => {
+  work = await mkdtemp(join(tmpdir(), "sealwatch-package-"));
+  [home, temporary] = [join(work, "home"), join(work, "tmp")];
+  await Promise.all([mkdir(home), mkdir(temporary)]);
+});
+afterAll(async () => await rm(work, { recursive: true, force: true }));
 
 /** The program of one Node version: the checkout's own, or one that is installed once into .cache. */
 async function nodeOf(version: string): Promise<string> {
@@ -82,7 +68,7 @@ const environment = (node: string): NodeJS.ProcessEnv => ({
 async function sealwatch({ folder, node }: Installed, ...args: readonly string[]): Promise<string> {
   const program = join(folder, "node_modules", ".bin", "sealwatch");
   const { stdout, stderr } = await run(program, args, { cwd: folder, env: environment(node), timeout: 180_000 });
-  expect(!/warning/iu.test(stderr), `it warns: ${stderr}`);
+  assert.ok(!/warning/iu.test(stderr), `it warns: ${stderr}`);
   return stdout;
 }
 
@@ -115,12 +101,12 @@ async function serve({ folder, node }: Installed): Promise<void> {
   const ended = once(child, "exit");
   try {
     const page = await untilScraped(`http://127.0.0.1:${port}/metrics`, () => child.exitCode === null);
-    expect(page.includes('sealwatch_node_up{vault_cluster="prod",vault_node="vault-0"} 0'), `no such node: ${page}`);
+    assert.ok(page.includes('sealwatch_node_up{vault_cluster="prod",vault_node="vault-0"} 0'), `no such node: ${page}`);
   } finally {
     child.kill("SIGTERM");
   }
   const [code] = (await ended) as [number | null];
-  expect(code === 0 && !/warning/iu.test(said), `exit code ${code}: ${said}`);
+  assert.ok(code === 0 && !/warning/iu.test(said), `exit code ${code}: ${said}`);
   for (const file of await readdir(folder)) if (file.startsWith("sealwatch.")) await rm(join(folder, file));
 }
 
@@ -139,11 +125,11 @@ async function uninstall(folder: string): Promise<void> {
   const left = [...(await readdir(home)), ...(await readdir(temporary)), ...(await readdir(folder))];
   const project = new Set(["package.json", "package-lock.json", "node_modules"]);
   const unknown = left.filter((name) => !project.has(name));
-  expect(unknown.length === 0, `left behind: ${unknown.join(" ")}`);
+  assert.ok(unknown.length === 0, `left behind: ${unknown.join(" ")}`);
   // npm leaves empty folders of scopes, and its own list.
   const inside = await readdir(join(folder, "node_modules"), { recursive: true, withFileTypes: true });
   const files = inside.filter((entry) => entry.isFile() && entry.name !== ".package-lock.json");
-  expect(files.length === 0, `files left behind: ${files.map(({ name }) => name).join(" ")}`);
+  assert.ok(files.length === 0, `files left behind: ${files.map(({ name }) => name).join(" ")}`);
 }
 
 async function verifyUnit(): Promise<void> {
@@ -152,58 +138,50 @@ async function verifyUnit(): Promise<void> {
   const file = join(work, "sealwatch.service");
   await writeFile(file, unit.replace("/usr/bin/node", process.execPath));
   const { stdout, stderr } = await run("systemd-analyze", ["verify", file]);
-  expect(`${stdout}${stderr}` === "", `${stdout}${stderr}`);
+  assert.ok(`${stdout}${stderr}` === "", `${stdout}${stderr}`);
 }
 
-async function checkImage(): Promise<void> {
-  let app = join(work, "not-assembled");
-  await check("the image: its tree is assembled by the steps of the Dockerfile", async () => {
+describe("the image:", () => {
+  let app = "not-assembled";
+  it("its tree is assembled by the steps of the Dockerfile", async () => {
     app = await assembleImage(root, work);
     process.stdout.write(`  /app takes ${Number.parseInt((await run("du", ["-sm", app])).stdout, 10)} MiB\n`);
   });
-  await check("the image: its SBOM names the packages in it, and no others", async () => await checkSbom(root, app));
-  await check("the image: no package for development, every licence", async () => await checkPackages(root, app));
-  await check("the image: every file that an import can reach is in it", async () => await checkImports(root, app));
-  await check(
-    "the image: its own user and another of group 0, nothing but the volume writable, in the clear and with TLS; every part loads",
-    async () => {
-      process.stdout.write(await runImage(root, work));
-    },
+  it("its SBOM names the packages in it, and no others", async () => await checkSbom(root, app));
+  it("no package for development, every licence", async () => await checkPackages(root, app));
+  it("every file that an import can reach is in it", async () => await checkImports(root, app));
+  it("its own user and another of group 0, nothing but the volume writable, in the clear and with TLS; every part loads", async () => {
+    process.stdout.write(await runImage(root, work));
+  });
+  (engine === undefined ? it.skip : it)(
+    "it is built and run, where Docker or Podman answers",
+    async () => await runRealImage(engine ?? "", root, work),
   );
-  const engine = await findEngine();
-  if (engine === undefined) skip("building and running the real image", "neither docker nor podman answers");
-  else await check(`the image, built and run by ${engine}`, async () => await runRealImage(engine, root, work));
-}
+});
 
-try {
-  await Promise.all([mkdir(home), mkdir(temporary), mkdir(dirname(RESULTS), { recursive: true })]);
-  const { version } = JSON.parse(await readFile(join(root, "package.json"), "utf8")) as { version: string };
-  await run("npm", ["pack", "--silent", "--pack-destination", work], { cwd: root });
-
+describe("the package:", () => {
   let folder = "";
-  await check("npm install of the tarball", async () => {
+  it("npm install of the tarball", async () => {
+    await run("npm", ["pack", "--silent", "--pack-destination", work], { cwd: root });
     folder = await install("tarball", join(work, `sealwatch-${version}.tgz`));
   });
   for (const line of ["22.19", "22", "24", "26"])
-    await check(
-      `Node ${line}: --version, serve, runbook lint and test${line === "22.19" ? ", demo --tour" : ""}`,
-      async () => {
-        const installed = { folder, node: await nodeOf(line) };
-        expect((await sealwatch(installed, "--version")).trim() === version, "another version");
-        await serve(installed);
-        const runbooks = join(folder, "node_modules", "sealwatch", "runbooks");
-        await sealwatch(installed, "runbook", "lint", runbooks);
-        await sealwatch(installed, "runbook", "test", join(runbooks, "stale-backup.test.yaml"));
-        if (line === "22.19") await sealwatch(installed, "demo", "--tour");
-      },
-    );
-  await check("an older Node is told what is needed, in one line", async () => {
+    it(`Node ${line}: --version, serve, runbook lint and test${line === "22.19" ? ", demo --tour" : ""}`, async () => {
+      const installed = { folder, node: await nodeOf(line) };
+      assert.ok((await sealwatch(installed, "--version")).trim() === version, "another version");
+      await serve(installed);
+      const runbooks = join(folder, "node_modules", "sealwatch", "runbooks");
+      await sealwatch(installed, "runbook", "lint", runbooks);
+      await sealwatch(installed, "runbook", "test", join(runbooks, "stale-backup.test.yaml"));
+      if (line === "22.19") await sealwatch(installed, "demo", "--tour");
+    });
+  it("an older Node is told what is needed, in one line", async () => {
     const installed = { folder, node: await nodeOf("20") };
     const told = await sealwatch(installed, "--version").catch((error: { stderr: string }) => error.stderr);
-    expect(/^sealwatch: this is Node 20[.]\S+, and sealwatch needs 22[.]19 .*\n$/u.test(told), told);
+    assert.ok(/^sealwatch: this is Node 20[.]\S+, and sealwatch needs 22[.]19 .*\n$/u.test(told), told);
   });
-  await check("npm uninstall leaves nothing behind", async () => await uninstall(folder));
-  await check("npm install of the git URL: --version", async () => {
+  it("npm uninstall leaves nothing behind", async () => await uninstall(folder));
+  it("npm install of the git URL: --version", async () => {
     const { stdout } = await run("git", [
       "-C",
       root,
@@ -214,23 +192,13 @@ try {
     ]);
     const [repository = "", commit = ""] = stdout.trim().split("\n");
     const cloned = await install("git", `git+file://${repository}#${commit}`);
-    expect(
+    assert.ok(
       (await sealwatch({ folder: cloned, node: process.execPath }, "--version")).trim() === version,
       "another version",
     );
   });
-  await checkImage();
-  const hasSystemd = await access("/usr/bin/systemd-analyze").then(
-    () => true,
-    () => false,
+  (existsSync("/usr/bin/systemd-analyze") ? it : it.skip)(
+    "systemd-analyze takes the unit of docs/operating.md",
+    verifyUnit,
   );
-  if (hasSystemd) await check("the systemd unit of docs/operating.md", verifyUnit);
-  else skip("the systemd unit of docs/operating.md", "there is no systemd-analyze");
-} finally {
-  await rm(work, { recursive: true, force: true });
-}
-
-await writeFile(RESULTS, `${results.join("\n")}\n`);
-const count = (word: string): number => results.filter((line) => line.startsWith(word)).length;
-process.stdout.write(`package: ${count("passed")} passed, ${count("failed")} failed, ${count("skipped")} skipped\n`);
-process.exitCode = count("failed") === 0 ? 0 : 1;
+});
