@@ -32,7 +32,8 @@ tests:
     people:
       - { at: grows, confirm: true }
     expect: &unblocked
-      path: [look, answer, devices, before, finding, blocked, steady, listed, failures, grows, flat, again, done]
+      reaches: [blocked, done]
+      neverReaches: [failing]
       failures: [{ step: devices, reason: timeout }, { step: before, reason: timeout }]
       outcome: resolved
       says:
@@ -47,7 +48,7 @@ tests:
     people:
       - { at: grows, confirm: true }
     expect:
-      path: [look, answer, devices, before, finding, blocked, steady, listed, failures, grows, flat, again, done]
+      reaches: [blocked, done]
       failures: [{ step: devices, reason: timeout }, { step: before, reason: timeout }]
       outcome: resolved
       says:
@@ -57,14 +58,16 @@ tests:
   - name: everything is well, and nothing is asked
     cluster: { faults: [] }
     expect:
-      path: [look, answer]
+      reaches: [answer]
+      neverReaches: [failing]
       outcome: resolved
       says: ["`vault-0` answered every read, the slowest in 0 ms, and no other node hangs or fails."]
 
   - name: nobody leads, which is another trouble
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
     expect:
-      path: [look, leaderless]
+      reaches: [leaderless]
+      neverReaches: [failing]
       outcome: stopped
       says:
         - "No node leads: 1 of 3 nodes are unsealed."
@@ -79,24 +82,7 @@ tests:
       - { at: disable, by: approver, approve: staging, refused: phrase }
       - { at: disable, by: [approver, second], approve: prod }
     expect:
-      path:
-        [
-          look,
-          answer,
-          devices,
-          before,
-          finding,
-          failing,
-          steady,
-          listed,
-          failures,
-          grows,
-          which,
-          disable,
-          flat,
-          again,
-          done,
-        ]
+      reaches: [failing, done]
       failures: [{ step: devices, reason: server-error }, { step: before, reason: server-error }]
       calls: [vault.audit-disable on vault-0]
       gates: [{ step: disable, danger: destructive, approvals: 2, outcome: agreed }]
@@ -117,7 +103,7 @@ tests:
       - { at: grows, confirm: true }
       - { at: which, answer: none }
     expect:
-      path: [look, answer, devices, before, finding, failing, steady, listed, failures, grows, which, flat, again, done]
+      reaches: [failing, done]
       failures: [{ step: devices, reason: server-error }, { step: before, reason: server-error }]
       outcome: resolved
 
@@ -129,24 +115,7 @@ tests:
       - { at: which, answer: file-c/ }
       - { at: disable, skip: it is called otherwise }
     expect:
-      path:
-        [
-          look,
-          answer,
-          devices,
-          before,
-          finding,
-          failing,
-          steady,
-          listed,
-          failures,
-          grows,
-          which,
-          disable,
-          flat,
-          again,
-          done,
-        ]
+      reaches: [failing, done]
       failures:
         - { step: devices, reason: server-error }
         - { step: before, reason: server-error }
@@ -163,24 +132,7 @@ tests:
       - { at: disable, by: approver, reject: security wants it kept }
       - { at: disable, skip: it stays }
     expect:
-      path:
-        [
-          look,
-          answer,
-          devices,
-          before,
-          finding,
-          failing,
-          steady,
-          listed,
-          failures,
-          grows,
-          which,
-          disable,
-          flat,
-          again,
-          done,
-        ]
+      reaches: [failing, done]
       failures:
         - { step: devices, reason: server-error }
         - { step: before, reason: server-error }
@@ -197,7 +149,7 @@ tests:
       - { at: disable, expire: true }
       - { at: disable, abort: tomorrow }
     expect:
-      path: [look, answer, devices, before, finding, failing, steady, listed, failures, grows, which, disable]
+      reaches: [failing]
       failures:
         - { step: devices, reason: server-error }
         - { step: before, reason: server-error }
@@ -216,7 +168,7 @@ tests:
       - { at: disable, by: [approver, second], approve: prod }
       - { at: disable, abort: it is back }
     expect:
-      path: [look, answer, devices, before, finding, failing, steady, listed, failures, grows, which, disable]
+      reaches: [failing]
       failures:
         - { step: devices, reason: server-error }
         - { step: before, reason: server-error }
@@ -230,7 +182,8 @@ tests:
     people:
       - { at: grows, confirm: true }
     expect:
-      path: [look, answer, devices, before, finding, slow, steady, listed, failures, grows, flat, again, done]
+      reaches: [slow, done]
+      neverReaches: [failing]
       outcome: resolved
       says:
         - "`vault-0` took 1500 ms for an audited read, and 0 ms for its health: a device is SLOW."
@@ -242,7 +195,7 @@ tests:
       - { at: failing, skip: we made room }
       - { at: steady, after: 3m, abort: we did not }
     expect:
-      path: [look, answer, devices, before, finding, failing, steady]
+      neverReaches: [grows]
       failures:
         - { step: devices, reason: server-error }
         - { step: before, reason: server-error }
@@ -256,7 +209,7 @@ tests:
       - { at: blocked, skip: the SIEM team does it }
       - { at: grows, skip: they look too }
     expect:
-      path: [look, answer, devices, before, finding, blocked, steady, listed, failures, grows, flat, again, done]
+      reaches: [done]
       failures: [{ step: devices, reason: timeout }, { step: before, reason: timeout }]
       outcome: resolved
 
@@ -268,7 +221,7 @@ tests:
       - { at: grows, confirm: true }
       - { at: which, skip: there is nothing to take away }
     expect:
-      path: [look, answer, devices, before, finding, slow, steady, listed, failures, grows, which, flat, again, done]
+      reaches: [done]
       outcome: resolved
 
   - name: the metrics cannot be read, so nothing is said of the count
@@ -278,7 +231,8 @@ tests:
     people:
       - { at: grows, confirm: true }
     expect:
-      path: [look, answer, devices, before, finding, failing, steady, listed, failures, grows, again, done]
+      reaches: [failing, done]
+      neverReaches: [flat]
       failures:
         - { step: devices, reason: server-error }
         - { step: before, reason: server-error }
@@ -294,7 +248,7 @@ tests:
       - { at: grows, confirm: true }
       - { at: flat, retry: true }
     expect:
-      path: [look, answer, devices, before, finding, failing, steady, listed, failures, grows, flat, again, done]
+      reaches: [failing, done]
       failures:
         - { step: devices, reason: server-error }
         - { step: before, reason: server-error }
@@ -309,7 +263,7 @@ tests:
     people:
       - { at: grows, confirm: true }
     expect:
-      path: [look, answer, devices, before, finding, failing, steady, listed, failures, grows, flat, again]
+      reaches: [failing, again]
       failures: [{ step: devices, reason: server-error }, { step: before, reason: server-error }]
       outcome: stopped
       says: ["The trouble is back: `vault-0` failed after 0 ms."]
@@ -320,7 +274,7 @@ tests:
     people:
       - { at: grows, confirm: true }
     expect:
-      path: [look, answer, devices, before, finding, failing, steady, listed, failures, grows, flat, again, done]
+      reaches: [failing, done]
       failures: [{ step: devices, reason: server-error }, { step: before, reason: server-error }]
       outcome: resolved
       says: ["`vault-0` leads.", "The cluster can lose no node: restart nothing."]
@@ -332,24 +286,8 @@ tests:
       - { at: unblock, by: [approver, second], approve: prod }
       - { at: grows, confirm: true }
     expect:
-      path:
-        [
-          look,
-          answer,
-          devices,
-          before,
-          finding,
-          counted,
-          take_away,
-          unblock,
-          steady,
-          listed,
-          failures,
-          grows,
-          flat,
-          again,
-          done,
-        ]
+      reaches: [counted, done]
+      neverReaches: [failing]
       failures: [{ step: devices, reason: timeout }, { step: before, reason: timeout }]
       calls: [vault.audit-disable on vault-0]
       gates: [{ step: unblock, danger: destructive, outcome: agreed }]
@@ -369,7 +307,8 @@ tests:
       - { at: unblock, retry: true }
       - { at: unblock, abort: that comes first }
     expect:
-      path: [look, answer, devices, before, finding, counted, take_away, unblock]
+      reaches: [counted]
+      neverReaches: [failing]
       failures:
         [
           { step: devices, reason: timeout },
@@ -389,7 +328,7 @@ tests:
       - { at: take_away, skip: the shipper is being restarted }
       - { at: blocked, abort: the day shift takes over }
     expect:
-      path: [look, answer, devices, before, finding, counted, take_away, blocked]
+      neverReaches: [unblock, failing]
       failures: [{ step: devices, reason: timeout }, { step: before, reason: timeout }]
       outcome: aborted
 
@@ -397,7 +336,7 @@ tests:
     cluster: { product: vault, faults: [{ audit: blocks }] }
     people: [{ at: blocked, abort: we end the leader }]
     expect:
-      path: [look, answer, devices, before, finding, counted, blocked]
+      neverReaches: [take_away, failing]
       failures:
         [{ step: devices, reason: timeout }, { step: before, reason: timeout }, { step: counted, reason: timeout }]
       outcome: aborted

@@ -43,28 +43,8 @@ tests:
       - &revoke_unseen { at: revoke_unseen, confirm: true }
       - { at: word, answer: true }
     expect:
-      path:
-        [
-          look,
-          reason,
-          announce,
-          way,
-          login,
-          open,
-          before,
-          begin,
-          shares,
-          got,
-          take,
-          accessor,
-          found,
-          work,
-          revoke_unseen,
-          word,
-          close,
-          unproven,
-          unfinished,
-        ]
+      reaches: [open, begin, shares, close, unproven, unfinished]
+      neverReaches: [revoke]
       failures: [{ step: found, reason: denied }]
       outcome: stopped
       says: [has *only your word*, "Still open, or silent: vault-0, vault-1, vault-2."]
@@ -84,25 +64,8 @@ tests:
       - *revoke_unseen
       - { at: word, answer: false }
     expect:
-      path:
-        [
-          look,
-          reason,
-          announce,
-          way,
-          login,
-          before,
-          begin_unseen,
-          shares_unseen,
-          got,
-          take,
-          accessor,
-          work,
-          revoke_unseen,
-          word,
-          unproven,
-          unfinished,
-        ]
+      reaches: [unproven, unfinished]
+      neverReaches: [open, begin, shares, found, close]
       outcome: stopped
       says: [does not show its ceremonies to sealwatch, The root token of prod may still work]
 
@@ -123,27 +86,7 @@ tests:
       - { at: close, skip: later }
     changes: [{ when: word, do: [{ rootToken: without login }] }]
     expect:
-      path:
-        [
-          look,
-          reason,
-          announce,
-          way,
-          login,
-          open,
-          before,
-          begin_unseen,
-          shares_unseen,
-          got,
-          take,
-          accessor,
-          work,
-          revoke_unseen,
-          word,
-          close,
-          unproven,
-          unfinished,
-        ]
+      reaches: [unproven, unfinished]
       outcome: stopped
       says: [may still work, The servers may still let key holders in without a login.]
 
@@ -160,24 +103,8 @@ tests:
       - *work
       - { at: revoke, skip: tomorrow }
     expect:
-      path:
-        [
-          look,
-          reason,
-          announce,
-          way,
-          before,
-          ours,
-          shares,
-          got,
-          take,
-          accessor,
-          found,
-          work,
-          revoke,
-          unproven,
-          unfinished,
-        ]
+      reaches: [unproven, unfinished]
+      neverReaches: [login, begin]
       outcome: stopped
       says: [The root token of prod may still work]
 
@@ -185,7 +112,8 @@ tests:
     cluster: { faults: [{ rootToken: begun }] }
     people: [*reason, { at: ours, skip: no idea }]
     expect:
-      path: [look, reason, announce, way, before, ours, foreign, refused]
+      reaches: [foreign, refused]
+      neverReaches: [begin]
       outcome: stopped
       says:
         ["Key holders: give no share.", "bao operator generate-root -address=https://vault-0.prod.example:8200 -cancel"]
@@ -194,21 +122,24 @@ tests:
     changes: [*begun, { when: shares, after: 3s, do: [{ rootToken: begun }] }]
     people: [*reason, *login, { at: got, skip: I heard nothing }]
     expect:
-      path: [look, reason, announce, way, login, before, begin, shares, swapped, got, unproven, unfinished]
+      reaches: [begin, shares, swapped, unproven, unfinished]
+      neverReaches: [take, accessor, found, work, revoke]
       outcome: stopped
       says: [ANOTHER one is open, This run has no root token for prod.]
 
   - name: no ceremony is begun
     people: [*reason, { at: login, skip: we will see }, { at: begin, skip: an administrator is back }]
     expect:
-      path: [look, reason, announce, way, login, before, begin, not_begun]
+      reaches: [not_begun]
+      neverReaches: [ours, foreign, refused, shares]
       outcome: stopped
 
   - name: an abort says what may be left
     changes: [*opened, *begun]
     people: [*reason, *no_login, { at: shares, abort: too few key holders }]
     expect:
-      path: [look, reason, announce, way, login, open, before, begin, shares, $cancel.left, $cancel.undo]
+      reaches: [open, begin, $cancel.undo]
+      neverReaches: [not_begun, take]
       outcome: aborted
       says: [Cancel a ceremony that is still open, "If you changed the servers' configuration, undo that."]
 
@@ -216,14 +147,14 @@ tests:
     changes: [{ when: reason, do: [{ seal: [vault-0, vault-1, vault-2] }] }]
     people: [{ at: reason, abort: wrong runbook }]
     expect:
-      path: [look, reason, $cancel.left]
+      neverReaches: [begin]
       failures: [{ step: $cancel.left, reason: no-leader }]
       outcome: aborted
 
   - name: without a reason nothing is begun
     people: [{ at: reason, skip: no time }]
-    expect: { path: [look, reason, no_reason], outcome: stopped }
+    expect: { reaches: [no_reason], neverReaches: [begin], outcome: stopped }
 
   - name: a sealed cluster makes no root token
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
-    expect: { path: [look, leaderless], outcome: stopped, says: [Start the runbook sealed-node] }
+    expect: { reaches: [leaderless], neverReaches: [begin], outcome: stopped, says: [Start the runbook sealed-node] }

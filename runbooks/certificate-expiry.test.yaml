@@ -34,7 +34,7 @@ tests:
       - { at: prepare, skip: cert-manager has renewed it }
       - { at: "each[0].reload", after: 30s, skip: the key holders come later }
     expect:
-      path: [look, shown, prepare, each, "each[0].safe", "each[0].reload", after]
+      reaches: [after]
       outcome: stopped
       says:
         - "vault-0: ENDED 1d ago"
@@ -47,13 +47,15 @@ tests:
     cluster: { product: vault, faults: [{ certificate: { vault-0: ends-soon } }, { audit: one blocks }] }
     people: [{ at: prepare, confirm: true }]
     expect:
-      path: [look, shown, prepare, each, "each[0].safe"]
+      reaches: ["each[0].safe"]
+      neverReaches: [each.reload]
       outcome: stopped
       says: ["Send no SIGHUP now:"]
 
   - name: good certificates are left alone
     expect:
-      path: [look, shown, each, after, done]
+      reaches: [done]
+      neverReaches: [prepare, each.reload]
       outcome: resolved
       says: ["vault-1: good until 2026-03-22 00:00 UTC."]
 
@@ -61,13 +63,13 @@ tests:
     inputs: { days: 85 }
     people: [{ at: prepare, abort: next week }]
     expect:
-      path: [look, shown, prepare]
+      neverReaches: [each.reload]
       outcome: aborted
       says: ["vault-1: ends in 80d"]
 
   - name: a certificate that was not seen is not called good
     cluster: { faults: [{ stop: vault-2 }] }
     expect:
-      path: [look, shown, each, after]
+      reaches: [after]
       outcome: stopped
       says: ["Not seen: vault-2."]

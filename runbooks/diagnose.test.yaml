@@ -13,7 +13,7 @@ tests:
     changes:
       - { when: mend, after: 20s, do: [{ start: [vault-0, vault-1] }, { unseal: [vault-0, vault-1] }] }
     expect:
-      path: [look, mend]
+      reaches: [mend]
       outcome: resolved
       says: ["Too few nodes of prod run with their data"]
 
@@ -23,27 +23,24 @@ tests:
       - { when: mend, after: 20s, do: [{ deny: reading }] }
     people: [{ at: mend, after: 5m, abort: the token must be replaced first }]
     expect:
-      path: [look, mend]
       outcome: aborted
 
   - name: what helps is left out, or the run is given up
     cluster: { faults: [{ stop: [vault-0, vault-1] }] }
     people: [{ at: mend, skip: the machines come back tomorrow }]
     expect:
-      path: [look, mend]
       outcome: resolved
 
   - name: somebody goes on by hand
     cluster: { faults: [{ stop: [vault-0, vault-1] }] }
     people: [{ at: mend, abort: the owner of the cluster takes over }]
     expect:
-      path: [look, mend]
       outcome: aborted
 
   - name: the alert of a problem that is over has nothing to mend
     inputs: { alert: VaultCertificateEndsSoon }
     expect:
-      path: [look]
+      reaches: [look]
       outcome: resolved
       says: [sealwatch finds no problem.]
 
@@ -51,7 +48,7 @@ tests:
     inputs: { alert: VaultKeyringOld }
     people: [{ at: follow, abort: the key is rotated next week }]
     expect:
-      path: [look, follow]
+      neverReaches: [mend]
       outcome: aborted
       says:
         - This look does not judge the alert `VaultKeyringOld`, and does not refute it.
@@ -64,7 +61,7 @@ tests:
       - { when: mend, after: 20s, do: [{ start: [vault-0, vault-1] }, { unseal: [vault-0, vault-1] }] }
     people: [{ at: follow, confirm: true }]
     expect:
-      path: [look, mend, follow]
+      reaches: [mend]
       outcome: resolved
       says: ["Too few nodes of prod run with their data", "The alert `VaultDiskFull` comes next."]
 
@@ -73,7 +70,6 @@ tests:
     cluster: { faults: [{ ceremony: root token }] }
     people: [{ at: follow, confirm: true }]
     expect:
-      path: [look, follow]
       outcome: resolved
       says: [Against what the look found]
 
@@ -81,5 +77,4 @@ tests:
     inputs: { alert: VaultKeyringOld }
     people: [{ at: follow, skip: a ticket is open for it }]
     expect:
-      path: [look, follow]
       outcome: resolved

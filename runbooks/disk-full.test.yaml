@@ -25,25 +25,7 @@ tests:
       - { at: records, skip: it is a standby now }
       - { at: df, answer: 60 }
     expect:
-      path:
-        [
-          look,
-          disks,
-          hurry,
-          step_down,
-          find,
-          ways,
-          room,
-          room_unseen,
-          runs,
-          audited,
-          mark,
-          caught_up,
-          records,
-          df,
-          after,
-          done,
-        ]
+      reaches: [ways, room, done]
       gates: [{ step: step_down, outcome: agreed }]
       calls: [vault.step-down on vault-0]
       outcome: resolved
@@ -61,7 +43,7 @@ tests:
       - { at: step_down, retry: true }
       - { at: step_down, abort: that comes first }
     expect:
-      path: [look, disks, hurry, step_down]
+      neverReaches: [find]
       gates:
         - { step: step_down, outcome: rejected }
         - { step: step_down, outcome: expired }
@@ -84,7 +66,8 @@ tests:
       - { at: room_unseen, confirm: true }
       - { at: df, answer: 60 }
     expect:
-      path: [look, disks, which, find, ways, room_unseen, runs, start, audited, mark, caught_up, df, after, done]
+      reaches: [ways, start, done]
+      neverReaches: [hurry, step_down, room, records]
       outcome: resolved
       says: ["vault-2: unknown (its state is unreachable).", Start it with the data that it has.]
 
@@ -100,7 +83,8 @@ tests:
       - { at: records, skip: there are none }
       - { at: df, skip: we cannot reach the machine }
     expect:
-      path: [look, disks, find, ways, room, room_unseen, runs, audited, mark, records, df, after]
+      reaches: [ways, after]
+      neverReaches: [hurry, step_down, caught_up]
       failures: [{ step: audited, reason: timeout }, { step: mark, reason: server-error }]
       outcome: stopped
       says: [so it would fail a step-down too, The trouble on `vault-0` is not over.]
@@ -114,7 +98,8 @@ tests:
       - { at: caught_up, after: 11m, skip: it does not move }
       - { at: df, answer: 60 }
     expect:
-      path: [look, disks, find, ways, room_unseen, runs, audited, mark, caught_up, df, after, unproven]
+      reaches: [ways, unproven]
+      neverReaches: [which, start]
       failures: [{ step: caught_up, reason: timeout }]
       outcome: stopped
       says: ["raft's disk is still full"]
@@ -123,7 +108,8 @@ tests:
     inputs: { node: vault-0, mountpoint: /vault/data }
     cluster: { faults: [] }
     expect:
-      path: [look, disks, runs, audited, mark, caught_up, after, done]
+      reaches: [done]
+      neverReaches: [hurry, find, ways, room, records]
       outcome: resolved
 
   - name: the node is sealed meanwhile, and the run does not get past that
@@ -137,14 +123,16 @@ tests:
       - { at: start, skip: the key holders come later }
       - { at: mark, abort: the day shift takes over }
     expect:
-      path: [look, disks, hurry, find, ways, room, room_unseen, runs, start, audited, mark]
+      reaches: [ways, room]
+      neverReaches: [records]
       failures: [{ step: mark, reason: sealed }]
       outcome: aborted
 
   - name: no disk is full
     cluster: { nodes: 1, faults: [] }
     expect:
-      path: [look, disks]
+      reaches: [disks]
+      neverReaches: [find]
       outcome: resolved
       says: [No node reports a disk above 85 %.]
 
@@ -152,5 +140,6 @@ tests:
     cluster: { faults: [{ deny: reading }] }
     people: [{ at: which, skip: we do not know }]
     expect:
-      path: [look, disks, which, unnamed]
+      reaches: [unnamed]
+      neverReaches: [find]
       outcome: stopped

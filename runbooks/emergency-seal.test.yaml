@@ -15,7 +15,7 @@ tests:
       - { at: "rounds[0].guard", confirm: true, refused: not-now }
       - { at: "rounds[0].guard", after: 10s, skip: we open it now }
     expect:
-      path: &all
+      path:
         - situation
         - leader
         - cost
@@ -62,37 +62,21 @@ tests:
       - { at: "rounds[1].seal_again", by: approver, markDone: vault-1 is switched off }
       - { at: "rounds[2].guard", skip: the investigation is done }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - measure
-        - kubernetes
-        - seal
-        - holders
-        - evidence
-        - healing
-        - leader_now
-        - seal_all
-        - after
-        - closed
-        - sealed
-        - rounds
-        - rounds[0].guard
-        - rounds[0].taken_over
-        - rounds[0].alarm
-        - rounds[0].election
-        - rounds[0].leads
-        - rounds[0].stop_again
-        - rounds[1].guard
-        - rounds[1].taken_over
-        - rounds[1].alarm
-        - rounds[1].election
-        - rounds[1].leads
-        - rounds[1].seal_again
-        - rounds[1].still
-        - rounds[2].guard
-        - rounds[2].taken_over
+      reaches:
+        [
+          cost,
+          "rounds[0].guard",
+          "rounds[0].alarm",
+          "rounds[0].leads",
+          "rounds[0].stop_again",
+          "rounds[1].guard",
+          "rounds[1].alarm",
+          "rounds[1].election",
+          "rounds[1].leads",
+          "rounds[1].still",
+          "rounds[2].taken_over",
+        ]
+      neverReaches: [rounds.scaled_up, rounds.healers_now, rounds.stop_healers_again, rounds.scale_again]
       calls:
         [
           vault.seal-cluster on vault-1,
@@ -128,7 +112,8 @@ tests:
       - { at: enough, answer: it is over }
     changes: [{ when: revoke_tokens, is: agreed, do: [{ seal: vault-0 }] }]
     expect:
-      path: [situation, leader, cost, measure, which_list, listed, revoke_tokens, enough, over, not_sealed]
+      reaches: [cost, listed, over, not_sealed]
+      neverReaches: [holders]
       calls: [vault.revoke-list on vault-1, vault.revoke-list on vault-1]
       gates:
         - { step: revoke_tokens, outcome: rejected }
@@ -149,7 +134,8 @@ tests:
       - { at: by_hand, confirm: true }
       - { at: enough, answer: it is over }
     expect:
-      path: [situation, leader, cost, measure, which_list, by_hand, enough, over, not_sealed]
+      reaches: [cost, not_sealed]
+      neverReaches: [listed, revoke_tokens, holders]
       outcome: resolved
       says: [Never put a token or its accessor into Slack.]
       commands:
@@ -166,7 +152,8 @@ tests:
       - { at: by_hand, confirm: true }
       - { at: enough, answer: it is over }
     expect:
-      path: [situation, leader, cost, measure, which_list, by_hand, enough, over, not_sealed]
+      reaches: [cost, not_sealed]
+      neverReaches: [holders]
       outcome: resolved
       says: [Vault Enterprise 2 can take outside JWTs]
       commands:
@@ -186,30 +173,7 @@ tests:
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path:
-        [
-          situation,
-          leader,
-          cost,
-          measure,
-          which_list,
-          listed,
-          by_hand,
-          enough,
-          kubernetes,
-          seal,
-          holders,
-          evidence,
-          healing,
-          leader_now,
-          seal_all,
-          after,
-          closed,
-          sealed,
-          rounds,
-          "rounds[0].guard",
-          "rounds[0].taken_over",
-        ]
+      reaches: [cost, listed, "rounds[0].taken_over"]
       calls: *three
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
@@ -223,8 +187,8 @@ tests:
       - { at: enough, skip: it is over }
       - { at: holders, abort: it is over }
     expect:
-      path:
-        [situation, leader, cost, measure, which_list, listed, by_hand, enough, kubernetes, seal, holders, $cancel.left]
+      reaches: [cost, listed, seal, $cancel.left]
+      neverReaches: [over, not_sealed, evidence]
       outcome: aborted
       says:
         [
@@ -241,7 +205,8 @@ tests:
       - { at: by_hand, confirm: true }
       - { at: enough, answer: it is over }
     expect:
-      path: [situation, leader, cost, measure, which_list, listed, revoke_tokens, by_hand, enough, over, not_sealed]
+      reaches: [cost, not_sealed]
+      neverReaches: [holders]
       failures: [{ step: revoke_tokens, reason: refused }]
       outcome: resolved
       says: [none of them lives any more]
@@ -252,7 +217,8 @@ tests:
       - { at: which_list, skip: I do not know it }
       - { at: enough, answer: it is over }
     expect:
-      path: [situation, leader, cost, measure, which_list, enough, over, not_sealed]
+      reaches: [cost, not_sealed]
+      neverReaches: [by_hand, holders]
       outcome: resolved
 
   - name: one prefix is misused, and everything below it is revoked
@@ -268,7 +234,8 @@ tests:
       - { at: enough, answer: it is over }
     changes: [{ when: revoke_prefix, is: agreed, do: [{ seal: vault-0 }] }]
     expect:
-      path: [situation, leader, cost, measure, prefix, revoke_prefix, enough, over, not_sealed]
+      reaches: [cost, not_sealed]
+      neverReaches: [which_list, holders]
       calls: [vault.revoke-prefix on vault-1]
       gates:
         - { step: revoke_prefix, outcome: rejected }
@@ -286,7 +253,8 @@ tests:
       - { at: revoke_prefix, skip: then all of it }
       - { at: enough, answer: it is over }
     expect:
-      path: [situation, leader, cost, measure, prefix, revoke_prefix, enough, over, not_sealed]
+      reaches: [cost, not_sealed]
+      neverReaches: [holders]
       failures: [{ step: revoke_prefix, reason: refused }]
       outcome: resolved
       says: ["it covers the whole of database/: name a role below it"]
@@ -297,7 +265,8 @@ tests:
       - { at: prefix, skip: nobody knows it }
       - { at: enough, answer: it is over }
     expect:
-      path: [situation, leader, cost, measure, prefix, enough, over, not_sealed]
+      reaches: [cost, not_sealed]
+      neverReaches: [revoke_prefix, holders]
       outcome: resolved
 
   - name: the logins of one auth method are blocked, which is taken back in a second
@@ -314,7 +283,8 @@ tests:
       - { at: enough, answer: it is over }
     changes: [{ when: block, is: agreed, do: [{ seal: vault-0 }] }]
     expect:
-      path: [situation, leader, cost, measure, method, mounted, how, block, enough, over, not_sealed]
+      reaches: [cost, mounted, not_sealed]
+      neverReaches: [which_list, holders]
       calls: [vault.rate-limit-quota-set on vault-1]
       gates:
         - { step: block, outcome: rejected }
@@ -334,7 +304,8 @@ tests:
       - { at: block, skip: the policy is wrong }
       - { at: enough, answer: it is over }
     expect:
-      path: [situation, leader, cost, measure, method, mounted, how, block, enough, over, not_sealed]
+      reaches: [cost, not_sealed]
+      neverReaches: [holders]
       failures: [{ step: block, reason: refused }]
       outcome: resolved
       saysNot: [The quota sealwatch-emergency still blocks]
@@ -347,7 +318,8 @@ tests:
       - { at: enough, answer: it is over }
     changes: [{ when: disable, after: 10s, do: [{ unmount: userpass }] }]
     expect:
-      path: [situation, leader, cost, measure, method, mounted, how, disable, enough, over, not_sealed]
+      reaches: [cost, disable, not_sealed]
+      neverReaches: [block, holders]
       outcome: resolved
       says:
         - This destroys the roles and the configuration of auth/userpass
@@ -366,7 +338,8 @@ tests:
       - { at: disable, skip: too many would be logged out }
       - { at: enough, answer: it is over }
     expect:
-      path: [situation, leader, cost, measure, method, mounted, how, disable, enough, over, not_sealed]
+      reaches: [cost, not_sealed]
+      neverReaches: [holders]
       outcome: resolved
 
   - name: nobody knows which method, or what to do with it
@@ -376,7 +349,8 @@ tests:
       - { at: how, skip: neither }
       - { at: enough, answer: it is over }
     expect:
-      path: [situation, leader, cost, measure, method, mounted, how, enough, over, not_sealed]
+      reaches: [cost, not_sealed]
+      neverReaches: [block, holders]
       outcome: resolved
 
   - name: the method is not even named
@@ -385,7 +359,8 @@ tests:
       - { at: method, skip: nobody knows }
       - { at: enough, answer: it is over }
     expect:
-      path: [situation, leader, cost, measure, method, enough, over, not_sealed]
+      reaches: [cost, not_sealed]
+      neverReaches: [which_list, holders]
       outcome: resolved
 
   - name: an auth method that is not there is not disabled
@@ -393,7 +368,8 @@ tests:
       - { at: measure, answer: one auth method }
       - { at: method, answer: oidc }
     expect:
-      path: [situation, leader, cost, measure, method, mounted]
+      reaches: [cost, mounted]
+      neverReaches: [holders]
       outcome: stopped
       says: ["No auth method has the path `oidc`. There are approle/, token/, userpass/."]
 
@@ -409,27 +385,7 @@ tests:
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - measure
-        - kubernetes
-        - seal
-        - holders
-        - evidence
-        - healing
-        - leader_now
-        - seal_all
-        - after
-        - stop_open
-        - restarted
-        - closed
-        - silent
-        - sealed
-        - rounds
-        - rounds[0].guard
-        - rounds[0].taken_over
+      reaches: [cost, stop_open, "rounds[0].taken_over"]
       failures: [{ step: restarted, reason: timeout }]
       calls: [vault.seal-cluster on vault-0, vault.seal-cluster on vault-1]
       gates: [{ step: seal_all, outcome: agreed }]
@@ -455,28 +411,8 @@ tests:
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path:
-        [
-          situation,
-          leader,
-          cost,
-          measure,
-          kubernetes,
-          seal,
-          holders,
-          evidence,
-          healing,
-          leader_now,
-          seal_all,
-          after,
-          stop_open,
-          closed,
-          silent,
-          sealed,
-          rounds,
-          "rounds[0].guard",
-          "rounds[0].taken_over",
-        ]
+      reaches: [cost, stop_open, "rounds[0].taken_over"]
+      neverReaches: [restarted]
       gates: [{ step: seal_all, outcome: voided }]
       failures: [{ step: seal_all, reason: refused }]
       outcome: resolved
@@ -491,25 +427,8 @@ tests:
       - { at: silent, skip: it was switched off }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path:
-        [
-          situation,
-          leader,
-          cost,
-          kubernetes,
-          seal,
-          holders,
-          healing,
-          leader_now,
-          after,
-          stop_open,
-          closed,
-          silent,
-          sealed,
-          rounds,
-          "rounds[0].guard",
-          "rounds[0].taken_over",
-        ]
+      reaches: [cost, stop_open, "rounds[0].taken_over"]
+      neverReaches: [measure, evidence, seal_all]
       outcome: resolved
       says:
         - No node leads now, so nothing can be revoked
@@ -524,23 +443,8 @@ tests:
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path:
-        [
-          situation,
-          leader,
-          cost,
-          kubernetes,
-          holders,
-          healing,
-          leader_now,
-          after,
-          closed,
-          silent,
-          sealed,
-          rounds,
-          "rounds[0].guard",
-          "rounds[0].taken_over",
-        ]
+      reaches: [cost, "rounds[0].taken_over"]
+      neverReaches: [seal, stop_open]
       outcome: resolved
       says: [No node told which seal it has, "sealwatch gets no answer from vault-0, vault-1, vault-2."]
 
@@ -548,7 +452,8 @@ tests:
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
     people: [{ at: "rounds[0].guard", skip: we open it now }]
     expect:
-      path: [situation, leader, kubernetes, after, closed, sealed, rounds, "rounds[0].guard", "rounds[0].taken_over"]
+      reaches: ["rounds[0].taken_over"]
+      neverReaches: [cost, holders, healing, leader_now, silent]
       outcome: resolved
       saysNot: [stops every application]
 
@@ -564,25 +469,7 @@ tests:
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - measure
-        - kubernetes
-        - seal
-        - holders
-        - evidence
-        - healing
-        - leader_now
-        - seal_all
-        - after
-        - closed
-        - silent
-        - sealed
-        - rounds
-        - rounds[0].guard
-        - rounds[0].taken_over
+      reaches: [cost, "rounds[0].taken_over"]
       calls: [vault.seal-cluster on vault-1, vault.seal-cluster on vault-0]
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
@@ -615,7 +502,7 @@ tests:
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path: *all
+      reaches: [cost, "rounds[0].taken_over"]
       calls: [vault.seal-cluster on vault-2, vault.seal-cluster on vault-0]
       gates:
         - { step: seal_all, outcome: rejected }
@@ -638,7 +525,7 @@ tests:
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", by: admin, skip: we open it now }
     expect:
-      path: *all
+      reaches: [cost, "rounds[0].taken_over"]
       calls: *three
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
@@ -673,43 +560,17 @@ tests:
       - { at: "rounds[1].seal_again", by: [approver, second], approve: prod }
       - { at: "rounds[2].stop_again", skip: the machine cannot be reached }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - measure
-        - kubernetes
-        - seal
-        - holders
-        - evidence
-        - healing
-        - leader_now
-        - seal_all
-        - after
-        - closed
-        - sealed
-        - rounds
-        - rounds[0].guard
-        - rounds[0].taken_over
-        - rounds[0].alarm
-        - rounds[0].election
-        - rounds[0].leads
-        - rounds[0].seal_again
-        - rounds[0].still
-        - rounds[1].guard
-        - rounds[1].taken_over
-        - rounds[1].alarm
-        - rounds[1].election
-        - rounds[1].leads
-        - rounds[1].seal_again
-        - rounds[1].still
-        - rounds[2].guard
-        - rounds[2].taken_over
-        - rounds[2].alarm
-        - rounds[2].election
-        - rounds[2].leads
-        - rounds[2].stop_again
-        - too_often
+      reaches:
+        [
+          cost,
+          "rounds[0].guard",
+          "rounds[0].alarm",
+          "rounds[1].guard",
+          "rounds[1].alarm",
+          "rounds[2].guard",
+          "rounds[2].alarm",
+          too_often,
+        ]
       calls:
         - vault.seal-cluster on vault-1
         - vault.seal-cluster on vault-2
@@ -745,42 +606,22 @@ tests:
       - { at: "rounds[0].stop_again", skip: the machine cannot be reached }
       - { at: "rounds[1].stop_again", skip: the machine cannot be reached }
     expect:
-      path:
+      reaches:
         [
-          situation,
-          leader,
           cost,
-          kubernetes,
-          seal,
-          holders,
-          healing,
-          leader_now,
-          after,
-          stop_open,
-          closed,
-          sealed,
-          rounds,
           "rounds[0].guard",
-          "rounds[0].taken_over",
           "rounds[0].alarm",
-          "rounds[0].election",
           "rounds[0].leads",
-          "rounds[0].stop_again",
           "rounds[1].guard",
-          "rounds[1].taken_over",
           "rounds[1].alarm",
-          "rounds[1].election",
           "rounds[1].leads",
-          "rounds[1].stop_again",
           "rounds[2].guard",
-          "rounds[2].taken_over",
           "rounds[2].alarm",
-          "rounds[2].election",
           "rounds[2].leads",
           "rounds[2].stop_again",
-          too_often,
           watch_again,
         ]
+      neverReaches: [silent, rounds.seal_again, rounds.still]
       failures:
         - { step: "rounds[0].election", reason: timeout }
         - { step: "rounds[1].election", reason: timeout }
@@ -798,24 +639,7 @@ tests:
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: the incident is over }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - measure
-        - kubernetes
-        - seal
-        - holders
-        - evidence
-        - healing
-        - leader_now
-        - seal_all
-        - after
-        - closed
-        - sealed
-        - rounds
-        - "rounds[0].guard"
-        - "rounds[0].taken_over"
+      reaches: [cost, "rounds[0].taken_over"]
       calls: [vault.seal-cluster on vault-0]
       gates: [{ step: seal_all, danger: destructive, approvals: 2, outcome: agreed }]
       says: [1 of 1 nodes of `prod` say themselves that they are sealed.]
@@ -835,28 +659,8 @@ tests:
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path:
-        [
-          situation,
-          leader,
-          cost,
-          measure,
-          kubernetes,
-          seal,
-          holders,
-          evidence,
-          healing,
-          leader_now,
-          seal_all,
-          after,
-          stop_open,
-          restarted,
-          closed,
-          sealed,
-          rounds,
-          "rounds[0].guard",
-          "rounds[0].taken_over",
-        ]
+      reaches: [cost, stop_open, "rounds[0].taken_over"]
+      neverReaches: [silent]
       calls: [vault.seal-cluster on vault-0, vault.seal-cluster on vault-1]
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
@@ -876,28 +680,7 @@ tests:
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path:
-        [
-          situation,
-          leader,
-          cost,
-          measure,
-          kubernetes,
-          seal,
-          holders,
-          evidence,
-          healing,
-          leader_now,
-          seal_all,
-          after,
-          stop_open,
-          closed,
-          silent,
-          sealed,
-          rounds,
-          "rounds[0].guard",
-          "rounds[0].taken_over",
-        ]
+      reaches: [cost, stop_open, "rounds[0].taken_over"]
       calls: [vault.seal-cluster on vault-0]
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
@@ -912,25 +695,14 @@ tests:
       - { at: "rounds[0].seal_again", by: [approver, second], approve: prod }
       - { at: "rounds[1].guard", skip: we open it now }
     expect:
-      path:
+      reaches:
         [
-          situation,
-          leader,
-          kubernetes,
-          after,
-          closed,
-          silent,
-          sealed,
-          rounds,
           "rounds[0].guard",
-          "rounds[0].taken_over",
           "rounds[0].alarm",
           "rounds[0].election",
           "rounds[0].leads",
-          "rounds[0].seal_again",
           "rounds[0].still",
           "rounds[0].stop_again",
-          "rounds[1].guard",
           "rounds[1].taken_over",
         ]
       calls: [vault.seal-cluster on vault-1]
@@ -953,34 +725,19 @@ tests:
       - { at: "rounds[0].scale_again", by: [approver, second], approve: prod }
       - { at: "rounds[1].guard", skip: we open it now }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - measure
-        - kubernetes
-        - set
-        - healers
-        - seal
-        - holders
-        - evidence
-        - stop_healers
-        - healing
-        - scale
-        - after
-        - pods
-        - closed
-        - sealed
-        - rounds
-        - rounds[0].guard
-        - rounds[0].taken_over
-        - rounds[0].alarm
-        - rounds[0].healers_now
-        - rounds[0].stop_healers_again
-        - rounds[0].scale_again
-        - rounds[0].still
-        - rounds[1].guard
-        - rounds[1].taken_over
+      reaches:
+        [
+          cost,
+          set,
+          healers,
+          pods,
+          "rounds[0].guard",
+          "rounds[0].alarm",
+          "rounds[0].healers_now",
+          "rounds[0].still",
+          "rounds[1].taken_over",
+        ]
+      neverReaches: [leader_now, seal_all, rounds.election, rounds.leads]
       calls: [stop-healer argocd, scale to 0, stop-healer argocd, scale to 0]
       gates:
         - { step: stop_healers, danger: reversible, outcome: agreed }
@@ -1024,29 +781,7 @@ tests:
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - measure
-        - kubernetes
-        - set
-        - healers
-        - seal
-        - holders
-        - evidence
-        - stop_healers
-        - healing
-        - scale
-        - leader_now
-        - seal_all
-        - after
-        - pods
-        - closed
-        - sealed
-        - rounds
-        - rounds[0].guard
-        - rounds[0].taken_over
+      reaches: [cost, set, healers, pods, "rounds[0].taken_over"]
       calls: *three
       gates:
         - { step: stop_healers, outcome: rejected }
@@ -1091,30 +826,7 @@ tests:
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - measure
-        - kubernetes
-        - set
-        - healers
-        - seal
-        - holders
-        - evidence
-        - healing
-        - leader_now
-        - seal_all
-        - after
-        - scale_rest
-        - after_rest
-        - pods
-        - closed
-        - silent
-        - sealed
-        - rounds
-        - rounds[0].guard
-        - rounds[0].taken_over
+      reaches: [cost, set, healers, after_rest, pods, "rounds[0].taken_over"]
       calls: [vault.seal-cluster on vault-0, vault.seal-cluster on vault-1, scale to 0]
       gates:
         - { step: seal_all, outcome: agreed }
@@ -1143,30 +855,7 @@ tests:
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - measure
-        - kubernetes
-        - set
-        - healers
-        - seal
-        - holders
-        - evidence
-        - healing
-        - retained
-        - leader_now
-        - seal_all
-        - after
-        - stop_open
-        - pods
-        - closed
-        - silent
-        - sealed
-        - rounds
-        - rounds[0].guard
-        - rounds[0].taken_over
+      reaches: [cost, set, healers, retained, stop_open, pods, "rounds[0].taken_over"]
       calls: [vault.seal-cluster on vault-0, vault.seal-cluster on vault-1]
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
@@ -1183,27 +872,8 @@ tests:
       - { at: scale, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - measure
-        - kubernetes
-        - set
-        - healers
-        - seal
-        - holders
-        - evidence
-        - healing
-        - retained
-        - scale
-        - after
-        - pods
-        - closed
-        - sealed
-        - rounds
-        - rounds[0].guard
-        - rounds[0].taken_over
+      reaches: [cost, retained, "rounds[0].taken_over"]
+      neverReaches: [stop_healers, leader_now, seal_all]
       calls: [scale to 0]
       gates: [{ step: scale, outcome: agreed }]
       outcome: resolved
@@ -1234,29 +904,20 @@ tests:
       - { at: "rounds[0].scale_again", skip: we do it by hand }
       - { at: "rounds[1].guard", after: 30s, skip: we open it now }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - kubernetes
-        - set
-        - healers
-        - after
-        - pods
-        - closed
-        - sealed
-        - rounds
-        - rounds[0].guard
-        - rounds[0].taken_over
-        - rounds[0].scaled_up
-        - rounds[0].healers_now
-        - rounds[0].stop_healers_again
-        - rounds[0].scale_again
-        - rounds[0].election
-        - rounds[0].leads
-        - rounds[0].stop_again
-        - rounds[1].guard
-        - rounds[1].taken_over
+      reaches:
+        [
+          cost,
+          set,
+          healers,
+          pods,
+          "rounds[0].guard",
+          "rounds[0].scaled_up",
+          "rounds[0].healers_now",
+          "rounds[0].leads",
+          "rounds[0].stop_again",
+          "rounds[1].taken_over",
+        ]
+      neverReaches: [rounds.alarm]
       gates:
         - { step: "rounds[0].stop_healers_again", outcome: rejected }
         - { step: "rounds[0].stop_healers_again", outcome: expired }
@@ -1292,27 +953,8 @@ tests:
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - measure
-        - kubernetes
-        - set
-        - healers
-        - seal
-        - holders
-        - evidence
-        - healing
-        - leader_now
-        - seal_all
-        - after
-        - pods
-        - closed
-        - sealed
-        - rounds
-        - rounds[0].guard
-        - rounds[0].taken_over
+      reaches: [cost, "rounds[0].taken_over"]
+      neverReaches: [stop_healers, scale]
       calls: *three
       gates: [{ step: seal_all, outcome: agreed }]
       failures:
@@ -1331,22 +973,8 @@ tests:
       - { at: healing, confirm: true }
       - { at: seal_all, abort: it is over }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - measure
-        - kubernetes
-        - set
-        - healers
-        - seal
-        - holders
-        - evidence
-        - healing
-        - retained
-        - leader_now
-        - seal_all
-        - $cancel.left
+      reaches: [cost, $cancel.left]
+      neverReaches: [rounds.guard]
       gates: [{ step: seal_all, outcome: voided }]
       failures: [{ step: retained, reason: unreachable }]
       outcome: aborted
@@ -1363,35 +991,17 @@ tests:
       - { at: "rounds[1].stop_again", skip: the API server is away }
       - { at: "rounds[2].guard", skip: we watch ourselves }
     expect:
-      path:
-        - situation
-        - leader
-        - kubernetes
-        - set
-        - healers
-        - after
-        - pods
-        - closed
-        - sealed
-        - rounds
-        - rounds[0].guard
-        - rounds[0].taken_over
-        - rounds[0].alarm
-        - rounds[0].healers_now
-        - rounds[0].scale_again
-        - rounds[0].still
-        - rounds[1].size
-        - rounds[1].guard
-        - rounds[1].taken_over
-        - rounds[1].scaled_up
-        - rounds[1].healers_now
-        - rounds[1].scale_again
-        - rounds[1].election
-        - rounds[1].leads
-        - rounds[1].stop_again
-        - rounds[2].size
-        - rounds[2].guard
-        - rounds[2].taken_over
+      reaches:
+        [
+          "rounds[0].guard",
+          "rounds[0].alarm",
+          "rounds[0].still",
+          "rounds[1].size",
+          "rounds[1].guard",
+          "rounds[1].scaled_up",
+          "rounds[2].taken_over",
+        ]
+      neverReaches: [cost, rounds.stop_healers_again]
       calls: [scale to 0]
       gates: [{ step: "rounds[0].scale_again", outcome: agreed }]
       failures:

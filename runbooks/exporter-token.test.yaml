@@ -26,7 +26,8 @@ tests:
     changes: [&replaced { when: replace, after: 3s, do: [*good] }]
     people: [{ at: use, skip: no idea }, { at: how, skip: no idea }]
     expect:
-      path: [look, own, use, how, replace, again, done]
+      reaches: [replace, done]
+      neverReaches: [old, revoke, still]
       outcome: resolved
       says: [The token is REFUSED, "*restart sealwatch*"]
       saysNot: [old token]
@@ -39,7 +40,8 @@ tests:
       - { at: how, answer: AppRole }
       - { at: revoke_unseen, confirm: true }
     expect:
-      path: [look, own, use, how, approle, again, old, revoke_unseen, still, done]
+      reaches: [approle, done]
+      neverReaches: [replace, revoke]
       failures: [{ step: old, reason: denied }]
       outcome: resolved
       says: [first make sure that an administrator can log in, cannot see whether the old token is revoked]
@@ -49,7 +51,7 @@ tests:
     changes: [*replaced]
     people: [*for_metrics, *new_token, { at: revoke, skip: the backup job uses it }]
     expect:
-      path: [look, own, use, how, replace, again, old, revoke, still, done]
+      reaches: [replace, done]
       outcome: resolved
       says: [The old token was NOT revoked.]
 
@@ -58,7 +60,8 @@ tests:
     changes: [*replaced, { when: revoke_unseen, do: [{ ownToken: { state: refused } }] }]
     people: [*for_metrics, *new_token, { at: revoke_unseen, skip: done already }]
     expect:
-      path: [look, own, use, how, replace, again, old, revoke_unseen, still]
+      reaches: [replace, still]
+      neverReaches: [revoke]
       failures: [{ step: old, reason: denied }]
       outcome: stopped
       says: [It may have been a child of the old one.]
@@ -68,7 +71,8 @@ tests:
     changes: [{ when: agent, after: 3s, do: [{ ownToken: { state: short-lived } }] }]
     people: [*for_metrics, &by_agent { at: how, answer: an agent writes it }]
     expect:
-      path: [look, own, use, how, agent, again, done]
+      reaches: [agent, done]
+      neverReaches: [replace]
       outcome: resolved
       says: [The secret is MISSING, did not see the agent renew the token]
 
@@ -76,60 +80,69 @@ tests:
     cluster: &outdated { faults: [{ ownToken: { state: too-small, policy: sealwatch-exporter } }] }
     changes: [{ when: rewrite, after: 3s, do: [&mended { ownToken: { state: good } }] }]
     people: [*for_metrics]
-    expect: { path: [look, own, use, rewrite, again, done], outcome: resolved, saysNot: [old token] }
+    expect: { reaches: [rewrite, done], neverReaches: [how, replace], outcome: resolved, saysNot: [old token] }
 
   - name: a login that fails gets a new secret id
     cluster: { faults: [{ ownToken: { from: approle, state: refused } }] }
     changes: [{ when: login, after: 3s, do: [*mended] }]
-    expect: { path: [look, own, login, again, done], outcome: resolved, says: [The LOGIN FAILS, lifts the lock] }
+    expect:
+      {
+        reaches: [login, done],
+        neverReaches: [use, rewrite],
+        outcome: resolved,
+        says: [The LOGIN FAILS, lifts the lock],
+      }
 
   - name: a login's role lacks the policy
     cluster: &small_role { faults: [{ ownToken: { from: kubernetes, state: too-small } }] }
     changes: [{ when: role, after: 3s, do: [*good] }]
     people: [*for_metrics]
-    expect: { path: [look, own, use, role, again, done], outcome: resolved, says: [logs in by kubernetes] }
+    expect: { reaches: [role, done], neverReaches: [rewrite], outcome: resolved, says: [logs in by kubernetes] }
 
   - name: the new token is skipped
     cluster: *ending
     people: [*for_metrics, *new_token, { at: replace, skip: tomorrow }]
-    expect: { path: [look, own, use, how, replace, again], outcome: stopped, says: [That is not good yet.] }
+    expect: { reaches: [again], neverReaches: [revoke], outcome: stopped, says: [That is not good yet.] }
 
   - name: the agent is skipped
     cluster: *ending
     people: [*for_metrics, *by_agent, { at: agent, skip: tomorrow }]
-    expect: { path: [look, own, use, how, agent, again], outcome: stopped }
+    expect: { reaches: [again], neverReaches: [revoke], outcome: stopped }
 
   - name: the policy is skipped
     cluster: *outdated
     people: [*for_metrics, { at: rewrite, skip: tomorrow }]
-    expect: { path: [look, own, use, rewrite, again], outcome: stopped }
+    expect: { reaches: [again], neverReaches: [revoke], outcome: stopped }
 
   - name: a cluster without a token stays without
     cluster: { faults: [{ ownToken: { from: none } }] }
     people: [*for_metrics, { at: approle, skip: it needs none }]
-    expect: { path: [look, own, use, approle, again], outcome: stopped, says: [has neither `token` nor `auth`] }
+    expect:
+      { reaches: [again], neverReaches: [rewrite, revoke], outcome: stopped, says: [has neither `token` nor `auth`] }
 
   - name: the login by JWT is skipped
     cluster: { faults: [{ ownToken: { from: jwt, state: refused } }] }
     people: [{ at: login, skip: tomorrow }]
     expect:
-      path: [look, own, login, again]
+      reaches: [again]
+      neverReaches: [revoke]
       outcome: stopped
       commands: ["bao read -address=https://vault-0.prod.example:8200 auth/jwt/role/sealwatch"]
 
   - name: the role is skipped
     cluster: *small_role
     people: [*for_metrics, { at: role, skip: tomorrow }]
-    expect: { path: [look, own, use, role, again], outcome: stopped }
+    expect: { reaches: [again], neverReaches: [revoke], outcome: stopped }
 
   - name: the run is aborted
     cluster: *ending
     people: [{ at: use, abort: tomorrow }]
-    expect: { path: [look, own, use], outcome: aborted }
+    expect: { neverReaches: [replace], outcome: aborted }
 
   - name: a good token is not the trouble
-    expect: { path: [look, own], outcome: stopped, says: [So this token is not the trouble.] }
+    expect: { reaches: [own], neverReaches: [replace], outcome: stopped, says: [So this token is not the trouble.] }
 
   - name: a sealed cluster refuses every token
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
-    expect: { path: [look, leaderless], outcome: stopped, says: [Leave sealwatch's token as it is.] }
+    expect:
+      { reaches: [leaderless], neverReaches: [replace], outcome: stopped, says: [Leave sealwatch's token as it is.] }

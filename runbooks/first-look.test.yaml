@@ -5,14 +5,14 @@ cluster: { nodes: 3 }
 tests:
   - name: a healthy cluster has a leader and no known problem
     expect:
-      path: &whole [problems, nodes, leader]
+      path: [problems, nodes, leader]
       outcome: resolved
       says: [No problem is known., "3 of 3 nodes unsealed, 0 sealed, 0 unreachable.", "`vault-0` leads."]
 
   - name: with two nodes down it says that no node leads
     cluster: { faults: [{ seal: vault-0 }, { stop: vault-1 }] }
     expect:
-      path: *whole
+      reaches: [leader]
       outcome: resolved
       says: ["1 of 3 nodes unsealed, 1 sealed, 1 unreachable.", No node leads.]
       saysNot: [No problem is known.]

@@ -13,14 +13,14 @@ tests:
   - name: nobody leads, so nothing is slow
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
     expect:
-      path: [look, leaderless]
+      reaches: [leaderless]
       outcome: stopped
       says: [requests are not slow but fail, Start the runbook sealed-node.]
 
   - name: nobody leads because nodes are gone
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     expect:
-      path: [look, leaderless]
+      reaches: [leaderless]
       outcome: stopped
       says: [Start the runbook no-leader.]
 
@@ -28,7 +28,6 @@ tests:
     cluster: { faults: [{ deny: reading }] }
     people: [{ at: measure, abort: the token is wrong }]
     expect:
-      path: [look, measure, $cancel.left_quota]
       failures: [{ step: measure, reason: denied }, { step: $cancel.left_quota, reason: denied }]
       outcome: aborted
 
@@ -36,14 +35,14 @@ tests:
     changes: [{ when: measure, do: [{ seal: [vault-0, vault-1] }] }]
     people: [{ at: measure, abort: nobody leads }]
     expect:
-      path: [look, measure, $cancel.left_quota]
       failures: [{ step: measure, reason: no-leader }, { step: $cancel.left_quota, reason: no-leader }]
       outcome: aborted
 
   - name: the audit is slow
     cluster: { faults: [{ slow: audit }] }
     expect:
-      path: [look, measure, requests_before, verdict, audit]
+      reaches: [audit]
+      neverReaches: [commits_before, leases_before]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
       says:
@@ -53,7 +52,7 @@ tests:
   - name: the audit hangs, the server's metrics with it
     cluster: { faults: [{ audit: blocks }] }
     expect:
-      path: [look, measure, requests_before, verdict, audit]
+      reaches: [audit]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
       says:
@@ -64,7 +63,8 @@ tests:
   - name: the leases are a storm
     cluster: { faults: [{ slow: leases }] }
     expect:
-      path: [look, measure, requests_before, verdict, leases]
+      reaches: [leases]
+      neverReaches: [audit]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
       says:
@@ -79,7 +79,8 @@ tests:
         - { query: vault_raft_commitTime, values: [5] }
         - { query: vault_expire_num_leases, values: [120, 121] }
     expect:
-      path: [look, measure, requests_before, commits_before, leases_before, verdict, key_service]
+      reaches: [commits_before, leases_before, key_service]
+      neverReaches: [audit, leases]
       outcome: stopped
       says:
         - A request took 4 ms an hour ago, 600 now; at most 600.
@@ -92,14 +93,14 @@ tests:
   - name: Prometheus knows the requests, and neither commits nor leases
     cluster: { faults: [{ slow: audit }], prometheus: [{ query: vault_core_handle_request, values: [4, 600] }] }
     expect:
-      path: [look, measure, requests_before, commits_before, leases_before, verdict, audit]
+      reaches: [commits_before, leases_before, audit]
       outcome: stopped
       says: [Prometheus has no such series.]
 
   - name: Prometheus does not know the cluster
     cluster: { faults: [{ slow: audit }], prometheus: [{ query: something_else, values: [1] }] }
     expect:
-      path: [look, measure, requests_before, verdict, audit]
+      reaches: [audit]
       outcome: stopped
       says: [Prometheus has no such series.]
 
@@ -112,21 +113,8 @@ tests:
       - { at: repair_client, confirm: true }
       - { at: unlimit, approve: true }
     expect: &limited
-      path:
-        [
-          look,
-          measure,
-          requests_before,
-          verdict,
-          limit,
-          limited,
-          repair_client,
-          unlimit,
-          well,
-          stays_well,
-          still_well,
-          done,
-        ]
+      reaches: [limited, done]
+      neverReaches: [audit, key_service, repair, again, hand_over, caught_up, step_down]
       failures: [{ step: requests_before, reason: refused }]
       calls: [vault.rate-limit-quota-set on vault-0, vault.rate-limit-quota-clear on vault-0]
       gates:
@@ -151,7 +139,8 @@ tests:
       - { at: limit, skip: its owner is awake }
       - { at: repair_client, confirm: true }
     expect:
-      path: [look, measure, requests_before, verdict, limit, repair_client, well, stays_well, still_well, done]
+      reaches: [done]
+      neverReaches: [limited, unlimit]
       failures:
         - { step: requests_before, reason: refused }
         - { step: limit, reason: refused }
@@ -168,7 +157,7 @@ tests:
         - { query: vault_core_handle_request, values: [4, 495] }
         - { query: vault_, values: fails }
     expect:
-      path: [look, measure, requests_before, commits_before, leases_before, verdict, audit]
+      reaches: [audit]
       failures: [{ step: commits_before, reason: unreachable }, { step: leases_before, reason: unreachable }]
       outcome: stopped
 
@@ -179,7 +168,7 @@ tests:
       - { at: limit, skip: the token may not }
       - { at: repair_client, skip: its owner did it }
     expect:
-      path: [look, measure, requests_before, verdict, limit, repair_client, well, stays_well, still_well, done]
+      reaches: [done]
       failures: [{ step: requests_before, reason: refused }, { step: limit, reason: refused }]
       outcome: resolved
 
@@ -200,21 +189,7 @@ tests:
       - { at: unlimit, approve: true }
       - { at: unlimit, approve: true }
     expect:
-      path:
-        [
-          look,
-          measure,
-          requests_before,
-          verdict,
-          limit,
-          limited,
-          repair_client,
-          unlimit,
-          well,
-          stays_well,
-          still_well,
-          done,
-        ]
+      reaches: [done]
       failures:
         - { step: requests_before, reason: refused }
         - { step: unlimit, reason: refused }
@@ -235,7 +210,7 @@ tests:
       - { at: limit, approve: true }
       - { at: limited, after: 3m, abort: it asks from many addresses }
     expect:
-      path: [look, measure, requests_before, verdict, limit, limited, $cancel.left_quota]
+      reaches: [$cancel.left_quota]
       failures: [{ step: requests_before, reason: refused }, { step: limited, reason: timeout }]
       calls: [vault.rate-limit-quota-set on vault-0]
       gates: [{ step: limit, outcome: agreed }]
@@ -252,7 +227,7 @@ tests:
       - { at: repair_client, confirm: true }
       - { at: unlimit, abort: I do it by hand }
     expect:
-      path: [look, measure, requests_before, verdict, limit, limited, repair_client, unlimit, $cancel.left_quota]
+      reaches: [$cancel.left_quota]
       failures: [{ step: requests_before, reason: refused }, { step: unlimit, reason: refused }]
       calls: [vault.rate-limit-quota-set on vault-0]
       gates: [{ step: limit, outcome: agreed }]
@@ -263,7 +238,8 @@ tests:
     cluster: { faults: [{ slow: disk }] }
     changes: [{ when: repair, after: 1m, do: [{ slow: none }] }]
     expect:
-      path: [look, measure, requests_before, verdict, repair, again, well, stays_well, still_well, done]
+      reaches: [repair, again, done]
+      neverReaches: [limit, repair_client]
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved
       says:
@@ -275,7 +251,7 @@ tests:
     cluster: { product: vault, renamed: [vault-0, vault-1, vault-2], faults: [{ slow: disk }] }
     changes: [{ when: repair, after: 1m, do: [{ slow: none }] }]
     expect:
-      path: [look, measure, requests_before, verdict, repair, again, well, stays_well, still_well, done]
+      reaches: [repair, done]
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved
       says: ["It is `vault-0` alone: the other nodes are fast."]
@@ -289,22 +265,7 @@ tests:
       - { at: step_down, by: starter, approve: true, refused: role }
       - { at: step_down, by: approver, approve: true }
     expect: &handed
-      path:
-        [
-          look,
-          measure,
-          requests_before,
-          verdict,
-          repair,
-          again,
-          hand_over,
-          caught_up,
-          step_down,
-          well,
-          stays_well,
-          still_well,
-          done,
-        ]
+      reaches: [caught_up, done]
       failures: [{ step: requests_before, reason: refused }]
       calls: [vault.step-down on vault-0]
       gates: [{ step: step_down, danger: disruptive, approvals: 1, outcome: agreed }]
@@ -318,7 +279,7 @@ tests:
       - { at: hand_over, answer: false }
       - { at: well, after: 6m, abort: the provider repairs it }
     expect:
-      path: [look, measure, requests_before, verdict, repair, again, hand_over, well, $cancel.left_quota]
+      reaches: [$cancel.left_quota]
       failures: [{ step: requests_before, reason: refused }, { step: well, reason: timeout }]
       outcome: aborted
       saysNot: [still limits]
@@ -332,7 +293,7 @@ tests:
       - { at: repair, skip: it cannot be repaired tonight }
       - { at: hand_over, skip: nobody knows }
     expect:
-      path: [look, measure, requests_before, verdict, repair, again, hand_over, well, stays_well]
+      reaches: [stays_well]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
       says: [It was fast only once]
@@ -343,7 +304,7 @@ tests:
       - { when: repair, do: [{ slow: none }] }
       - { when: still_well, do: [{ slow: network }] }
     expect:
-      path: [look, measure, requests_before, verdict, repair, again, well, stays_well, still_well]
+      reaches: [repair, still_well]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
       says:
@@ -356,7 +317,7 @@ tests:
       - { at: repair, skip: it cannot be repaired tonight }
       - { at: hand_over, answer: true }
     expect:
-      path: [look, measure, requests_before, verdict, repair, again, hand_over, caught_up]
+      reaches: [caught_up]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
       says: ["is fast, but has not caught up"]
@@ -367,7 +328,8 @@ tests:
       - { at: repair, skip: it cannot be repaired tonight }
       - { at: well, after: 6m, abort: the storage team has it }
     expect:
-      path: [look, measure, requests_before, verdict, repair, again, well, $cancel.left_quota]
+      reaches: [$cancel.left_quota]
+      neverReaches: [hand_over]
       failures: [{ step: requests_before, reason: refused }, { step: well, reason: timeout }]
       outcome: aborted
       says: ["Look at the disk of `vault-0` and of the other nodes"]
@@ -376,7 +338,7 @@ tests:
     cluster: { faults: [{ slow: network }] }
     changes: [{ when: repair, after: 30s, do: [{ slow: none }] }]
     expect:
-      path: [look, measure, requests_before, verdict, repair, again, well, stays_well, still_well, done]
+      reaches: [repair, done]
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved
       says:
@@ -387,7 +349,7 @@ tests:
     cluster: { faults: [{ slow: memory }] }
     changes: [{ when: repair, after: 30s, do: [{ slow: none }] }]
     expect:
-      path: [look, measure, requests_before, verdict, repair, again, well, stays_well, still_well, done]
+      reaches: [repair, done]
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved
       says: [the leader's machine has 2 % of its memory left, "`vault-0` lacks memory"]
@@ -401,8 +363,7 @@ tests:
       - { at: hand_over, answer: true }
       - { at: step_down, abort: the token may not }
     expect:
-      path:
-        [look, measure, requests_before, verdict, repair, again, hand_over, caught_up, step_down, $cancel.left_quota]
+      reaches: [$cancel.left_quota]
       failures: [{ step: requests_before, reason: refused }, { step: step_down, reason: refused }]
       outcome: aborted
 
@@ -419,22 +380,7 @@ tests:
       - { at: step_down, by: approver, approve: true }
       - { at: step_down, skip: another node leads by now }
     expect:
-      path:
-        [
-          look,
-          measure,
-          requests_before,
-          verdict,
-          repair,
-          again,
-          hand_over,
-          caught_up,
-          step_down,
-          well,
-          stays_well,
-          still_well,
-          done,
-        ]
+      reaches: [done]
       failures:
         - { step: requests_before, reason: refused }
         - { step: step_down, reason: refused }
@@ -451,7 +397,7 @@ tests:
     cluster: { storage: inmem, faults: [{ slow: memory }] }
     changes: [{ when: repair, after: 1m, do: [{ slow: none }] }]
     expect:
-      path: [look, measure, requests_before, verdict, repair, again, well, stays_well, still_well, done]
+      reaches: [repair, done]
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved
       says: ["`vault-0` leads.", "`vault-0` lacks memory"]

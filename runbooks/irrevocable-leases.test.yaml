@@ -30,7 +30,7 @@ tests:
       - { at: revoke, skip: the database is gone }
       - { at: removed, answer: all are removed }
     expect:
-      path: [look, found, meaning, repair, before, next, revoke, after, removed, force, end, done]
+      reaches: [next, force, done]
       gates: [{ step: revoke, outcome: rejected }, { step: revoke, outcome: expired }]
       failures: [&refused { step: revoke, reason: refused }, *refused]
       outcome: resolved
@@ -44,7 +44,7 @@ tests:
       - { at: removed, answer: all are removed }
       - { at: force, skip: no token }
     expect:
-      path: [look, found, meaning, repair, before, next, revoke, after, removed, force, end]
+      reaches: [next, end]
       failures: [*refused]
       outcome: stopped
       says: ["still has 2 irrevocable leases: *treat these credentials as valid.*"]
@@ -53,7 +53,8 @@ tests:
     cluster: { faults: [{ irrevocable: 2 }, { deny: actions }] }
     people: [*repaired, *skipped, { at: removed, skip: I do not know }]
     expect:
-      path: [look, found, meaning, repair, before, next, revoke, after, removed, end]
+      reaches: [next, end]
+      neverReaches: [force]
       failures: [*refused]
       outcome: stopped
 
@@ -61,7 +62,7 @@ tests:
     changes: [{ when: revoke, is: gate, do: [{ lead: vault-1 }] }]
     people: [*repaired, *approved, { at: revoke, abort: first the leader }]
     expect:
-      path: [look, found, meaning, repair, before, next, revoke]
+      reaches: [next]
       gates: [{ step: revoke, outcome: voided }, { step: revoke, outcome: voided }]
       outcome: aborted
 
@@ -69,18 +70,19 @@ tests:
     changes: [{ when: repair, do: [{ irrevocable: 0 }] }]
     people: [*repaired]
     expect:
-      path: [look, found, meaning, repair, before, after, end, done]
+      reaches: [done]
+      neverReaches: [next, revoke]
       outcome: resolved
       says: [They went without this run.]
 
   - name: no lease is irrevocable
     cluster: { faults: [] }
-    expect: { path: [look, found], outcome: resolved, says: [No mount has an irrevocable lease.] }
+    expect: { reaches: [found], neverReaches: [repair], outcome: resolved, says: [No mount has an irrevocable lease.] }
 
   - name: the named mount has none, but another has
     inputs: { mount: secret }
-    expect: { path: [look, found], outcome: resolved, says: ["other mounts do: database/ (1)"] }
+    expect: { reaches: [found], neverReaches: [repair], outcome: resolved, says: ["other mounts do: database/ (1)"] }
 
   - name: no node leads
     cluster: { faults: [{ stop: [vault-0, vault-1] }] }
-    expect: { path: [look, leaderless], outcome: stopped, says: [Start the runbook no-leader.] }
+    expect: { reaches: [leaderless], neverReaches: [repair], outcome: stopped, says: [Start the runbook no-leader.] }

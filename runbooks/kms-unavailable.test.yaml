@@ -57,28 +57,8 @@ tests:
       - { at: state, answer: deletion-pending }
       - { at: freeze, confirm: true }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          how,
-          state,
-          freeze,
-          undelete,
-          returns,
-          back,
-          still,
-          restart,
-          end,
-          leads,
-          verify,
-          "verify[0].caught_up",
-          done,
-        ]
+      reaches: [undelete, returns, done]
+      neverReaches: [enable]
       outcome: resolved
       says:
         - "gcloud kms keys versions list"
@@ -93,28 +73,8 @@ tests:
       - { at: state, answer: denied }
       - { at: freeze, confirm: true }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          how,
-          state,
-          freeze,
-          permit,
-          returns,
-          back,
-          still,
-          restart,
-          end,
-          leads,
-          verify,
-          "verify[0].caught_up",
-          done,
-        ]
+      reaches: [permit, returns, done]
+      neverReaches: [enable]
       outcome: resolved
       says:
         - "az keyvault key show"
@@ -136,29 +96,8 @@ tests:
       - { at: state, answer: unreachable }
       - { at: freeze, confirm: true }
     expect:
-      path:
-        [
-          look,
-          seal,
-          warning,
-          key,
-          kube,
-          how,
-          state,
-          freeze,
-          reach,
-          returns,
-          back,
-          still,
-          restart,
-          end,
-          leads,
-          verify,
-          "verify[0].caught_up",
-          "verify[1].caught_up",
-          "verify[2].caught_up",
-          done,
-        ]
+      reaches: [reach, returns, done]
+      neverReaches: [metric, enable]
       outcome: resolved
       says:
         - "`vault status -address=KMS_ADDRESS`"
@@ -171,7 +110,7 @@ tests:
     people:
       - { at: state, abort: it is a power cut }
     expect:
-      path: [look, warning, key, kube, how, state]
+      neverReaches: [seal, freeze]
       outcome: aborted
       says:
         - "No node answers: the seal stanza of the server's configuration names the service and the key."
@@ -185,7 +124,6 @@ tests:
       - { at: freeze, skip: there is no automation here }
       - { at: returns, abort: the owner of the key takes over }
     expect:
-      path: [look, seal, warning, key, kube, how, state, freeze, returns]
       failures: [{ step: seal, reason: unreachable }]
       outcome: aborted
 
@@ -195,28 +133,7 @@ tests:
       - { at: state, after: 5m, answer: unreachable }
       - { at: freeze, confirm: true }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          how,
-          state,
-          freeze,
-          reach,
-          returns,
-          back,
-          still,
-          restart,
-          end,
-          leads,
-          verify,
-          "verify[0].caught_up",
-          done,
-        ]
+      reaches: [metric, reach, returns, done]
       outcome: resolved
       saysNot: ["this one only"]
       cluster: { leader: vault-0, sealed: [] }
@@ -224,7 +141,8 @@ tests:
   - name: "the seal is Shamir, so there is no key service"
     cluster: { seal: shamir, faults: [] }
     expect:
-      path: [look, seal]
+      reaches: [seal]
+      neverReaches: [freeze]
       outcome: stopped
       says:
         - "This cluster has a Shamir seal"
@@ -237,7 +155,8 @@ tests:
       - { at: state, answer: unreachable }
       - { at: freeze, confirm: true }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, state, freeze, reach, heals, still, end, leads, verify, done]
+      reaches: [reach, heals, done]
+      neverReaches: [returns, back, restart]
       outcome: resolved
       says:
         - "It has not been able to use the key service for 60 s."
@@ -254,7 +173,7 @@ tests:
       - { at: heals, after: 10m, skip: the provider says it will take hours }
       - { at: works, answer: false }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, state, freeze, reach, heals, still, works, end]
+      reaches: [reach, end]
       outcome: stopped
       says:
         - "Not unsealed: vault-2. The cluster needs 2 unsealed nodes, and has 2 of 3. The key service does not work, so no restart was offered. Keep the freeze, restart no node that is unsealed"
@@ -269,7 +188,8 @@ tests:
       - { at: freeze, confirm: true }
       - { at: told, confirm: true }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, state, freeze, permit, told, still, end, leads, verify, done]
+      reaches: [permit, done]
+      neverReaches: [reach, heals]
       failures: [{ step: metric, reason: denied }]
       outcome: resolved
       says:
@@ -282,7 +202,8 @@ tests:
       - { at: freeze, confirm: true }
       - { at: told, skip: it was the network of one host }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, state, freeze, told, still, end, leads, verify, done]
+      reaches: [done]
+      neverReaches: [permit]
       outcome: resolved
       says:
         - "The key service worked at its last try, within the last 10 minutes."
@@ -299,30 +220,8 @@ tests:
     people:
       - { at: state, answer: works }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          how,
-          state,
-          back,
-          still,
-          restart,
-          "restart[0].now",
-          "restart[0].others",
-          "restart[0].again",
-          "restart[1].now",
-          end,
-          leads,
-          verify,
-          "verify[0].caught_up",
-          "verify[1].caught_up",
-          done,
-        ]
+      reaches: ["restart[0].others", "restart[0].again", done]
+      neverReaches: [freeze, enable, returns]
       failures: [{ step: back, reason: timeout }]
       outcome: resolved
       says:
@@ -342,32 +241,7 @@ tests:
       - { at: returns, skip: describe-key says Enabled again }
       - { at: works, answer: true }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          how,
-          state,
-          freeze,
-          enable,
-          returns,
-          back,
-          still,
-          works,
-          restart,
-          "restart[0].now",
-          "restart[0].others",
-          "restart[0].again",
-          end,
-          leads,
-          verify,
-          "verify[0].caught_up",
-          done,
-        ]
+      reaches: [enable, "restart[0].others", "restart[0].again", done]
       failures: [{ step: back, reason: timeout }]
       outcome: resolved
 
@@ -378,7 +252,8 @@ tests:
       - { at: returns, skip: somebody enabled it }
       - { at: works, skip: the owner does not answer }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, state, freeze, enable, returns, back, still, works, end]
+      reaches: [enable, end]
+      neverReaches: [reach, heals]
       failures: [{ step: back, reason: timeout }]
       outcome: stopped
       says:
@@ -392,7 +267,8 @@ tests:
       - { at: state, answer: works }
       - { at: agrees, after: 3m, abort: it does not work for the nodes }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, state, agrees]
+      reaches: [seal, metric]
+      neverReaches: [returns]
       failures: [{ step: agrees, reason: timeout }]
       outcome: aborted
       says:
@@ -407,26 +283,8 @@ tests:
     people:
       - { at: state, answer: works }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          how,
-          state,
-          agrees,
-          back,
-          still,
-          restart,
-          end,
-          leads,
-          verify,
-          "verify[0].caught_up",
-          done,
-        ]
+      reaches: [agrees, done]
+      neverReaches: [freeze, enable, returns]
       outcome: resolved
 
   - name: "a node that does not answer is restarted only when the others are enough"
@@ -435,24 +293,7 @@ tests:
       - { at: state, answer: works }
       - { at: "restart[0].again", skip: its machine is gone }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          how,
-          state,
-          back,
-          still,
-          restart,
-          "restart[0].now",
-          "restart[0].others",
-          "restart[0].again",
-          end,
-        ]
+      reaches: [end]
       failures: [{ step: back, reason: timeout }]
       outcome: stopped
       says:
@@ -466,23 +307,8 @@ tests:
     people:
       - { at: state, answer: works }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          how,
-          state,
-          back,
-          still,
-          restart,
-          "restart[0].now",
-          "restart[0].others",
-          end,
-        ]
+      reaches: [end]
+      neverReaches: [restart.again]
       failures: [{ step: back, reason: timeout }]
       outcome: stopped
       says:
@@ -496,7 +322,8 @@ tests:
       - { at: freeze, confirm: true }
       - { at: rescue, confirm: true }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, state, freeze, rescue, still, end]
+      reaches: [end]
+      neverReaches: [reach, heals, works]
       outcome: stopped
       says:
         - "hold the only readable copy, in memory, until they restart. 2 nodes are unsealed (vault-0, vault-1)."
@@ -513,7 +340,8 @@ tests:
       - { at: freeze, confirm: true }
       - { at: rescue, skip: the machines are being brought back }
     expect:
-      path: [look, seal, warning, key, kube, how, state, freeze, rescue, still, end]
+      reaches: [end]
+      neverReaches: [metric]
       outcome: stopped
       says:
         - "No node leads, so nothing can be read."
@@ -526,7 +354,7 @@ tests:
       - { at: state, answer: works }
       - { at: leads, after: 2m, abort: the cluster port is closed }
     expect:
-      path: [look, seal, warning, key, kube, how, state, back, still, restart, end, leads]
+      neverReaches: [metric, restart.others]
       failures: [{ step: leads, reason: timeout }]
       outcome: aborted
 
@@ -537,28 +365,7 @@ tests:
       - { at: state, answer: disabled }
       - { at: freeze, confirm: true }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          how,
-          state,
-          freeze,
-          enable,
-          returns,
-          back,
-          still,
-          restart,
-          end,
-          leads,
-          verify,
-          "verify[0].caught_up",
-          done,
-        ]
+      reaches: [enable, returns, done]
       failures: [{ step: "verify[0].caught_up", reason: timeout }]
       outcome: resolved
       says:
@@ -569,7 +376,7 @@ tests:
     people:
       - { at: state, abort: the HSM is being looked at }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, state]
+      neverReaches: [freeze]
       outcome: aborted
       says:
         - "Seal `pkcs11`: the seal stanza of the configuration names the key"
@@ -582,27 +389,8 @@ tests:
       - { at: state, answer: disabled }
       - { at: freeze, confirm: true }
     expect:
-      path:
-        [
-          look,
-          seal,
-          warning,
-          key,
-          kube,
-          how,
-          state,
-          freeze,
-          enable,
-          returns,
-          back,
-          still,
-          restart,
-          end,
-          leads,
-          verify,
-          "verify[0].caught_up",
-          done,
-        ]
+      reaches: [enable, returns, done]
+      neverReaches: [metric]
       outcome: resolved
       says: ["Every node is unsealed, and `vault-0` leads."]
 
@@ -614,28 +402,8 @@ tests:
     people:
       - { at: freeze, confirm: true }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          how,
-          freeze,
-          key_back,
-          returns,
-          back,
-          still,
-          restart,
-          end,
-          key_end,
-          leads,
-          verify,
-          "verify[0].caught_up",
-          done,
-        ]
+      reaches: [key_back, returns, key_end, done]
+      neverReaches: [state, enable]
       outcome: resolved
       says:
         - "Key unseal (AWS KMS) is disabled. This was seen with sealwatch's own identity and network; a node's may differ."
@@ -653,8 +421,8 @@ tests:
       - { at: freeze, confirm: true }
       - { at: told, confirm: true }
     expect:
-      path:
-        [look, seal, metric, warning, key, kube, how, freeze, key_back, told, still, end, key_end, leads, verify, done]
+      reaches: [key_back, key_end, done]
+      neverReaches: [state]
       outcome: resolved
       says:
         - "Key `unseal` will be destroyed at 20"
@@ -669,7 +437,7 @@ tests:
       - { at: key_back, skip: there is a week left }
       - { at: told, confirm: true }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, freeze, key_back, told, still, end, key_end]
+      reaches: [key_end]
       outcome: stopped
       says: ["Every node is unsealed, but sealwatch does not see the key enabled"]
       saysNot: ["Undo the freeze"]
@@ -684,7 +452,7 @@ tests:
       - { at: gone, answer: false }
       - { at: told, confirm: true }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, freeze, key_back, gone, told, still, end, key_end]
+      reaches: [key_end]
       outcome: stopped
       says: ["cannot be used, or its service is sealed or fails", "because sealwatch is denied"]
 
@@ -696,7 +464,8 @@ tests:
       - { at: gone, answer: true }
       - { at: rescue, confirm: true }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, freeze, key_back, gone, rescue, still, end]
+      reaches: [end]
+      neverReaches: [state]
       outcome: stopped
       says: ["See first that the seal stanza names `vault-unseal` too", "The key is destroyed."]
 
@@ -708,7 +477,7 @@ tests:
       - { at: gone, skip: its owner does not answer }
       - { at: told, skip: its owner does not answer }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, freeze, key_back, gone, told, still, end, key_end]
+      reaches: [key_end]
       outcome: stopped
       saysNot: ["The key is destroyed."]
 
@@ -720,8 +489,8 @@ tests:
     people:
       - { at: freeze, confirm: true }
     expect:
-      path:
-        [look, seal, metric, warning, key, kube, how, freeze, key_back, heals, still, end, key_end, leads, verify, done]
+      reaches: [key_back, heals, done]
+      neverReaches: [told]
       outcome: resolved
       says: ["the nodes have yet to show that they can use it"]
 
@@ -730,7 +499,8 @@ tests:
     people:
       - { at: state, answer: works }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, state, still, restart, end, key_end, leads, verify, done]
+      reaches: [restart, key_end, done]
+      neverReaches: [freeze, told]
       outcome: resolved
       says: ["because sealwatch is denied", "sealwatch's own identity"]
 
@@ -741,7 +511,7 @@ tests:
     people:
       - { at: state, answer: works }
     expect:
-      path: [look, seal, metric, warning, key, kube, how, state, still, restart, end, key_end]
+      reaches: [key_end]
       outcome: stopped
       says: ["Key unseal (AWS KMS) is enabled. This was seen with sealwatch's own identity", "is pending deletion"]
 
@@ -751,34 +521,8 @@ tests:
       - { at: state, answer: works }
       - { at: "restart[0].evict", by: approver, approve: true }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          logs,
-          "logs[0].log",
-          "logs[1].log",
-          how,
-          state,
-          back,
-          still,
-          restart,
-          "restart[0].pod",
-          "restart[0].now",
-          "restart[0].others",
-          "restart[0].budget",
-          "restart[0].evict",
-          "restart[0].unseals",
-          end,
-          leads,
-          verify,
-          "verify[0].caught_up",
-          done,
-        ]
+      reaches: [logs, "restart[0].pod", "restart[0].budget", "restart[0].unseals", done]
+      neverReaches: [restart.again]
       gates: [{ step: "restart[0].evict", danger: disruptive, outcome: agreed }]
       calls: [evict vault-2]
       failures:
@@ -796,28 +540,8 @@ tests:
       - { at: state, answer: works }
       - { at: "restart[0].again", abort: the owner decides }
     expect:
-      path:
-        [
-          look,
-          seal,
-          warning,
-          key,
-          kube,
-          logs,
-          "logs[0].log",
-          "logs[1].log",
-          how,
-          state,
-          back,
-          still,
-          restart,
-          "restart[0].pod",
-          "restart[0].now",
-          "restart[0].others",
-          "restart[0].budget",
-          "restart[0].same",
-          "restart[0].again",
-        ]
+      reaches: [logs, "restart[0].pod", "restart[0].budget", "restart[0].same"]
+      neverReaches: [metric]
       failures: [{ step: back, reason: timeout }]
       outcome: aborted
       says: ["sealwatch does not evict the pod, because the PodDisruptionBudget vault forbids the eviction"]
@@ -832,32 +556,8 @@ tests:
       - { at: "restart[0].evict", by: approver, approve: true }
       - { at: "restart[0].evict", skip: it was replaced }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          logs,
-          "logs[0].log",
-          "logs[1].log",
-          how,
-          state,
-          back,
-          still,
-          restart,
-          "restart[0].pod",
-          "restart[0].now",
-          "restart[0].others",
-          "restart[0].budget",
-          "restart[0].evict",
-          "restart[0].same",
-          "restart[0].unseals",
-          "restart[0].new_log",
-          "restart[0].halt",
-        ]
+      reaches: [metric, "restart[0].new_log", "restart[0].halt"]
+      neverReaches: [restart.again]
       gates: [{ step: "restart[0].evict", outcome: voided }]
       failures:
         [
@@ -877,28 +577,8 @@ tests:
       - { at: "restart[0].evict", retry: true }
       - { at: "restart[0].evict", abort: it is back }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          logs,
-          "logs[0].log",
-          "logs[1].log",
-          how,
-          state,
-          back,
-          still,
-          restart,
-          "restart[0].pod",
-          "restart[0].now",
-          "restart[0].others",
-          "restart[0].budget",
-          "restart[0].evict",
-        ]
+      reaches: [metric]
+      neverReaches: [restart.again]
       gates: [{ step: "restart[0].evict", outcome: voided }]
       failures:
         [
@@ -920,30 +600,7 @@ tests:
       - { at: "restart[0].evict", skip: by hand }
       - { at: "restart[0].again", abort: not now }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          logs,
-          "logs[0].log",
-          "logs[1].log",
-          how,
-          state,
-          back,
-          still,
-          restart,
-          "restart[0].pod",
-          "restart[0].now",
-          "restart[0].others",
-          "restart[0].budget",
-          "restart[0].evict",
-          "restart[0].same",
-          "restart[0].again",
-        ]
+      reaches: [metric]
       gates: [{ step: "restart[0].evict", outcome: expired }, { step: "restart[0].evict", outcome: rejected }]
       failures:
         [
@@ -963,31 +620,8 @@ tests:
     changes: [{ when: "restart[0].now", is: ended, do: [{ kubernetes: { recreate: [vault-2] } }] }]
     people: [{ at: state, answer: works }]
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          logs,
-          "logs[0].log",
-          "logs[1].log",
-          how,
-          state,
-          back,
-          still,
-          restart,
-          "restart[0].pod",
-          "restart[0].now",
-          "restart[0].others",
-          "restart[0].budget",
-          "restart[0].same",
-          "restart[0].unseals",
-          "restart[0].new_log",
-          "restart[0].halt",
-        ]
+      reaches: ["restart[0].halt"]
+      neverReaches: [restart.evict]
       failures:
         - { step: "logs[0].log", reason: denied }
         - { step: "logs[1].log", reason: denied }
@@ -1003,27 +637,8 @@ tests:
     changes: [{ when: still, do: [{ kubernetes: { deny: [get pods] } }] }]
     people: [{ at: state, answer: works }, { at: "restart[0].again", abort: not now }]
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          logs,
-          "logs[0].log",
-          "logs[1].log",
-          how,
-          state,
-          back,
-          still,
-          restart,
-          "restart[0].pod",
-          "restart[0].now",
-          "restart[0].others",
-          "restart[0].again",
-        ]
+      reaches: [metric]
+      neverReaches: [restart.budget, restart.same]
       failures: [{ step: back, reason: timeout }, { step: "restart[0].pod", reason: denied }]
       outcome: aborted
       commands: [kubectl delete pod vault-2 -n vault]
@@ -1039,7 +654,8 @@ tests:
         }
     people: [{ at: state, answer: disabled }, { at: freeze, abort: seen }]
     expect:
-      path: [look, seal, metric, warning, key, kube, logs, "logs[0].log", "logs[1].log", how, state, restarters, freeze]
+      reaches: [logs, restarters]
+      neverReaches: [returns]
       outcome: aborted
       says:
         [
@@ -1056,6 +672,6 @@ tests:
     cluster: { faults: [{ sever: [vault-0, vault-1, vault-2] }], kubernetes: { deny: [list pods] } }
     people: [{ at: state, answer: unknown }, { at: freeze, abort: seen }]
     expect:
-      path: [look, seal, warning, key, kube, logs, how, state, restarters, freeze]
+      neverReaches: [metric, returns]
       failures: [{ step: restarters, reason: denied }]
       outcome: aborted

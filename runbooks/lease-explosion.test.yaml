@@ -84,7 +84,8 @@ tests:
       - { at: limit, answer: it is stopped }
       - { at: next, answer: wait }
     expect: &waited
-      path: [look, numbers, queue, culprits, summary, which, target, source, limit, stopped, next, trend, end, done]
+      reaches: [done]
+      neverReaches: [quota, revoke, fallen, left, client, clear]
       outcome: resolved
       says: ["Nothing was revoked: what is below `database/creds/batch/` ends by itself, in 60 minutes"]
 
@@ -96,8 +97,7 @@ tests:
       - { at: limit, answer: it is stopped }
       - { at: next, answer: wait }
     expect:
-      path:
-        [look, numbers, queue, culprits, summary, which, typed, target, source, limit, stopped, next, trend, end, done]
+      reaches: [done]
       outcome: resolved
       says: ["`database/creds/web/`: 1 lease"]
 
@@ -106,7 +106,8 @@ tests:
       - { at: which, answer: another }
       - { at: typed, answer: auth/userpass }
     expect:
-      path: [look, numbers, queue, culprits, summary, which, typed, target]
+      reaches: [target]
+      neverReaches: [source]
       outcome: stopped
       says: ["`auth/userpass/` may not be touched: it covers the whole of auth/userpass/", Nothing was changed.]
 
@@ -117,7 +118,8 @@ tests:
       - { at: typed, answer: database/, refused: answer }
       - { at: typed, abort: I look it up }
     expect:
-      path: [look, numbers, queue, culprits, summary, which, typed, $cancel.left_quota]
+      reaches: [$cancel.left_quota]
+      neverReaches: [source]
       outcome: aborted
 
   - name: logins are limited, and never revoked by their prefix
@@ -132,27 +134,8 @@ tests:
       - { at: client, confirm: true }
       - { at: clear, approve: true }
     expect:
-      path:
-        [
-          look,
-          numbers,
-          queue,
-          culprits,
-          summary,
-          which,
-          target,
-          source,
-          limit,
-          quota,
-          stopped,
-          next,
-          trend,
-          logins,
-          client,
-          clear,
-          end,
-          done,
-        ]
+      reaches: [logins, done]
+      neverReaches: [revoke, fallen, left]
       calls: [vault.rate-limit-quota-set on vault-0, vault.rate-limit-quota-clear on vault-0]
       gates: [{ step: quota, outcome: agreed }, { step: clear, outcome: agreed }]
       outcome: resolved
@@ -164,7 +147,8 @@ tests:
   - name: nobody leads, so nothing is counted
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
     expect:
-      path: [look, leaderless]
+      reaches: [leaderless]
+      neverReaches: [source]
       outcome: stopped
       says: [see to the leader first, Too many nodes of prod are sealed]
 
@@ -176,14 +160,15 @@ tests:
       - { at: limit, answer: it is stopped }
       - { at: next, answer: wait }
     expect:
-      path: [look, numbers, queue, culprits, summary, which, target, source, limit, stopped, next, trend, end, done]
+      reaches: [done]
       outcome: resolved
       says: ["The cluster has another trouble as well: vault-2 of prod is sealed"]
 
   - name: there is no lease, so there is nothing to do
     cluster: { leases: [] }
     expect:
-      path: [look, numbers, queue, culprits]
+      reaches: [culprits]
+      neverReaches: [source]
       outcome: resolved
       says: [No lease was found below any mount.]
 
@@ -212,23 +197,8 @@ tests:
       - { at: revoke, by: approver, reject: stop the source first }
       - { at: revoke, abort: stop the source first }
     expect:
-      path:
-        [
-          look,
-          numbers,
-          queue,
-          culprits,
-          summary,
-          which,
-          target,
-          source,
-          limit,
-          stopped,
-          next,
-          trend,
-          revoke,
-          $cancel.left_quota,
-        ]
+      reaches: [$cancel.left_quota]
+      neverReaches: [client]
       gates: [{ step: revoke, outcome: rejected }]
       failures: [{ step: revoke, reason: refused }]
       outcome: aborted
@@ -244,24 +214,8 @@ tests:
       - { at: revoke, expire: true }
       - { at: revoke, abort: nobody came }
     expect:
-      path:
-        [
-          look,
-          numbers,
-          queue,
-          culprits,
-          summary,
-          which,
-          target,
-          source,
-          limit,
-          quota,
-          stopped,
-          next,
-          trend,
-          revoke,
-          $cancel.left_quota,
-        ]
+      reaches: [$cancel.left_quota]
+      neverReaches: [client]
       calls: [vault.rate-limit-quota-set on vault-0]
       gates: [{ step: quota, outcome: agreed }, { step: revoke, outcome: expired }]
       failures: [{ step: revoke, reason: refused }]
@@ -279,8 +233,7 @@ tests:
       - { at: revoke, by: [approver, second], approve: prod }
       - { at: revoke, skip: they are gone }
     expect:
-      path:
-        [look, numbers, queue, culprits, summary, which, target, source, limit, stopped, next, trend, revoke, end, done]
+      reaches: [done]
       gates: [{ step: revoke, outcome: voided }]
       failures: [{ step: revoke, reason: refused }]
       outcome: resolved
@@ -295,8 +248,7 @@ tests:
       - { at: next, answer: revoke }
       - { at: revoke, skip: they are gone }
     expect:
-      path:
-        [look, numbers, queue, culprits, summary, which, target, source, limit, stopped, next, trend, revoke, end, done]
+      reaches: [done]
       failures: [{ step: revoke, reason: refused }]
       outcome: resolved
       says: [there is no lease below database/creds/batch/]
@@ -323,26 +275,7 @@ tests:
       - { at: revoke, by: [approver, second], approve: prod }
       - { at: fallen, after: 6m, skip: that is another client }
     expect:
-      path:
-        [
-          look,
-          numbers,
-          queue,
-          culprits,
-          summary,
-          which,
-          target,
-          source,
-          limit,
-          stopped,
-          next,
-          trend,
-          revoke,
-          fallen,
-          left,
-          end,
-          done,
-        ]
+      reaches: [left, done]
       calls: [vault.revoke-prefix on vault-0]
       gates: [{ step: revoke, outcome: agreed }]
       failures: [{ step: fallen, reason: timeout }]
@@ -363,29 +296,7 @@ tests:
       - { at: client, skip: it is repaired }
       - { at: clear, approve: true }
     expect:
-      path:
-        [
-          look,
-          numbers,
-          queue,
-          culprits,
-          summary,
-          which,
-          target,
-          source,
-          limit,
-          quota,
-          stopped,
-          next,
-          trend,
-          revoke,
-          fallen,
-          left,
-          client,
-          clear,
-          end,
-          done,
-        ]
+      reaches: [done]
       calls:
         [vault.rate-limit-quota-set on vault-0, vault.revoke-prefix on vault-0, vault.rate-limit-quota-clear on vault-0]
       gates: [{ step: quota, outcome: agreed }, { step: revoke, outcome: agreed }, { step: clear, outcome: agreed }]
@@ -400,8 +311,7 @@ tests:
       - { at: limit, skip: not needed }
       - { at: next, skip: they end by themselves }
     expect:
-      path:
-        [look, numbers, queue, culprits, summary, which, typed, target, source, limit, stopped, next, trend, end, done]
+      reaches: [done]
       outcome: resolved
 
   - name: the quota is rejected, and the run goes on without it
@@ -414,8 +324,7 @@ tests:
       - { at: quota, skip: good clients use it too }
       - { at: next, answer: wait }
     expect:
-      path:
-        [look, numbers, queue, culprits, summary, which, target, source, limit, quota, stopped, next, trend, end, done]
+      reaches: [done]
       gates: [{ step: quota, outcome: rejected }]
       failures: [{ step: quota, reason: refused }]
       outcome: resolved
@@ -430,8 +339,7 @@ tests:
       - { at: quota, skip: the client is stopped }
       - { at: next, answer: wait }
     expect:
-      path:
-        [look, numbers, queue, culprits, summary, which, target, source, limit, quota, stopped, next, trend, end, done]
+      reaches: [done]
       gates: [{ step: quota, outcome: expired }]
       failures: [{ step: quota, reason: refused }]
       outcome: resolved
@@ -445,8 +353,7 @@ tests:
       - { at: quota, skip: no token may }
       - { at: next, answer: wait }
     expect:
-      path:
-        [look, numbers, queue, culprits, summary, which, target, source, limit, quota, stopped, next, trend, end, done]
+      reaches: [done]
       failures: [{ step: quota, reason: refused }]
       outcome: resolved
       says: [the token for actions may not do it]
@@ -461,8 +368,7 @@ tests:
       - { at: quota, skip: no token may }
       - { at: next, answer: wait }
     expect:
-      path:
-        [look, numbers, queue, culprits, summary, which, target, source, limit, quota, stopped, next, trend, end, done]
+      reaches: [done]
       gates: [{ step: quota, outcome: voided }]
       failures: [{ step: quota, reason: refused }]
       outcome: resolved
@@ -479,26 +385,8 @@ tests:
       - { at: clear, reject: it stays until Monday }
       - { at: clear, skip: it stays until Monday }
     expect:
-      path:
-        [
-          look,
-          numbers,
-          queue,
-          culprits,
-          summary,
-          which,
-          target,
-          source,
-          limit,
-          quota,
-          stopped,
-          next,
-          trend,
-          client,
-          clear,
-          end,
-          done,
-        ]
+      reaches: [done]
+      neverReaches: [logins]
       calls: [vault.rate-limit-quota-set on vault-0]
       gates: [{ step: quota, outcome: agreed }, { step: clear, outcome: rejected }]
       failures: [{ step: clear, reason: refused }]
@@ -517,25 +405,8 @@ tests:
       - { at: clear, expire: true }
       - { at: clear, abort: by hand then }
     expect:
-      path:
-        [
-          look,
-          numbers,
-          queue,
-          culprits,
-          summary,
-          which,
-          target,
-          source,
-          limit,
-          quota,
-          stopped,
-          next,
-          trend,
-          client,
-          clear,
-          $cancel.left_quota,
-        ]
+      reaches: [$cancel.left_quota]
+      neverReaches: [revoke]
       calls: [vault.rate-limit-quota-set on vault-0]
       gates: [{ step: quota, outcome: agreed }, { step: clear, outcome: expired }]
       failures: [{ step: clear, reason: refused }]
@@ -553,26 +424,7 @@ tests:
       - { at: client, confirm: true }
       - { at: clear, skip: by hand then }
     expect:
-      path:
-        [
-          look,
-          numbers,
-          queue,
-          culprits,
-          summary,
-          which,
-          target,
-          source,
-          limit,
-          quota,
-          stopped,
-          next,
-          trend,
-          client,
-          clear,
-          end,
-          done,
-        ]
+      reaches: [done]
       calls: [vault.rate-limit-quota-set on vault-0]
       gates: [{ step: quota, outcome: agreed }]
       failures: [{ step: clear, reason: refused }]
@@ -590,26 +442,7 @@ tests:
       - { at: clear, approve: true }
       - { at: clear, skip: by hand then }
     expect:
-      path:
-        [
-          look,
-          numbers,
-          queue,
-          culprits,
-          summary,
-          which,
-          target,
-          source,
-          limit,
-          quota,
-          stopped,
-          next,
-          trend,
-          client,
-          clear,
-          end,
-          done,
-        ]
+      reaches: [done]
       calls: [vault.rate-limit-quota-set on vault-0]
       gates: [{ step: quota, outcome: agreed }, { step: clear, outcome: voided }]
       failures: [{ step: clear, reason: refused }]

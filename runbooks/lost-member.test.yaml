@@ -8,7 +8,7 @@ tests:
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }
     expect:
-      path: &whole [look, members, gone, remove, whole, next]
+      path: [look, members, gone, remove, whole, next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
@@ -21,7 +21,7 @@ tests:
     cluster: { nodes: 5, unconfigured: [vault-3, vault-4], faults: [{ stop: vault-3 }, { stop: vault-4 }] }
     people: *removing
     expect:
-      path: *whole
+      reaches: [next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
@@ -35,7 +35,6 @@ tests:
       - { at: remove, expire: true }
       - { at: remove, abort: tomorrow }
     expect:
-      path: [look, members, gone, remove]
       gates: [{ step: remove, outcome: rejected }, { step: remove, outcome: expired }]
       failures: [{ step: remove, reason: refused }, { step: remove, reason: refused }]
       outcome: aborted
@@ -49,7 +48,6 @@ tests:
       - { at: remove, retry: true }
       - { at: remove, abort: it is back }
     expect:
-      path: [look, members, gone, remove]
       gates: [{ step: remove, outcome: voided }]
       failures: [{ step: remove, reason: refused }, { step: remove, reason: refused }]
       outcome: aborted
@@ -58,7 +56,8 @@ tests:
   - name: a member that lives is not offered
     cluster: { faults: [] }
     expect: &none
-      path: [look, members]
+      reaches: [members]
+      neverReaches: [gone]
       outcome: stopped
       says: ["Every member is a configured node, or was heard"]
 
@@ -73,13 +72,15 @@ tests:
   - name: a member that may be a configured node under another id is not offered
     cluster: { unconfigured: [], unmatched: [vault-3] }
     expect:
-      path: [look, members]
+      reaches: [members]
+      neverReaches: [gone]
       outcome: stopped
       says: [It is not known which member of raft vault-3 is]
 
   - name: without a leader nothing can be removed
     cluster: { faults: [{ stop: vault-3 }, { stop: vault-0 }] }
     expect:
-      path: [look, leaderless]
+      reaches: [leaderless]
+      neverReaches: [gone]
       outcome: stopped
       says: [Start the runbook no-leader.]

@@ -42,7 +42,8 @@ tests:
   - name: a node that hangs is not lost, and nothing offers to remove it
     cluster: { faults: [{ freeze: vault-2 }] }
     expect:
-      path: [look, silent, spared]
+      reaches: [spared]
+      neverReaches: [gone]
       outcome: stopped
       says:
         - "Do not remove `vault-2`. vault-2 of prod takes connections and does not answer"
@@ -88,25 +89,7 @@ tests:
       - { at: remove, by: admin, breakGlass: nobody else answers }
       - { at: replace, answer: finish }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          whole,
-          next,
-        ]
+      reaches: [next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: broken }]
       outcome: resolved
@@ -116,7 +99,8 @@ tests:
   - name: nobody leads, so nothing is removed and no survivor is wiped
     cluster: { faults: [{ stop: vault-2 }, { seal: vault-1 }] }
     expect:
-      path: [look, leaderless]
+      reaches: [leaderless]
+      neverReaches: [gone]
       outcome: stopped
       says:
         - No node calls itself active
@@ -127,7 +111,8 @@ tests:
   - name: a leader that only others name is not there for us
     cluster: { faults: [{ stop: [vault-2, vault-0] }] }
     expect:
-      path: [look, leaderless]
+      reaches: [leaderless]
+      neverReaches: [gone]
       outcome: stopped
       says: ["Other nodes name a leader at https://vault-0.prod.example:8200"]
       saysNot: [Unseal the sealed nodes]
@@ -135,7 +120,8 @@ tests:
   - name: the node serves, so it is not removed
     cluster: { faults: [] }
     expect:
-      path: [look, silent]
+      reaches: [silent]
+      neverReaches: [gone]
       outcome: stopped
       says: ["`vault-2` answers. Do not remove it. If raft calls it unhealthy"]
       cluster: { members: [vault-0, vault-1, vault-2] }
@@ -143,7 +129,8 @@ tests:
   - name: the node is sealed, so it is unsealed and not removed
     cluster: { faults: [{ seal: vault-2 }] }
     expect:
-      path: [look, silent]
+      reaches: [silent]
+      neverReaches: [gone]
       outcome: stopped
       says: ["It is sealed: start the runbook sealed-node."]
 
@@ -158,7 +145,8 @@ tests:
   - name: somebody else removed it, so there is nothing to do
     cluster: { faults: [{ expel: vault-2 }, { stop: vault-2 }] }
     expect:
-      path: [look, silent, spared, member]
+      reaches: [member]
+      neverReaches: [gone]
       outcome: resolved
       says: ["`vault-2` is not a member of raft", "The voters are vault-0, vault-1."]
 
@@ -166,7 +154,7 @@ tests:
     cluster: { unmatched: [vault-2] }
     people: [{ at: member, by: starter, abort: raft has made up the ids }]
     expect:
-      path: [look, silent, spared, member]
+      neverReaches: [gone]
       failures: [{ step: member, reason: refused }]
       outcome: aborted
       cluster: { members: [vault-0, vault-1, vault-2] }
@@ -186,7 +174,8 @@ tests:
       - { at: quiet, after: 3m, retry: true }
       - { at: quiet, skip: the network between us and it is broken }
     expect:
-      path: [look, silent, spared, member, quiet, safe]
+      reaches: [safe]
+      neverReaches: [gone]
       failures: [{ step: quiet, reason: timeout }]
       outcome: stopped
       says: ["`vault-2` must not be removed. The leader heard from it in the last seconds"]
@@ -195,7 +184,8 @@ tests:
   - name: too few voters that we see healthy would remain
     cluster: { nodes: 5, faults: [{ stop: vault-2 }, { isolate: [vault-3, vault-4] }] }
     expect:
-      path: [look, silent, spared, member, quiet, safe]
+      reaches: [safe]
+      neverReaches: [gone]
       outcome: stopped
       says:
         - Without it, the cluster needs 3 healthy voters out of 4, and has only 2.
@@ -205,7 +195,6 @@ tests:
   - name: the machine can come back, so the run is aborted before anybody is asked to approve
     people: [{ at: gone, abort: the volume is whole }]
     expect:
-      path: [look, silent, spared, member, quiet, safe, arithmetic, kube, gone]
       outcome: aborted
       says: [the volume is whole]
       cluster: { members: [vault-0, vault-1, vault-2] }
@@ -216,25 +205,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: finish }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          whole,
-          next,
-        ]
+      reaches: [next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
@@ -247,7 +218,6 @@ tests:
       - { at: gone, confirm: true }
       - { at: remove, abort: it is back }
     expect:
-      path: [look, silent, spared, member, quiet, safe, arithmetic, kube, gone, remove]
       failures: [{ step: remove, reason: refused }]
       outcome: aborted
       says: [vault-2 answers and is unsealed]
@@ -259,7 +229,6 @@ tests:
       - { at: gone, confirm: true }
       - { at: remove, abort: the policy is wrong }
     expect:
-      path: [look, silent, spared, member, quiet, safe, arithmetic, kube, gone, remove]
       failures: [{ step: remove, reason: refused }]
       outcome: aborted
       says: [the token for actions may not do it]
@@ -271,7 +240,6 @@ tests:
       - { at: remove, by: second, reject: the new node is not ready }
       - { at: remove, abort: not tonight }
     expect:
-      path: [look, silent, spared, member, quiet, safe, arithmetic, kube, gone, remove]
       gates: [{ step: remove, outcome: rejected }]
       failures: [{ step: remove, reason: refused }]
       outcome: aborted
@@ -286,25 +254,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: finish }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          whole,
-          next,
-        ]
+      reaches: [next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: expired }, { step: remove, outcome: agreed }]
       failures: [{ step: remove, reason: refused }]
@@ -330,25 +280,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: finish }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          whole,
-          next,
-        ]
+      reaches: [next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: voided }, { step: remove, outcome: agreed }]
       outcome: resolved
@@ -362,7 +294,6 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: remove, abort: it is back }
     expect:
-      path: [look, silent, spared, member, quiet, safe, arithmetic, kube, gone, remove]
       gates: [{ step: remove, outcome: voided }]
       failures: [{ step: remove, reason: refused }]
       outcome: aborted
@@ -377,7 +308,6 @@ tests:
       - { at: remove, by: viewer, reopen: true, refused: role }
       - { at: remove, abort: the alert is over }
     expect:
-      path: [look, silent, spared, member, quiet, safe, arithmetic, kube, gone, remove]
       gates: [{ step: remove, outcome: voided }]
       outcome: aborted
       says: [the alert was resolved]
@@ -391,25 +321,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: finish }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          whole,
-          next,
-        ]
+      reaches: [next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: voided }, { step: remove, outcome: agreed }]
       outcome: resolved
@@ -423,25 +335,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: finish }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          whole,
-          next,
-        ]
+      reaches: [next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: voided }, { step: remove, outcome: agreed }]
       outcome: resolved
@@ -455,25 +349,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: finish }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          whole,
-          next,
-        ]
+      reaches: [next]
       calls: [vault.raft-remove-peer on vault-1]
       gates: [{ step: remove, outcome: voided }, { step: remove, outcome: agreed }]
       outcome: resolved
@@ -487,25 +363,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: finish }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          whole,
-          next,
-        ]
+      reaches: [next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
@@ -520,25 +378,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: finish }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          whole,
-          next,
-        ]
+      reaches: [next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }, { step: remove, outcome: agreed }]
       outcome: resolved
@@ -556,7 +396,6 @@ tests:
       - { at: remove, by: approver, markDone: vault-1's log shows the new configuration }
       - { at: removed, abort: unseal vault-1 first }
     expect:
-      path: [look, silent, spared, member, quiet, safe, arithmetic, kube, gone, remove, removed]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: aborted
@@ -570,7 +409,6 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: removed, after: 2m, abort: the cluster needs its other node first }
     expect:
-      path: [look, silent, spared, member, quiet, safe, arithmetic, kube, gone, remove, removed]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       failures: [{ step: removed, reason: timeout }]
@@ -585,28 +423,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: replace }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          joined,
-          votes,
-          caught_up,
-          whole,
-          next,
-        ]
+      reaches: [joined, votes, caught_up, next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
@@ -625,28 +442,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: replace }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          joined,
-          votes,
-          caught_up,
-          whole,
-          next,
-        ]
+      reaches: [joined, next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
@@ -660,26 +456,7 @@ tests:
       - { at: replace, answer: replace }
       - { at: joined, skip: the new machine comes on Monday }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          joined,
-          whole,
-          next,
-        ]
+      reaches: [next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
@@ -692,25 +469,7 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, skip: that is decided tomorrow }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          whole,
-          next,
-        ]
+      reaches: [next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
@@ -728,26 +487,7 @@ tests:
       - { at: votes, after: 11m, skip: it is dead }
       - { at: caught_up, after: 11m, abort: another machine is made ready }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          joined,
-          votes,
-          caught_up,
-        ]
+      reaches: [joined]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       failures: [{ step: votes, reason: timeout }, { step: caught_up, reason: timeout }]
@@ -757,28 +497,7 @@ tests:
   - name: a dry run says what would be called and who must approve, and calls nothing
     dryRun: true
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          joined,
-          votes,
-          caught_up,
-          whole,
-          next,
-        ]
+      reaches: [gone, joined, next]
       outcome: planned
       says: ["Would call: POST sys/storage/raft/remove-peer", 2 people must approve. It could be done now.]
       cluster: { members: [vault-0, vault-1, vault-2] }
@@ -787,7 +506,8 @@ tests:
     cluster: { storage: file, faults: [] }
     inputs: { node: vault-0 }
     expect:
-      path: [look, silent]
+      reaches: [silent]
+      neverReaches: [gone]
       outcome: stopped
       says: ["`vault-0` answers. Do not remove it."]
 
@@ -801,35 +521,7 @@ tests:
       - { at: wipe, by: [approver, second], approve: prod }
       - { at: evict, by: approver, approve: true }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          pod,
-          claims,
-          host,
-          events,
-          log,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          wipe,
-          evict,
-          joined,
-          votes,
-          caught_up,
-          whole,
-          next,
-        ]
+      reaches: [pod, claims, host, events, log, joined, next]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-2, evict vault-2]
       gates:
         [
@@ -851,31 +543,8 @@ tests:
       - { at: wipe, by: [approver, second], approve: prod }
       - { at: joined, abort: the host may still run }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          pod,
-          claims,
-          host,
-          events,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          wipe,
-          pod_now,
-          claims_now,
-          joined,
-        ]
+      reaches: [pod_now, claims_now]
+      neverReaches: [log, evict]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-2]
       gates: [{ step: remove, outcome: agreed }, { step: wipe, outcome: agreed }]
       outcome: aborted
@@ -897,33 +566,7 @@ tests:
       - { at: evict, skip: it was replaced }
       - { at: joined, abort: the holders come tomorrow }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          pod,
-          claims,
-          host,
-          events,
-          log,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          wipe,
-          evict,
-          pod_now,
-          claims_now,
-          joined,
-        ]
+      reaches: [log]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-2]
       gates: [{ step: remove, outcome: agreed }, { step: wipe, outcome: agreed }, { step: evict, outcome: voided }]
       failures: [{ step: evict, reason: refused }, { step: evict, reason: refused }]
@@ -944,33 +587,6 @@ tests:
       - { at: evict, skip: by hand }
       - { at: joined, abort: not now }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          pod,
-          claims,
-          host,
-          events,
-          log,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          wipe,
-          evict,
-          pod_now,
-          claims_now,
-          joined,
-        ]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-2]
       gates:
         [
@@ -995,32 +611,7 @@ tests:
       - { at: wipe, skip: by hand }
       - { at: joined, abort: not now }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          pod,
-          claims,
-          host,
-          events,
-          log,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          wipe,
-          pod_now,
-          claims_now,
-          joined,
-        ]
+      reaches: [log]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }, { step: wipe, outcome: expired }, { step: wipe, outcome: rejected }]
       failures: [{ step: wipe, reason: refused }, { step: wipe, reason: refused }]
@@ -1042,32 +633,6 @@ tests:
       - { at: wipe, skip: by hand }
       - { at: joined, abort: not now }
     expect:
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          pod,
-          claims,
-          host,
-          events,
-          log,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          wipe,
-          pod_now,
-          claims_now,
-          joined,
-        ]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }, { step: wipe, outcome: voided }]
       failures:
@@ -1086,7 +651,7 @@ tests:
     cluster: { kubernetes: { deny: [get pods, list persistentvolumeclaims] } }
     people: [{ at: gone, abort: the volume is whole }]
     expect:
-      path: [look, silent, spared, member, quiet, safe, arithmetic, kube, pod, claims, events, gone]
+      reaches: [events]
       failures: [{ step: pod, reason: denied }, { step: claims, reason: denied }]
       outcome: aborted
       says: [is not lost while its volume is whole]

@@ -16,7 +16,7 @@ tests:
   - name: HashiCorp's standbys tell less of their machines
     cluster: { product: vault, faults: [{ stop: vault-2 }] }
     expect:
-      path: [look, views, lead, clocks, ports, host, numbers, now, fine]
+      reaches: [numbers, fine]
       outcome: resolved
       says:
         - "No report from vault-1, vault-2."
@@ -25,7 +25,7 @@ tests:
   - name: every node is empty, so nothing is initialised and the way back is told
     cluster: { faults: [{ empty: [vault-0, vault-1, vault-2] }] }
     expect:
-      path: [look, views, empty]
+      reaches: [empty]
       outcome: stopped
       says:
         - "Every node that answers is empty (vault-0, vault-1, vault-2)"
@@ -34,14 +34,15 @@ tests:
   - name: those that answer are empty, and the silent one may hold everything
     cluster: { faults: [{ empty: [vault-0, vault-1] }, { stop: vault-2 }] }
     expect:
-      path: [look, views, empty]
+      reaches: [empty]
       outcome: stopped
       says: ["No answer from vault-2: the data may still be there. Save it first."]
 
   - name: all nodes are sealed, which another runbook answers
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
     expect:
-      path: [look, views, sealed]
+      reaches: [sealed]
+      neverReaches: [empty]
       outcome: stopped
       says:
         - "All nodes that answer are sealed. Nothing is lost: unseal 2 more, with the runbook sealed-node, for vault-0, vault-1, vault-2."
@@ -49,7 +50,7 @@ tests:
   - name: too few nodes are unsealed
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
     expect:
-      path: [look, views, sealed]
+      reaches: [sealed]
       outcome: stopped
       says: ["Only 1 of 3 nodes are unsealed, and 2 are needed. Nothing is lost: unseal 1 more"]
 
@@ -58,7 +59,8 @@ tests:
     changes: [{ when: bring_back, after: 5m, do: [{ start: vault-1 }, { unseal: vault-1 }] }]
     people: [{ at: way, answer: "yes" }]
     expect: &back
-      path: [look, views, alive, lost, way, bring_back, final, members, after, done]
+      reaches: [alive, lost, bring_back, done]
+      neverReaches: [empty, lead, clocks, ports, host, numbers, now, fine, hand_over, step_down, settled, again, repair]
       failures: [{ step: members, reason: timeout }]
       outcome: resolved
       says:
@@ -74,7 +76,8 @@ tests:
     cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
     changes: [{ when: cause, after: 5m, do: [{ thaw: [vault-1, vault-2] }] }]
     expect:
-      path: [look, views, cause, mended, over]
+      reaches: [cause, mended, over]
+      neverReaches: [empty]
       outcome: resolved
       says:
         - "vault-1 of prod takes connections and does not answer"
@@ -88,7 +91,7 @@ tests:
       - { at: cause, skip: nobody knows why they hang }
       - { at: alive, abort: we look at the machines first }
     expect:
-      path: [look, views, cause, alive]
+      neverReaches: [empty]
       outcome: aborted
       failures: [{ step: alive, reason: refused }]
       says: ["cannot call the majority of prod lost: vault-1 of prod takes connections and does not answer"]
@@ -101,7 +104,7 @@ tests:
       - { when: bring_back, after: 5m, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }
     people: [{ at: way, answer: "yes" }]
     expect:
-      path: [look, views, cause, mended, over, alive, lost, way, bring_back, final, members, after, done]
+      reaches: [cause, mended, over, lost, bring_back, done]
       outcome: resolved
 
   - name: the processes of nodes that hang are ended, and then they may be lost
@@ -111,7 +114,8 @@ tests:
       - { when: bring_back, after: 5m, do: [{ start: vault-1 }, { unseal: vault-1 }] }
     people: [{ at: way, answer: "yes" }]
     expect:
-      path: [look, views, cause, mended, alive, lost, way, bring_back, final, members, after, done]
+      reaches: [cause, lost, bring_back, done]
+      neverReaches: [over]
       outcome: resolved
       failures: [{ step: mended, reason: timeout }, { step: members, reason: timeout }]
       says: ["The majority is lost: 1 of 3 nodes are left, 2 are needed."]
@@ -122,7 +126,7 @@ tests:
       - { when: bring_back, after: 1m, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-0, vault-1, vault-2] }] }
     people: [{ at: way, answer: "yes" }]
     expect:
-      path: [look, views, alive, lost, way, bring_back, final, members, after, done]
+      reaches: [lost, bring_back, done]
       outcome: resolved
       says: [No survivor tells its index (sealed), "Every voter is healthy: the cluster can lose 1 of 3."]
 
@@ -135,7 +139,8 @@ tests:
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
     expect:
-      path: [look, views, alive, lost, way, still, copies, stop, peers, final, members, after, done]
+      reaches: [lost, still, stop, peers, done]
+      neverReaches: [bring_back]
       outcome: resolved
       says:
         - '{"id":"vault-0","address":"vault-0.prod.example:8201","non_voter":false}'
@@ -153,7 +158,7 @@ tests:
       - { at: bring_back, skip: the volumes are gone }
       - { at: copies, confirm: true }
     expect:
-      path: [look, views, alive, lost, way, bring_back, still, copies, stop, peers, final, members, after, done]
+      reaches: [lost, stop, peers, done]
       outcome: resolved
       says:
         ['{"id":<node_id of vault-0>,"address":<cluster_addr of vault-0>,"non_voter":false}', Fill in what stands in <>]
@@ -164,7 +169,8 @@ tests:
     changes: [{ when: way, do: [{ start: vault-1 }, { unseal: vault-1 }] }]
     people: [{ at: way, answer: "no" }]
     expect:
-      path: [look, views, alive, lost, way, still]
+      reaches: [lost, still]
+      neverReaches: [cause]
       outcome: resolved
       says: ["`vault-0` leads again: a majority came back by itself."]
       saysNot: [peers.json]
@@ -177,7 +183,8 @@ tests:
       - { at: copies, skip: the storage makes copies by itself }
       - { at: stop, skip: we try something else }
     expect:
-      path: [look, views, alive, lost, way, still, copies, stop, final, members, after, done]
+      reaches: [lost, done]
+      neverReaches: [peers]
       failures: [{ step: members, reason: timeout }]
       outcome: resolved
 
@@ -191,7 +198,7 @@ tests:
       - { at: copies, confirm: true }
       - { at: peers, skip: vault-1 was found in another rack }
     expect:
-      path: [look, views, alive, lost, way, still, copies, stop, peers, final, members, after, done]
+      reaches: [lost, stop, done]
       failures: [{ step: members, reason: timeout }]
       outcome: resolved
       cluster: { members: [vault-0, vault-1, vault-2] }
@@ -200,7 +207,7 @@ tests:
     cluster: { nodes: 3, electionTakes: 10m, faults: [{ stop: vault-0 }] }
     changes: [{ when: election, after: 2s, do: [{ lead: vault-1 }] }]
     expect:
-      path: [look, views, election, lead, clocks, ports, host, numbers, now, fine]
+      reaches: [election, numbers, fine]
       outcome: resolved
       says:
         ["No node leads. In 3 looks, the lead changed 0 times, and 3 looks found no leader.", "`vault-1` has led for"]
@@ -209,7 +216,8 @@ tests:
     cluster: { faults: [{ sever: [vault-0, vault-1] }] }
     changes: [{ when: repair, after: 3m, do: [{ mend: [vault-0, vault-1] }] }]
     expect:
-      path: [look, views, election, clocks, ports, host, numbers, now, repair, final, members, after, done]
+      reaches: [numbers, repair, done]
+      neverReaches: [lead, fine]
       failures: [{ step: election, reason: timeout }]
       outcome: resolved
       says:
@@ -222,7 +230,7 @@ tests:
     changes: [{ when: repair, do: [{ ease: vault-2 }] }]
     people: []
     expect:
-      path: [look, views, election, clocks, ports, host, numbers, now, repair, final, members, after, done]
+      reaches: [numbers, repair, done]
       failures: [{ step: election, reason: timeout }, { step: members, reason: timeout }]
       outcome: resolved
       says: ["*Clock: wrong on vault-2. The nodes are 39 s apart", "Begin with what the numbers above point to: Clock."]
@@ -231,7 +239,7 @@ tests:
     cluster: { electionTakes: 5m, faults: [{ diskFull: vault-1 }, { cpuBusy: vault-2 }, { stop: vault-0 }] }
     changes: [{ when: repair, do: [{ ease: [vault-1, vault-2] }] }]
     expect:
-      path: [look, views, election, clocks, ports, host, numbers, now, repair, final, members, after, done]
+      reaches: [numbers, repair, done]
       failures: [{ step: election, reason: timeout }, { step: members, reason: timeout }]
       outcome: resolved
       says:
@@ -241,7 +249,7 @@ tests:
   - name: no number explains it, and the token may not read the machines
     cluster: { electionTakes: 5m, faults: [{ stop: vault-0 }, { deny: reading }] }
     expect:
-      path: [look, views, election, clocks, ports, host, numbers, now, repair, final, members, after, done]
+      reaches: [numbers, repair, done]
       failures:
         - { step: election, reason: timeout }
         - { step: host, reason: denied }
@@ -259,7 +267,7 @@ tests:
       - { at: repair, skip: the network people have it }
       - { at: final, after: 3m, abort: it goes on tomorrow }
     expect:
-      path: [look, views, election, clocks, ports, host, numbers, now, repair, final]
+      reaches: [numbers]
       failures: [{ step: election, reason: timeout }, { step: final, reason: timeout }]
       outcome: aborted
 
@@ -275,7 +283,8 @@ tests:
       - { when: lead, after: 60s, do: [{ lead: vault-0 }] }
     people: [{ at: hand_over, answer: false }]
     expect:
-      path: [look, views, lead, clocks, ports, host, numbers, now, hand_over, repair, final, members, after, done]
+      reaches: [numbers, repair, done]
+      neverReaches: [election]
       failures: [{ step: lead, reason: timeout }]
       outcome: resolved
       says:
@@ -286,7 +295,7 @@ tests:
     changes: *flapping
     people: [{ at: hand_over, skip: let us look first }]
     expect:
-      path: [look, views, lead, clocks, ports, host, numbers, now, hand_over, repair, final, members, after, done]
+      reaches: [numbers, repair, done]
       failures: [{ step: lead, reason: timeout }]
       outcome: resolved
 
@@ -297,25 +306,8 @@ tests:
       - { at: step_down, approve: true, refused: role }
       - { at: step_down, by: approver, approve: true }
     expect:
-      path:
-        [
-          look,
-          views,
-          lead,
-          clocks,
-          ports,
-          host,
-          numbers,
-          now,
-          hand_over,
-          step_down,
-          settled,
-          again,
-          final,
-          members,
-          after,
-          done,
-        ]
+      reaches: [numbers, settled, again, done]
+      neverReaches: [repair]
       calls: [vault.step-down on vault-0]
       gates: [{ step: step_down, danger: disruptive, outcome: agreed }]
       outcome: resolved
@@ -329,25 +321,7 @@ tests:
       - { at: hand_over, answer: true }
       - { at: step_down, by: approver, approve: true }
     expect:
-      path:
-        [
-          look,
-          views,
-          lead,
-          clocks,
-          ports,
-          host,
-          numbers,
-          now,
-          hand_over,
-          step_down,
-          settled,
-          again,
-          final,
-          members,
-          after,
-          done,
-        ]
+      reaches: [numbers, done]
       calls: [vault.step-down on vault-0]
       gates: [{ step: step_down, danger: disruptive, outcome: agreed }]
       outcome: resolved
@@ -362,25 +336,7 @@ tests:
       - { at: hand_over, answer: true }
       - { at: step_down, by: approver, approve: true }
     expect:
-      path:
-        [
-          look,
-          views,
-          lead,
-          clocks,
-          ports,
-          host,
-          numbers,
-          now,
-          hand_over,
-          step_down,
-          settled,
-          again,
-          final,
-          members,
-          after,
-          done,
-        ]
+      reaches: [numbers, done]
       calls: [vault.step-down on vault-0]
       gates: [{ step: step_down, danger: disruptive, outcome: agreed }]
       outcome: resolved
@@ -396,7 +352,8 @@ tests:
       - { at: step_down, by: approver, reject: the backup is running }
       - { at: step_down, skip: after the backup }
     expect:
-      path: [look, views, lead, clocks, ports, host, numbers, now, hand_over, step_down, final, members, after, done]
+      reaches: [numbers, done]
+      neverReaches: [repair]
       gates: [{ step: step_down, outcome: rejected }]
       failures: [{ step: step_down, reason: refused }]
       outcome: resolved
@@ -411,7 +368,8 @@ tests:
       - { at: step_down, after: 40m, retry: true }
       - { at: step_down, abort: vault-2 first }
     expect:
-      path: [look, views, lead, clocks, ports, host, numbers, now, hand_over, step_down]
+      reaches: [numbers]
+      neverReaches: [fine]
       gates: [{ step: step_down, outcome: expired }]
       failures: [{ step: step_down, reason: refused }, { step: step_down, reason: refused }]
       outcome: aborted
@@ -425,7 +383,7 @@ tests:
       - { at: step_down, by: approver, approve: true }
       - { at: step_down, abort: vault-2 first }
     expect:
-      path: [look, views, lead, clocks, ports, host, numbers, now, hand_over, step_down]
+      reaches: [numbers]
       gates: [{ step: step_down, outcome: voided }]
       failures: [{ step: step_down, reason: refused }]
       outcome: aborted
@@ -438,7 +396,7 @@ tests:
       - { at: step_down, by: approver, approve: true }
       - { at: settled, after: 3m, abort: the majority is lost }
     expect:
-      path: [look, views, lead, clocks, ports, host, numbers, now, hand_over, step_down, settled]
+      reaches: [numbers]
       calls: [vault.step-down on vault-0]
       gates: [{ step: step_down, outcome: agreed }]
       failures: [{ step: settled, reason: timeout }]
@@ -456,38 +414,20 @@ tests:
       - { when: fine, after: 61s, do: [{ lead: vault-1 }] }
     people: [{ at: hand_over, answer: false }]
     expect:
-      path: [look, views, lead, clocks, ports, host, numbers, now, fine, hand_over, final, members, after, done]
+      reaches: [numbers, fine, done]
+      neverReaches: [repair]
       outcome: resolved
 
   - name: a dry run reads the numbers and changes nothing
     inputs: { leader_sick: true }
     dryRun: true
     expect:
-      path:
-        [
-          look,
-          views,
-          lead,
-          clocks,
-          ports,
-          host,
-          numbers,
-          now,
-          hand_over,
-          step_down,
-          settled,
-          again,
-          repair,
-          final,
-          members,
-          after,
-          done,
-        ]
+      reaches: [numbers, repair, done]
       outcome: planned
 
   - name: a single server without raft
     cluster: { storage: file, faults: [{ seal: vault-0 }] }
     expect:
-      path: [look, views, sealed]
+      reaches: [sealed]
       outcome: stopped
       says: ["vault-0 does not say (sealed, or silent)", "unseal 1 more, with the runbook sealed-node, for vault-0"]

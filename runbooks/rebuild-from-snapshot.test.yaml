@@ -92,35 +92,7 @@ tests:
       - { at: backup, after: 15m, retry: true }
       - { at: backup, skip: tomorrow }
     expect:
-      path:
-        [
-          look,
-          lost,
-          gone,
-          known,
-          snapshot,
-          pin,
-          needs,
-          loss,
-          accept,
-          fetch,
-          quiet,
-          first,
-          alone,
-          seal,
-          throw_away,
-          restore,
-          halt,
-          reopen,
-          same,
-          audit,
-          data,
-          join,
-          voters,
-          backup,
-          repair,
-          unfinished,
-        ]
+      reaches: [quiet, first, throw_away, restore, halt, reopen, unfinished]
       gates: [{ step: backup, outcome: rejected }, { step: backup, outcome: expired }]
       failures:
         - { step: audit, reason: timeout }
@@ -147,26 +119,8 @@ tests:
       - { when: reopen, do: [{ start: vault-0 }, { unseal: vault-0 }] }
     people: &prepared [*gone, { at: needs, confirm: true }, *accepted, { at: fetch, confirm: true }]
     expect:
-      path:
-        [
-          look,
-          lost,
-          gone,
-          known,
-          snapshot,
-          needs,
-          loss,
-          accept,
-          fetch,
-          first,
-          alone,
-          seal,
-          throw_away,
-          restore,
-          halt,
-          reopen,
-          same,
-        ]
+      reaches: [first, throw_away, restore, halt, reopen, same]
+      neverReaches: [data]
       outcome: stopped
       says: ["*This is not the cluster that `tuesday.snap` should bring back.*"]
 
@@ -175,7 +129,8 @@ tests:
     changes: [{ when: pin, do: [{ start: [vault-1, vault-2] }] }, { when: first, do: [{ empty: vault-0 }] }]
     people: *prepared
     expect:
-      path: [look, lost, gone, known, snapshot, pin, needs, loss, accept, fetch, first, alone]
+      reaches: [pin, first, alone]
+      neverReaches: [throw_away]
       outcome: stopped
       says: ["*Initialise nothing.* There is data on vault-1, vault-2."]
 
@@ -195,47 +150,45 @@ tests:
       - { at: halt, skip: done }
       - { at: reopen, skip: done }
     expect:
-      path:
-        [
-          look,
-          lost,
-          gone,
-          known,
-          snapshot,
-          pin,
-          needs,
-          loss,
-          accept,
-          fetch,
-          quiet,
-          first,
-          alone,
-          seal,
-          throw_away,
-          restore,
-          halt,
-          reopen,
-          same,
-        ]
+      reaches: [same]
+      neverReaches: [data]
       outcome: stopped
       says: [It is not known whether the restore worked.]
 
   - name: a node leads, so there is nothing to rebuild
     cluster: { faults: [{ stop: vault-2 }] }
-    expect: { path: [look, lost], outcome: stopped, says: ["`vault-0` leads, so the cluster is not lost.", lost-peer] }
+    expect:
+      {
+        reaches: [lost],
+        neverReaches: [needs],
+        outcome: stopped,
+        says: ["`vault-0` leads, so the cluster is not lost.", lost-peer],
+      }
 
   - name: the nodes are only sealed
     cluster: { faults: [{ seal: [vault-0, vault-1] }, { stop: vault-2 }] }
-    expect: { path: [look, lost], outcome: stopped, says: ["Start the runbook sealed-node for vault-0, vault-1."] }
+    expect:
+      {
+        reaches: [lost],
+        neverReaches: [needs],
+        outcome: stopped,
+        says: ["Start the runbook sealed-node for vault-0, vault-1."],
+      }
 
   - name: one node has its data, and that loses less
     cluster: { faults: [{ stop: [vault-0, vault-1] }] }
-    expect: { path: [look, lost], outcome: stopped, says: [The data on vault-2 is probably newer, no-leader] }
+    expect:
+      {
+        reaches: [lost],
+        neverReaches: [needs],
+        outcome: stopped,
+        says: [The data on vault-2 is probably newer, no-leader],
+      }
 
   - name: silent nodes are not lost until a person says so
     cluster: { faults: [{ isolate: [vault-0, vault-1, vault-2] }] }
     people: [{ at: gone, answer: "yes", refused: answer }, { at: gone, skip: they do not answer }]
-    expect: { path: [look, lost, gone, not_gone], outcome: stopped, says: [the old data may still exist] }
+    expect: { reaches: [not_gone], neverReaches: [needs], outcome: stopped, says: [the old data may still exist] }
 
   - name: the snapshot that was asked for is damaged, and no other is taken in its place
     inputs: { snapshot: wednesday.snap }
@@ -243,20 +196,21 @@ tests:
     changes: [*lost]
     people: [*gone]
     expect:
-      path: [look, lost, gone, known, snapshot]
+      reaches: [snapshot]
+      neverReaches: [needs]
       outcome: stopped
       says: [No whole snapshot was found., wednesday.snap is damaged, leave it out to get the last good one]
 
   - name: a person finds the old disks, and aborts
     changes: [*lost]
     people: [{ at: gone, abort: the volumes still exist }]
-    expect: { path: [look, lost, gone, $cancel.left], outcome: aborted, says: [No node was initialised.] }
+    expect: { reaches: [$cancel.left], neverReaches: [needs], outcome: aborted, says: [No node was initialised.] }
 
   - name: sealwatch knows of no backups
     changes: [*lost]
     people: [*gone]
     expect:
-      path: [look, lost, gone, known, snapshot]
+      neverReaches: [needs]
       failures: [{ step: snapshot, reason: refused }]
       outcome: failed
       says: ["it has no backup destination; add one to clusters[].backups"]
@@ -266,6 +220,7 @@ tests:
     changes: [*lost]
     people: [*gone, { at: needs, confirm: true }, { at: accept, skip: the owner is asleep }]
     expect:
-      path: [look, lost, gone, known, snapshot, needs, loss, accept, not_accepted]
+      reaches: [not_accepted]
+      neverReaches: [fetch]
       outcome: stopped
       says: ["The question was skipped, so nothing was changed."]

@@ -94,26 +94,8 @@ tests:
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
-      path:
-        - situation
-        - findings
-        - storage
-        - kubernetes
-        - cut_off
-        - first
-        - led
-        - which_list
-        - prefix
-        - by_hand
-        - keyring
-        - rotate
-        - still
-        - rest
-        - keys
-        - credentials
-        - let_in
-        - proof
-        - done
+      reaches: [done]
+      neverReaches: [first.seal, first.shares, listed, revoke_list, revoke_prefix, rest.open]
       calls: [vault.rotate-keyring on vault-0]
       gates: [{ step: rotate, outcome: agreed }]
       outcome: resolved
@@ -155,29 +137,7 @@ tests:
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
-      path:
-        - situation
-        - findings
-        - storage
-        - kubernetes
-        - cut_off
-        - first
-        - led
-        - which_list
-        - listed
-        - prefix
-        - revoke_list
-        - revoke_prefix
-        - by_hand
-        - keyring
-        - rotate
-        - still
-        - rest
-        - keys
-        - credentials
-        - let_in
-        - proof
-        - done
+      reaches: [listed, done]
       calls:
         - vault.revoke-list on vault-1
         - vault.revoke-list on vault-1
@@ -221,34 +181,8 @@ tests:
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
-      path:
-        - situation
-        - findings
-        - storage
-        - kubernetes
-        - cut_off
-        - first
-        - first[0].now
-        - first[0].seal
-        - first[0].start
-        - first[1].now
-        - first[1].seal
-        - first[1].start
-        - first[2].now
-        - led
-        - which_list
-        - prefix
-        - by_hand
-        - still
-        - rest
-        - rest[0].its_seal
-        - rest[0].open
-        - rest[0].caught_up
-        - keys
-        - credentials
-        - let_in
-        - proof
-        - done
+      reaches: ["first[0].start", "first[1].start", "rest[0].open", done]
+      neverReaches: [first.shares, listed, revoke_list, revoke_prefix, keyring, rotate]
       outcome: resolved
       says:
         - "`vault-0` unseals itself with `awskms` when it starts. It was sealed on purpose, so it does not try before a restart."
@@ -270,32 +204,7 @@ tests:
       - { at: credentials, skip: tomorrow }
       - { at: let_in, skip: tomorrow }
     expect:
-      path:
-        - situation
-        - findings
-        - storage
-        - kubernetes
-        - cut_off
-        - first
-        - first[0].now
-        - first[0].seal
-        - first[0].start
-        - first[1].now
-        - first[2].now
-        - led
-        - which_list
-        - prefix
-        - by_hand
-        - still
-        - rest
-        - rest[0].its_seal
-        - rest[0].open
-        - rest[0].caught_up
-        - keys
-        - credentials
-        - let_in
-        - proof
-        - done
+      reaches: ["first[0].start", "rest[0].open", done]
       failures: [{ step: "first[0].seal", reason: unreachable }, { step: "rest[0].its_seal", reason: unreachable }]
       outcome: resolved
       says: ["`vault-0` does not answer: its process was stopped."]
@@ -315,28 +224,8 @@ tests:
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
-      path:
-        [
-          situation,
-          findings,
-          storage,
-          kubernetes,
-          cut_off,
-          first,
-          led,
-          which_list,
-          listed,
-          prefix,
-          revoke_prefix,
-          by_hand,
-          still,
-          rest,
-          keys,
-          credentials,
-          let_in,
-          proof,
-          done,
-        ]
+      reaches: [done]
+      neverReaches: [revoke_list, keyring, rotate]
       failures:
         [{ step: listed, reason: refused }, { step: listed, reason: refused }, { step: revoke_prefix, reason: refused }]
       outcome: resolved
@@ -360,33 +249,8 @@ tests:
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
-      path:
-        [
-          situation,
-          findings,
-          storage,
-          kubernetes,
-          cut_off,
-          first,
-          "first[0].now",
-          led,
-          which_list,
-          listed,
-          prefix,
-          revoke_list,
-          by_hand,
-          keyring,
-          rotate,
-          still,
-          rest,
-          "rest[0].its_seal",
-          "rest[0].open",
-          "rest[0].caught_up",
-          keys,
-          credentials,
-          let_in,
-          proof,
-        ]
+      reaches: [proof]
+      neverReaches: [first.seal, first.shares, revoke_prefix]
       failures:
         [
           { step: revoke_list, reason: refused },
@@ -406,26 +270,8 @@ tests:
       - { at: "first[2].shares", skip: they are asleep }
       - { at: led, after: 4m, abort: not tonight }
     expect:
-      path:
-        [
-          situation,
-          findings,
-          storage,
-          kubernetes,
-          cut_off,
-          first,
-          "first[0].now",
-          "first[0].seal",
-          "first[0].shares",
-          "first[1].now",
-          "first[1].seal",
-          "first[1].shares",
-          "first[2].now",
-          "first[2].seal",
-          "first[2].shares",
-          led,
-          $cancel.left,
-        ]
+      reaches: ["first[0].seal", "first[1].seal", "first[2].seal", $cancel.left]
+      neverReaches: [by_hand]
       failures: [{ step: led, reason: timeout }]
       outcome: aborted
       says: [No node is unsealed.]
@@ -452,39 +298,7 @@ tests:
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
-      path:
-        [
-          situation,
-          findings,
-          storage,
-          kubernetes,
-          cut_off,
-          first,
-          "first[0].now",
-          "first[0].seal",
-          "first[0].start",
-          "first[1].now",
-          "first[1].seal",
-          "first[1].start",
-          "first[2].now",
-          "first[3].now",
-          "first[4].now",
-          led,
-          which_list,
-          prefix,
-          by_hand,
-          still,
-          rest,
-          "rest[0].its_seal",
-          "rest[0].caught_up",
-          "rest[1].its_seal",
-          "rest[1].open",
-          "rest[1].caught_up",
-          keys,
-          credentials,
-          let_in,
-          proof,
-        ]
+      reaches: ["first[1].start", proof]
       failures: [{ step: "rest[1].its_seal", reason: unreachable }, { step: "rest[1].caught_up", reason: timeout }]
       outcome: stopped
       says: [No answer from vault-4.]
@@ -503,27 +317,8 @@ tests:
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
-      path:
-        - situation
-        - findings
-        - storage
-        - kubernetes
-        - cut_off
-        - first
-        - "first[0].now"
-        - "first[0].seal"
-        - "first[0].shares"
-        - led
-        - which_list
-        - prefix
-        - by_hand
-        - still
-        - rest
-        - keys
-        - credentials
-        - let_in
-        - proof
-        - done
+      reaches: ["first[0].seal", "first[0].shares", done]
+      neverReaches: [keyring, rotate]
       outcome: resolved
       says: ["`vault-0` leads.", "`prod` is open: its node is unsealed."]
 
@@ -541,34 +336,8 @@ tests:
       - { at: let_in, confirm: true }
       - { at: restore_healers, by: approver, approve: true }
     expect:
-      path:
-        - situation
-        - findings
-        - storage
-        - kubernetes
-        - set
-        - cut_off
-        - scale_up
-        - first
-        - first[0].answers
-        - first[0].now
-        - first[1].answers
-        - first[1].now
-        - first[2].answers
-        - first[2].now
-        - led
-        - which_list
-        - prefix
-        - by_hand
-        - still
-        - rest
-        - keys
-        - credentials
-        - let_in
-        - proof
-        - healers
-        - restore_healers
-        - done
+      reaches: [set, "first[0].answers", "first[1].answers", "first[2].answers", healers, done]
+      neverReaches: [first.seal, first.shares]
       calls: [scale to 3, restore-healer argocd]
       gates:
         - { step: scale_up, approvals: 2, outcome: agreed }
@@ -610,42 +379,8 @@ tests:
       - { at: restore_healers, retry: true }
       - { at: restore_healers, skip: we do it by hand }
     expect:
-      path:
-        - situation
-        - findings
-        - storage
-        - kubernetes
-        - set
-        - cut_off
-        - scale_up
-        - scale_by_hand
-        - first
-        - first[0].answers
-        - first[0].now
-        - first[0].seal
-        - first[0].pod
-        - first[0].shares
-        - first[1].answers
-        - first[1].now
-        - first[2].answers
-        - first[2].now
-        - led
-        - which_list
-        - prefix
-        - by_hand
-        - still
-        - rest
-        - rest[0].its_seal
-        - rest[0].its_pod
-        - rest[0].open
-        - rest[0].caught_up
-        - keys
-        - credentials
-        - let_in
-        - proof
-        - healers
-        - restore_healers
-        - done
+      reaches:
+        [scale_by_hand, "first[0].seal", "first[0].pod", "first[0].shares", "rest[0].its_pod", "rest[0].open", done]
       gates:
         - { step: scale_up, outcome: rejected }
         - { step: scale_up, outcome: expired }
@@ -683,21 +418,8 @@ tests:
       - { at: scale_by_hand, skip: a colleague does it }
       - { at: "first[0].start", abort: not tonight }
     expect:
-      path:
-        - situation
-        - findings
-        - storage
-        - kubernetes
-        - set
-        - cut_off
-        - scale_by_hand
-        - first
-        - first[0].answers
-        - first[0].now
-        - first[0].seal
-        - first[0].pod
-        - first[0].start
-        - $cancel.left
+      reaches: [set, $cancel.left]
+      neverReaches: [first.shares, by_hand]
       failures:
         - { step: "first[0].answers", reason: timeout }
         - { step: "first[0].seal", reason: unreachable }
@@ -721,43 +443,20 @@ tests:
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
-      path:
-        - situation
-        - findings
-        - storage
-        - kubernetes
-        - set
-        - cut_off
-        - first
-        - first[0].now
-        - first[0].seal
-        - first[0].pod
-        - first[0].budget
-        - first[0].start
-        - first[1].now
-        - first[1].seal
-        - first[1].pod
-        - first[1].budget
-        - first[1].restart
-        - first[1].start
-        - first[2].now
-        - led
-        - which_list
-        - prefix
-        - by_hand
-        - still
-        - rest
-        - rest[0].its_seal
-        - rest[0].its_pod
-        - rest[0].its_restart
-        - rest[0].open
-        - rest[0].caught_up
-        - keys
-        - credentials
-        - let_in
-        - proof
-        - healers
-        - done
+      reaches:
+        [
+          set,
+          "first[0].pod",
+          "first[0].budget",
+          "first[0].start",
+          "first[1].pod",
+          "first[1].budget",
+          "first[1].start",
+          "rest[0].its_pod",
+          "rest[0].open",
+          healers,
+          done,
+        ]
       calls: [evict vault-1, evict vault-2]
       gates:
         - { step: "first[1].restart", approvals: 2, outcome: agreed }
@@ -802,40 +501,7 @@ tests:
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
-      path:
-        - situation
-        - findings
-        - storage
-        - kubernetes
-        - set
-        - cut_off
-        - first
-        - first[0].now
-        - first[0].seal
-        - first[0].pod
-        - first[0].budget
-        - first[0].restart
-        - first[0].pod_now
-        - first[0].start
-        - first[1].now
-        - led
-        - which_list
-        - prefix
-        - by_hand
-        - still
-        - rest
-        - rest[0].its_seal
-        - rest[0].its_pod
-        - rest[0].its_restart
-        - rest[0].its_pod_now
-        - rest[0].open
-        - rest[0].caught_up
-        - keys
-        - credentials
-        - let_in
-        - proof
-        - healers
-        - done
+      reaches: ["first[0].pod_now", "first[0].start", "rest[0].its_pod_now", "rest[0].open", done]
       gates:
         - { step: "first[0].restart", outcome: rejected }
         - { step: "first[0].restart", outcome: expired }
@@ -883,44 +549,8 @@ tests:
       - { at: "rest[1].its_restart", skip: the API server is away }
       - { at: "rest[1].open", abort: not tonight }
     expect:
-      path:
-        - situation
-        - findings
-        - storage
-        - kubernetes
-        - set
-        - cut_off
-        - first
-        - first[0].now
-        - first[0].seal
-        - first[0].pod
-        - first[0].budget
-        - first[0].start
-        - first[1].now
-        - first[1].seal
-        - first[1].pod
-        - first[1].budget
-        - first[1].restart
-        - first[1].pod_now
-        - first[1].start
-        - first[2].now
-        - first[3].now
-        - led
-        - which_list
-        - prefix
-        - by_hand
-        - still
-        - rest
-        - rest[0].its_seal
-        - rest[0].its_pod
-        - rest[0].open
-        - rest[0].caught_up
-        - rest[1].its_seal
-        - rest[1].its_pod
-        - rest[1].its_restart
-        - rest[1].its_pod_now
-        - rest[1].open
-        - $cancel.left
+      reaches: ["first[0].start", "first[1].start", "rest[0].open", $cancel.left]
+      neverReaches: [credentials]
       failures:
         - { step: "first[0].budget", reason: unreachable }
         - { step: "first[1].restart", reason: unreachable }

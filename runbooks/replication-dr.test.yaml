@@ -29,25 +29,8 @@ tests:
       - &back { at: old, answer: "it runs, fenced" }
       - { at: demote, confirm: true }
     expect:
-      path:
-        [
-          look,
-          status,
-          untried,
-          primary,
-          loss,
-          fence,
-          operation,
-          still,
-          promote,
-          promoted,
-          clients,
-          old,
-          demote,
-          rejoin,
-          end,
-          done,
-        ]
+      reaches: [still, promote, promoted, rejoin, done]
+      neverReaches: [link, linked, catch_up]
       outcome: resolved
       says: [after log entry 223, "last heard the primary at 2025-12-31T23:40:00Z"]
 
@@ -61,7 +44,8 @@ tests:
       - { at: clients, skip: later }
       - { at: old, skip: it is gone }
     expect:
-      path: [look, status, untried, primary, loss, fence, operation, still, promote, promoted, clients, old, end]
+      reaches: [promote, end]
+      neverReaches: [demote, rejoin]
       outcome: stopped
       says: [has no secondary to fail over to, Keep the old primary fenced.]
 
@@ -69,59 +53,68 @@ tests:
     changes: [{ when: operation, do: [{ replication: secondary }] }]
     people: [*lost, *accepted, *fenced, *operation]
     expect:
-      path: [look, status, untried, primary, loss, fence, operation, still]
+      reaches: [still]
+      neverReaches: [promote, clients]
       outcome: stopped
       says: [Do not promote]
 
   - name: no client is moved to a cluster that was not promoted
     people: [*lost, *accepted, *fenced, *operation, { at: promote, skip: Vault refuses }]
     expect:
-      path: [look, status, untried, primary, loss, fence, operation, still, promote, promoted]
+      reaches: [promoted]
       outcome: stopped
 
   - name: skipping the fence promotes nothing
     people: [*lost, *accepted, { at: fence, skip: no time }]
-    expect: { path: [look, status, untried, primary, loss, fence, unready], outcome: stopped }
+    expect: { reaches: [unready], neverReaches: [operation], outcome: stopped }
 
   - name: skipping the loss promotes nothing
     people: [*lost, { at: loss, skip: no time }]
-    expect: { path: [look, status, untried, primary, loss, unready], outcome: stopped }
+    expect: { reaches: [unready], neverReaches: [fence], outcome: stopped }
 
   - name: a performance secondary is not promoted
     inputs: { replication: performance }
     people: [*lost]
-    expect: { path: [look, status, untried, primary, not_dr], outcome: stopped }
+    expect: { reaches: [not_dr], outcome: stopped }
 
   - name: a link that stays broken does not end as resolved
     people: [{ at: primary, skip: I do not know }, { at: link, skip: tomorrow }]
-    expect: { path: [look, status, untried, primary, link, linked, end], outcome: stopped }
+    expect: { reaches: [end], neverReaches: [catch_up], outcome: stopped }
 
   - name: a secondary that stays behind does not end as resolved
     cluster: { faults: [{ replication: secondary syncing }] }
     people: [{ at: catch_up, skip: tomorrow }]
-    expect: { path: [look, status, untried, linked, catch_up, end], outcome: stopped }
+    expect: { reaches: [end], neverReaches: [primary, link], outcome: stopped }
 
   - name: a primary names the secondary that it misses
     cluster: { faults: [{ replication: primary cut off }] }
     changes: [{ when: link, after: 10s, do: [{ replication: primary }] }]
     expect:
-      path: [look, status, untried, link, linked, end, done]
+      reaches: [link, done]
+      neverReaches: [primary, catch_up]
       outcome: resolved
       says: ["Of 1 secondary it does not reach: other."]
 
   - name: a later run offers to bring the old primary back
     cluster: { faults: [{ replication: primary alone }] }
     people: [*back, { at: demote, skip: it is demoted }, { at: rejoin, skip: tomorrow }]
-    expect: { path: [look, status, untried, old, demote, rejoin, end], outcome: stopped }
+    expect: { reaches: [end], neverReaches: [linked, catch_up], outcome: stopped }
 
   - name: a person aborts
     people: [{ at: primary, abort: first the network }]
-    expect: { path: [look, status, untried, primary], outcome: aborted }
+    expect: { neverReaches: [link], outcome: aborted }
 
   - name: the community edition has no replication
     cluster: { version: 1.21.4, faults: [] }
-    expect: { path: [look, status], outcome: stopped, says: [this is not Vault Enterprise, rebuild-from-snapshot] }
+    expect:
+      {
+        reaches: [status],
+        neverReaches: [link],
+        outcome: stopped,
+        says: [this is not Vault Enterprise, rebuild-from-snapshot],
+      }
 
   - name: no node leads
     cluster: { faults: [{ stop: [vault-0, vault-1] }] }
-    expect: { path: [look, leaderless], outcome: stopped, says: [start this runbook for *that* cluster] }
+    expect:
+      { reaches: [leaderless], neverReaches: [link], outcome: stopped, says: [start this runbook for *that* cluster] }

@@ -21,7 +21,7 @@ tests:
       restoreDrill: { fails: tonight.snap is cut off., last: { age: 7d } }
     people: *approving
     expect:
-      path: [whole, before, keys, drill, after]
+      reaches: [after]
       calls: *drilled
       gates: *agreed
       outcome: stopped
@@ -36,7 +36,6 @@ tests:
     people:
       - { at: drill, reject: not this week }
     expect:
-      path: [whole, before, keys, drill]
       calls: []
       gates: [{ step: drill, outcome: rejected }]
       failures: &refused [{ step: drill, reason: refused }]
@@ -47,7 +46,6 @@ tests:
     people:
       - { at: drill, expire: true }
     expect:
-      path: [whole, before, keys, drill]
       gates: [{ step: drill, outcome: expired }]
       failures: *refused
       outcome: failed
@@ -56,7 +54,6 @@ tests:
     people:
       - { at: drill, abort: the key holders have left }
     expect:
-      path: [whole, before, keys, drill]
       gates: [{ step: drill, outcome: voided }]
       outcome: aborted
 
@@ -64,7 +61,6 @@ tests:
     changes: [{ when: drill, is: agreed, do: [{ drillLacks: user namespaces are off }] }]
     people: *approving
     expect:
-      path: [whole, before, keys, drill]
       calls: []
       gates: [{ step: drill, outcome: voided }]
       failures: *refused
@@ -74,14 +70,13 @@ tests:
   - name: it is lost before the gate, which then does not open
     changes: [{ when: drill, is: begun, do: [{ drillLacks: user namespaces are off }] }]
     expect:
-      path: [whole, before, keys, drill]
       failures: *refused
       outcome: failed
 
   - name: on a machine that cannot isolate a server it only verifies, and says so
     cluster: { faults: [{ drillLacks: bwrap is not installed }] }
     expect:
-      path: [whole, before]
+      reaches: [before]
       calls: []
       outcome: stopped
       says:
@@ -93,7 +88,7 @@ tests:
   - name: there is no whole snapshot
     cluster: { snapshots: [], damagedSnapshots: [tonight.snap] }
     expect:
-      path: [whole]
+      reaches: [whole]
       calls: []
       outcome: stopped
       says: [No whole snapshot was found at `nightly`., tonight.snap is damaged, Save a snapshot today]

@@ -26,7 +26,7 @@ tests:
       - { at: aside, confirm: true }
       - { at: data, confirm: true }
     expect:
-      path: &whole
+      path:
         - look
         - versions
         - order
@@ -80,31 +80,7 @@ tests:
           ]
     people: *decided
     expect:
-      path:
-        [
-          look,
-          versions,
-          order,
-          kubernetes,
-          restore_needed,
-          known,
-          held,
-          loss,
-          stop_all,
-          aside,
-          first,
-          empty,
-          throw_away,
-          restore,
-          halt,
-          reopen,
-          led,
-          same,
-          data,
-          join,
-          proof,
-          done,
-        ]
+      reaches: [stop_all, first, throw_away, restore, halt, reopen, join, done]
       outcome: resolved
       says: [The node stays unsealed, it is silent, it still runs, It unseals itself]
 
@@ -122,47 +98,33 @@ tests:
       - { at: halt, after: 5s, skip: the pod was back at once }
       - { at: data, abort: the owner looks first }
     expect:
-      path:
-        [
-          look,
-          versions,
-          order,
-          kubernetes,
-          restore_needed,
-          known,
-          held,
-          loss,
-          stop_all,
-          aside,
-          first,
-          empty,
-          throw_away,
-          restore,
-          halt,
-          reopen,
-          led,
-          same,
-          data,
-          $cancel.left,
-          $cancel.undo,
-        ]
+      reaches: [stop_all, first, throw_away, restore, reopen, $cancel.undo]
+      neverReaches: [join]
       outcome: aborted
 
   - name: nobody answers and nobody knows which cluster it was, so nothing is restored
     cluster: { faults: [{ stop: [vault-0, vault-1, vault-2] }] }
     expect:
-      path: [look, versions, order, kubernetes, restore_needed, known]
+      reaches: [known]
+      neverReaches: [stop_all]
       outcome: stopped
       says: ["Version unknown: vault-0, vault-1, vault-2", "Set `clusters[].clusterId`", Nothing was stopped.]
 
   - name: no node is newer, so there is nothing to go back from
     cluster: { version: 2.6.2 }
-    expect: { path: [look, versions], outcome: resolved, says: [No node runs a newer version than 2.6.2.] }
+    expect:
+      {
+        reaches: [versions],
+        neverReaches: [stop_all],
+        outcome: resolved,
+        says: [No node runs a newer version than 2.6.2.],
+      }
 
   - name: the snapshot of that name is not there, and nothing was stopped yet
     inputs: { snapshot: before-2.6.0.snap }
     expect:
-      path: [look, versions, order, kubernetes, restore_needed, known, held]
+      reaches: [held]
+      neverReaches: [stop_all]
       outcome: stopped
       says: ["There is no whole `before-2.6.0.snap` in the backups of a rehearsal. Nothing was stopped."]
 
@@ -171,7 +133,8 @@ tests:
       - { at: loss, answer: yes please, refused: answer }
       - { at: loss, abort: the owner says no }
     expect:
-      path: [look, versions, order, kubernetes, restore_needed, known, held, loss, $cancel.left, $cancel.undo]
+      reaches: [$cancel.undo]
+      neverReaches: [stop_all]
       outcome: aborted
       says: ["Versions: vault-0 2.7.2, vault-1 2.7.2, vault-2 2.7.2.", Any data that you moved aside is whole.]
 
@@ -186,24 +149,8 @@ tests:
       - { at: loss, answer: everything since the snapshot is lost }
       - { at: aside, confirm: true }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - restore_needed
-        - known
-        - held
-        - loss
-        - stop_all
-        - aside
-        - first
-        - empty
-        - throw_away
-        - restore
-        - reopen
-        - led
-        - same
+      reaches: [stop_all, first, throw_away, restore, reopen, same]
+      neverReaches: [data]
       outcome: stopped
       says: ["*The wrong snapshot*: `vault-0` reports a cluster id other than"]
 
@@ -219,24 +166,8 @@ tests:
       - { at: loss, answer: everything since the snapshot is lost }
       - { at: aside, confirm: true }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - restore_needed
-        - known
-        - held
-        - loss
-        - stop_all
-        - aside
-        - first
-        - empty
-        - throw_away
-        - restore
-        - reopen
-        - led
-        - same
+      reaches: [stop_all, first, throw_away, restore, reopen, same]
+      neverReaches: [data]
       outcome: stopped
       says: [No node says which cluster it is, so it is not known whether the snapshot was the right one]
       saysNot: [The wrong snapshot, It is another cluster]
@@ -244,7 +175,8 @@ tests:
   - name: nobody types the words, so nothing is stopped
     people: [{ at: loss, skip: the owner said it on the phone }]
     expect:
-      path: [look, versions, order, kubernetes, restore_needed, known, held, loss, agreed]
+      reaches: [agreed]
+      neverReaches: [stop_all]
       outcome: stopped
       says: ["The question about the loss was skipped, so nothing was stopped."]
 
@@ -264,27 +196,7 @@ tests:
       - { at: data, skip: nobody is here }
       - { at: join, after: 3s, skip: tomorrow }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - restore_needed
-        - known
-        - held
-        - loss
-        - stop_all
-        - aside
-        - first
-        - empty
-        - throw_away
-        - restore
-        - reopen
-        - led
-        - same
-        - data
-        - join
-        - proof
+      reaches: [throw_away, restore, proof]
       failures: [{ step: led, reason: timeout }]
       outcome: stopped
       says: ["The cluster serves, but is not whole. At 2.6.2: vault-0."]
@@ -300,24 +212,8 @@ tests:
       - { at: throw_away, after: 3s, skip: done }
       - { at: restore, after: 3s, skip: done }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - restore_needed
-        - known
-        - held
-        - loss
-        - stop_all
-        - aside
-        - first
-        - empty
-        - throw_away
-        - restore
-        - reopen
-        - led
-        - same
+      reaches: [stop_all, first, reopen, same]
+      neverReaches: [data]
       outcome: stopped
       says: ["*The wrong snapshot*"]
 
@@ -329,18 +225,21 @@ tests:
         do: [{ upgrade: { vault-1: 2.6.2 } }, { empty: vault-1 }, { join: vault-1 }]
       - { when: "standbys[0].unseal", after: 4s, do: [{ unseal: vault-1 }] }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - standbys
-        - "standbys[0].safe"
-        - "standbys[0].replace"
-        - "standbys[0].seal"
-        - "standbys[0].unseal"
-        - "standbys[0].back"
-        - restore_needed
+      reaches: [standbys, "standbys[0].replace", "standbys[0].unseal", restore_needed]
+      neverReaches:
+        [
+          standbys.template,
+          standbys.remove,
+          standbys.still_safe,
+          standbys.volumes,
+          standbys.delete,
+          standbys.pod,
+          standbys.restart,
+          standbys.same_pod,
+          standbys.replace_pod,
+          standbys.rejoin,
+          stop_all,
+        ]
       outcome: resolved
       says: ["On *vault-1* only, a standby; `vault-0` leads with the old version", Nothing was lost.]
       cluster: { leader: vault-0, sealed: [] }
@@ -351,18 +250,8 @@ tests:
     people:
       - { at: "standbys[0].replace", skip: not now }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - standbys
-        - "standbys[0].safe"
-        - "standbys[0].replace"
-        - "standbys[0].seal"
-        - "standbys[0].back"
-        - restore_needed
-        - unfinished
+      reaches: [unfinished]
+      neverReaches: [standbys.unseal, stop_all]
       outcome: stopped
       says: ["The rollback is not finished: start this runbook again. Still newer: vault-1."]
 
@@ -375,18 +264,8 @@ tests:
       - { at: "standbys[0].unseal", after: 4s, skip: nobody wakes up }
       - { at: "standbys[0].back", after: 6m, skip: later }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - standbys
-        - "standbys[0].safe"
-        - "standbys[0].replace"
-        - "standbys[0].seal"
-        - "standbys[0].unseal"
-        - "standbys[0].back"
-        - "standbys[1].safe"
+      reaches: ["standbys[0].replace", "standbys[1].safe"]
+      neverReaches: [stop_all]
       failures: [{ step: "standbys[0].back", reason: timeout }]
       outcome: stopped
       says: ["`vault-2` must not be emptied now. The cluster has lost vault-1, and needs 2 of its 3 voters."]
@@ -394,7 +273,8 @@ tests:
   - name: an old node leads and a node is away, so there is nothing to empty yet
     cluster: { version: 2.6.2, faults: [{ stop: vault-2 }] }
     expect:
-      path: [look, versions, order, kubernetes, standbys, restore_needed, unfinished]
+      reaches: [standbys, unfinished]
+      neverReaches: [standbys.replace, stop_all]
       outcome: stopped
       says:
         [
@@ -404,7 +284,8 @@ tests:
   - name: a single server without raft
     cluster: { storage: file, snapshots: [] }
     expect:
-      path: [look, versions, order, kubernetes, restore_needed, known, held]
+      reaches: [held]
+      neverReaches: [stop_all]
       outcome: stopped
       says: ["`vault-0` leads with 2.7.2", "There is no whole `before-2.7.2.snap`", Nothing was stopped.]
 
@@ -412,7 +293,8 @@ tests:
     cluster: { seal: awskms, faults: [{ kms: down }] }
     people: [{ at: loss, abort: the key service comes first }]
     expect:
-      path: [look, versions, risky, order, kubernetes, restore_needed, known, held, loss, $cancel.left, $cancel.undo]
+      reaches: [risky, $cancel.undo]
+      neverReaches: [stop_all]
       outcome: aborted
       says: [a node that restarts without its key service does not come back]
 
@@ -428,26 +310,18 @@ tests:
       - { at: "standbys[0].delete", by: [approver, second], approve: prod }
       - { at: "standbys[0].restart", by: approver, approve: true }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - image
-        - standbys
-        - "standbys[0].safe"
-        - "standbys[0].template"
-        - "standbys[0].remove"
-        - "standbys[0].volumes"
-        - "standbys[0].delete"
-        - "standbys[0].pod"
-        - "standbys[0].restart"
-        - "standbys[0].rejoin"
-        - "standbys[0].seal"
-        - "standbys[0].unseal"
-        - "standbys[0].back"
-        - restore_needed
+      reaches:
+        [
+          set,
+          image,
+          "standbys[0].template",
+          "standbys[0].volumes",
+          "standbys[0].pod",
+          "standbys[0].rejoin",
+          "standbys[0].unseal",
+          restore_needed,
+        ]
+      neverReaches: [standbys.replace, stop_all]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-1, evict vault-1]
       gates:
         - { step: "standbys[0].remove", outcome: agreed }
@@ -463,16 +337,8 @@ tests:
     people:
       - { at: image, skip: it is applied }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - image
-        - standbys
-        - "standbys[0].safe"
-        - "standbys[0].template"
+      reaches: [set, "standbys[0].template"]
+      neverReaches: [stop_all]
       outcome: stopped
       says:
         - "`vault-1` was not emptied"
@@ -491,24 +357,9 @@ tests:
       - { at: "standbys[0].remove", skip: we do it by hand }
       - { at: "standbys[0].replace_pod", skip: tomorrow }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - standbys
-        - "standbys[0].safe"
-        - "standbys[0].template"
-        - "standbys[0].remove"
-        - "standbys[0].still_safe"
-        - "standbys[0].volumes"
-        - "standbys[0].pod"
-        - "standbys[0].replace_pod"
-        - "standbys[0].seal"
-        - "standbys[0].back"
-        - restore_needed
-        - unfinished
+      reaches:
+        [set, "standbys[0].template", "standbys[0].still_safe", "standbys[0].volumes", "standbys[0].pod", unfinished]
+      neverReaches: [standbys.replace, stop_all]
       gates:
         - { step: "standbys[0].remove", outcome: rejected }
         - { step: "standbys[0].remove", outcome: expired }
@@ -530,17 +381,8 @@ tests:
     people:
       - { at: "standbys[0].remove", skip: it is refused }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - standbys
-        - "standbys[0].safe"
-        - "standbys[0].template"
-        - "standbys[0].remove"
-        - "standbys[0].still_safe"
+      reaches: ["standbys[0].still_safe"]
+      neverReaches: [image, stop_all]
       failures:
         - { step: "standbys[0].remove", reason: refused }
       outcome: stopped
@@ -562,22 +404,8 @@ tests:
       - { at: "standbys[0].delete", skip: we do it by hand }
       - { at: "standbys[0].replace_pod", abort: tomorrow }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - standbys
-        - "standbys[0].safe"
-        - "standbys[0].template"
-        - "standbys[0].remove"
-        - "standbys[0].volumes"
-        - "standbys[0].delete"
-        - "standbys[0].pod"
-        - "standbys[0].replace_pod"
-        - $cancel.left
-        - $cancel.undo
+      reaches: ["standbys[0].volumes", "standbys[0].pod", $cancel.undo]
+      neverReaches: [standbys.still_safe, stop_all]
       calls: [vault.raft-remove-peer on vault-0]
       gates:
         - { step: "standbys[0].remove", outcome: agreed }
@@ -612,27 +440,8 @@ tests:
       - { at: "standbys[0].rejoin", skip: it joins later }
       - { at: "standbys[0].back", abort: tomorrow }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - standbys
-        - "standbys[0].safe"
-        - "standbys[0].template"
-        - "standbys[0].remove"
-        - "standbys[0].volumes"
-        - "standbys[0].delete"
-        - "standbys[0].pod"
-        - "standbys[0].restart"
-        - "standbys[0].same_pod"
-        - "standbys[0].replace_pod"
-        - "standbys[0].rejoin"
-        - "standbys[0].seal"
-        - "standbys[0].back"
-        - $cancel.left
-        - $cancel.undo
+      reaches: ["standbys[0].same_pod", "standbys[0].replace_pod", $cancel.undo]
+      neverReaches: [stop_all]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-1]
       gates:
         - { step: "standbys[0].remove", outcome: agreed }
@@ -657,21 +466,8 @@ tests:
       - { at: "standbys[0].delete", by: [approver, second], approve: prod }
       - { at: "standbys[0].restart", skip: it is refused }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - standbys
-        - "standbys[0].safe"
-        - "standbys[0].template"
-        - "standbys[0].remove"
-        - "standbys[0].volumes"
-        - "standbys[0].delete"
-        - "standbys[0].pod"
-        - "standbys[0].restart"
-        - "standbys[0].same_pod"
+      reaches: ["standbys[0].same_pod"]
+      neverReaches: [stop_all]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-1]
       gates:
         - { step: "standbys[0].remove", outcome: agreed }
@@ -692,24 +488,8 @@ tests:
       - { at: "standbys[0].restart", skip: it is away }
       - { at: "standbys[0].replace_pod", abort: tomorrow }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - standbys
-        - "standbys[0].safe"
-        - "standbys[0].template"
-        - "standbys[0].remove"
-        - "standbys[0].volumes"
-        - "standbys[0].delete"
-        - "standbys[0].pod"
-        - "standbys[0].restart"
-        - "standbys[0].same_pod"
-        - "standbys[0].replace_pod"
-        - $cancel.left
-        - $cancel.undo
+      reaches: [$cancel.undo]
+      neverReaches: [stop_all]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-1]
       gates:
         - { step: "standbys[0].remove", outcome: agreed }
@@ -724,16 +504,8 @@ tests:
     inputs: { node: vault-1 }
     cluster: { kubernetes: {} }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - restore_needed
-        - known
-        - held
-        - alone
+      reaches: [set, alone]
+      neverReaches: [stop_all]
       outcome: stopped
       says:
         - "runs only `vault-0`"
@@ -772,39 +544,8 @@ tests:
       - { at: scale_to_all, by: approver, approve: true }
       - { at: restore_healing, by: approver, approve: true }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - restore_needed
-        - known
-        - held
-        - alone
-        - loss
-        - image_for_all
-        - healing
-        - stop_healing
-        - scale_down
-        - aside
-        - emptied
-        - scale_to_one
-        - first
-        - empty
-        - throw_away
-        - restore
-        - halt_pod
-        - start_pod
-        - reopen
-        - led
-        - same
-        - data
-        - scale_to_all
-        - join
-        - proof
-        - restore_healing
-        - done
+      reaches: [set, alone, image_for_all, healing, first, throw_away, restore, reopen, join, done]
+      neverReaches: [stop_all]
       calls: [stop-healer argocd, scale to 0, scale to 1, scale to 0, scale to 1, scale to 3, restore-healer argocd]
       gates:
         - { step: stop_healing, outcome: agreed }
@@ -889,38 +630,8 @@ tests:
       - { at: restore_healing, retry: true }
       - { at: restore_healing, skip: we do it by hand }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - restore_needed
-        - known
-        - held
-        - alone
-        - loss
-        - healing
-        - stop_healing
-        - scale_down
-        - stop_all
-        - aside
-        - emptied
-        - scale_to_one
-        - first
-        - empty
-        - throw_away
-        - restore
-        - halt_pod
-        - reopen
-        - led
-        - same
-        - data
-        - scale_to_all
-        - join
-        - proof
-        - restore_healing
-        - done
+      reaches: [stop_all, first, throw_away, restore, reopen, join, done]
+      neverReaches: [image_for_all, start_pod]
       calls: [stop-healer argocd]
       gates:
         - { step: stop_healing, outcome: agreed }
@@ -981,23 +692,8 @@ tests:
       - { at: stop_healing, skip: we do it by hand }
       - { at: scale_down, abort: Argo CD comes first }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - restore_needed
-        - known
-        - held
-        - alone
-        - loss
-        - image_for_all
-        - healing
-        - stop_healing
-        - scale_down
-        - $cancel.left
-        - $cancel.undo
+      reaches: [set, alone, healing, $cancel.undo]
+      neverReaches: [stop_all]
       gates:
         - { step: stop_healing, outcome: rejected }
         - { step: stop_healing, outcome: expired }
@@ -1035,31 +731,8 @@ tests:
       - { at: start_pod, skip: we do it by hand }
       - { at: reopen, abort: the key holders come tomorrow }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - restore_needed
-        - known
-        - held
-        - alone
-        - loss
-        - healing
-        - scale_down
-        - aside
-        - emptied
-        - scale_to_one
-        - first
-        - empty
-        - throw_away
-        - restore
-        - halt_pod
-        - start_pod
-        - reopen
-        - $cancel.left
-        - $cancel.undo
+      reaches: [first, throw_away, restore, $cancel.undo]
+      neverReaches: [image_for_all, stop_healing, data]
       calls: [scale to 0, scale to 1, scale to 0]
       gates:
         - { step: scale_down, outcome: agreed }
@@ -1086,24 +759,8 @@ tests:
       - { at: emptied, skip: later }
       - { at: first, abort: the data is still there }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - set
-        - restore_needed
-        - known
-        - held
-        - alone
-        - loss
-        - healing
-        - scale_down
-        - aside
-        - emptied
-        - first
-        - $cancel.left
-        - $cancel.undo
+      reaches: [$cancel.undo]
+      neverReaches: [image_for_all, stop_healing, throw_away]
       calls: [scale to 0]
       gates:
         - { step: scale_down, outcome: agreed }

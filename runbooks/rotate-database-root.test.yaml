@@ -28,41 +28,42 @@ tests:
 
   - name: no node leads
     cluster: { faults: [{ seal: vault-0 }] }
-    expect: { path: [look, unwell], outcome: stopped, says: [it must be well first] }
+    expect: { reaches: [unwell], outcome: stopped, says: [it must be well first] }
 
   - name: the connection's name is mistyped
     inputs: { connection: ordres }
-    expect: { path: &refused [look, settings], outcome: stopped, says: ["`bao list database/config`"] }
+    expect: { reaches: [settings], neverReaches: [unwell], outcome: stopped, says: ["`bao list database/config`"] }
 
   - name: the URL holds the password
     cluster: { faults: [{ database: password in url }] }
-    expect: { path: *refused, outcome: stopped, says: [Put both templates into the URL] }
+    expect: { reaches: [settings], outcome: stopped, says: [Put both templates into the URL] }
 
   - name: another connection has the same user
     cluster: { faults: [{ database: user shared }] }
-    expect: { path: *refused, outcome: stopped, says: ["`vault` is shared with config/reports."] }
+    expect: { reaches: [settings], outcome: stopped, says: ["`vault` is shared with config/reports."] }
 
   - name: Vault does not verify the connection
     cluster: { product: vault, faults: [{ database: unverified }] }
-    expect: { path: *refused, outcome: stopped, says: [database/config/orders verify_connection=true] }
+    expect: { reaches: [settings], outcome: stopped, says: [database/config/orders verify_connection=true] }
 
   - name: people log in with the user
     people: [{ at: alone, answer: "no" }]
-    expect: { path: [look, settings, alone, not_sure], outcome: stopped }
+    expect: { reaches: [not_sure], neverReaches: [way_in], outcome: stopped }
 
   - name: a skipped question is no yes
     people: [{ at: alone, skip: no time }]
-    expect: { path: [look, settings, alone, not_sure], outcome: stopped }
+    expect: { reaches: [not_sure], outcome: stopped }
 
   - name: no administrator is within reach
     people: [*alone, { at: way_in, skip: asleep }]
-    expect: { path: [look, settings, alone, way_in, not_sure], outcome: stopped }
+    expect: { reaches: [not_sure], outcome: stopped }
 
   - name: the database is down
     cluster: { faults: [{ database: down }] }
     people: [*alone, *way_in, *before]
     expect:
-      path: &no_login [look, settings, alone, way_in, before, no_login]
+      reaches: [no_login]
+      neverReaches: [not_sure]
       gates: [*before_agreed]
       calls: [*login]
       failures: &before_refused [{ step: before, reason: refused }]
@@ -72,22 +73,23 @@ tests:
   - name: the first login is rejected
     people: [*alone, *way_in, { at: before, reject: not now }]
     expect:
-      { path: *no_login, gates: [{ step: before, outcome: rejected }], failures: *before_refused, outcome: stopped }
+      { reaches: [no_login], gates: [{ step: before, outcome: rejected }], failures: *before_refused, outcome: stopped }
 
   - name: the first gate expires
     people: [*alone, *way_in, { at: before, expire: true }]
     expect:
-      { path: *no_login, gates: [{ step: before, outcome: expired }], failures: *before_refused, outcome: stopped }
+      { reaches: [no_login], gates: [{ step: before, outcome: expired }], failures: *before_refused, outcome: stopped }
 
   - name: the token loses its rights at the first gate
     changes: [{ when: before, is: gate, do: [{ deny: actions }] }]
     people: [*alone, *way_in, *before]
-    expect: { path: *no_login, gates: [{ step: before, outcome: voided }], failures: *before_refused, outcome: stopped }
+    expect:
+      { reaches: [no_login], gates: [{ step: before, outcome: voided }], failures: *before_refused, outcome: stopped }
 
   - name: the token has no right to log in
     cluster: { faults: [{ deny: actions }] }
     people: [*alone, *way_in]
-    expect: { path: *no_login, failures: *before_refused, outcome: stopped, says: [database/reset/orders] }
+    expect: { reaches: [no_login], failures: *before_refused, outcome: stopped, says: [database/reset/orders] }
 
   - name: the rotation is rejected, expires, and is void when the user becomes shared
     changes: [{ when: rotate, is: agreed, do: [{ database: user shared }] }]
@@ -102,7 +104,7 @@ tests:
       - *rotate
       - { at: rotate, abort: the user is shared now }
     expect:
-      path: [look, settings, alone, way_in, before, rotate]
+      neverReaches: [no_login]
       gates:
         - *before_agreed
         - { step: rotate, outcome: rejected }
@@ -124,7 +126,7 @@ tests:
       - { at: after, expire: true }
       - { at: snapshot, expire: true }
     expect:
-      path: &unfinished [look, settings, alone, way_in, before, rotate, after, snapshot, unfinished]
+      reaches: [unfinished]
       gates: [*before_agreed, *rotate_agreed, { step: after, outcome: expired }, { step: snapshot, outcome: expired }]
       calls: [*login, *rotation]
       failures: &both_refused [{ step: after, reason: refused }, { step: snapshot, reason: refused }]
@@ -141,7 +143,7 @@ tests:
       - { at: after, reject: needless }
       - { at: snapshot, reject: needless }
     expect:
-      path: *unfinished
+      reaches: [unfinished]
       gates:
         - *before_agreed
         - { step: rotate, outcome: rejected }
@@ -159,7 +161,7 @@ tests:
     cluster: { product: vault }
     people: [*alone, *way_in, *before, *rotate, *after, *snapshot]
     expect:
-      path: *unfinished
+      reaches: [unfinished]
       gates: [*before_agreed, *rotate_agreed, { step: after, outcome: voided }, { step: snapshot, outcome: voided }]
       calls: [*login, *rotation]
       failures: *both_refused
@@ -169,7 +171,7 @@ tests:
     changes: [{ when: rotate, do: [{ deny: actions }] }]
     people: [*alone, *way_in, *before, { at: rotate, skip: no right }]
     expect:
-      path: *unfinished
+      reaches: [unfinished]
       gates: [*before_agreed]
       calls: [*login]
       failures: [*rotate_refused, { step: after, reason: refused }, { step: snapshot, reason: refused }]

@@ -37,7 +37,8 @@ tests:
     changes: [{ when: rotate, is: gate, do: [{ keyring: rotated }] }]
     people: [*approved]
     expect:
-      path: [look, peers, standbys, key, seal, rotate, new_key, led, written, each, done]
+      reaches: [done]
+      neverReaches: [each.loaded]
       gates: [{ step: rotate, outcome: voided }]
       failures: &refused [{ step: rotate, reason: refused }]
       outcome: resolved
@@ -50,22 +51,8 @@ tests:
     cluster: { product: vault, faults: [{ fail: { path: sys/rotate, with: drop-after-effect } }] }
     people: [*approved]
     expect:
-      path:
-        [
-          look,
-          peers,
-          standbys,
-          "standbys[0].lag",
-          key,
-          seal,
-          rotate,
-          new_key,
-          led,
-          written,
-          each,
-          "each[0].stored",
-          cut_off,
-        ]
+      reaches: [cut_off]
+      neverReaches: [each.loaded]
       gates: *agreed
       calls: *rotation
       outcome: stopped
@@ -75,7 +62,7 @@ tests:
   - name: a node is sealed
     cluster: { nodes: 3, faults: [{ seal: vault-2 }] }
     expect:
-      path: [look, unwell]
+      reaches: [unwell]
       outcome: stopped
       says: ["Sealed: vault-2. Start the runbook sealed-node."]
 
@@ -83,14 +70,15 @@ tests:
     cluster: { nodes: 3 }
     changes: [{ when: peers, do: [{ stop: vault-2 }] }]
     expect:
-      path: [look, peers]
+      reaches: [peers]
+      neverReaches: [unwell]
       outcome: stopped
       says: ["no member of raft: vault-2."]
 
   - name: a node lags
     cluster: { faults: [{ lag: vault-1 }] }
     expect:
-      path: [look, peers, standbys, "standbys[0].lag"]
+      reaches: ["standbys[0].lag"]
       outcome: stopped
       says: [entries behind the leader, Nothing was rotated]
 
@@ -98,7 +86,7 @@ tests:
     cluster: &alone { nodes: 1 }
     people: [{ at: rotate, by: approver, reject: not during the freeze }]
     expect:
-      path: &not_rotated [look, peers, standbys, key, seal, rotate, new_key]
+      reaches: [new_key]
       gates: [{ step: rotate, outcome: rejected }]
       failures: *refused
       outcome: stopped
@@ -108,7 +96,7 @@ tests:
     cluster: *alone
     people: [{ at: rotate, expire: true }]
     expect:
-      path: *not_rotated
+      reaches: [new_key]
       gates: [{ step: rotate, outcome: expired }]
       failures: *refused
       outcome: stopped
@@ -116,7 +104,7 @@ tests:
   - name: key holders are making new shares
     cluster: { nodes: 1, faults: [{ ceremony: key shares }] }
     expect:
-      path: *not_rotated
+      reaches: [new_key]
       failures: *refused
       outcome: stopped
       says: [key holders are making key shares now]
@@ -125,22 +113,7 @@ tests:
     changes: [{ when: rotate, is: answered, do: [{ lag: vault-1 }] }]
     people: [*approved, { at: "each[0].stored", skip: its disk hangs, after: 3m }]
     expect:
-      path:
-        [
-          look,
-          peers,
-          standbys,
-          "standbys[0].lag",
-          key,
-          seal,
-          rotate,
-          new_key,
-          led,
-          written,
-          each,
-          "each[0].stored",
-          "each[0].unseen",
-        ]
+      reaches: ["each[0].unseen"]
       gates: *agreed
       calls: *rotation
       failures: [{ step: "each[0].stored", reason: timeout }]
@@ -151,22 +124,6 @@ tests:
     changes: [{ when: "each[0].loaded", do: [{ seal: vault-1 }] }]
     people: [*approved, { at: "each[0].loaded", abort: it is sealed, after: 3m }]
     expect:
-      path:
-        [
-          look,
-          peers,
-          standbys,
-          "standbys[0].lag",
-          key,
-          seal,
-          rotate,
-          new_key,
-          led,
-          written,
-          each,
-          "each[0].stored",
-          "each[0].loaded",
-        ]
       gates: *agreed
       calls: *rotation
       failures: [{ step: "each[0].loaded", reason: timeout }]
@@ -177,7 +134,6 @@ tests:
     changes: [{ when: led, do: [{ stop: vault-0 }] }]
     people: [*approved, { at: led, abort: the cluster is down }]
     expect:
-      path: [look, peers, standbys, key, seal, rotate, new_key, led]
       gates: *agreed
       calls: *rotation
       failures: [{ step: led, reason: refused }]

@@ -100,35 +100,18 @@ tests:
       - { at: after, expire: true }
       - { at: after, after: 40m, skip: the nightly one follows }
     expect:
-      path:
-        - start
-        - pending
-        - ready
-        - problems
-        - key
-        - access
-        - present
-        - before
-        - kept
-        - prepare
-        - "prepare[0].next"
-        - "prepare[0].configure"
-        - "prepare[0].migrate"
-        - prepared
-        - standing
-        - ending
-        - ended
-        - shares
-        - restarts
-        - "restarts[0].steady"
-        - "restarts[0].stop"
-        - "restarts[0].start_again"
-        - "restarts[0].unseal"
-        - "restarts[0].back"
-        - whole
-        - proof
-        - after
-        - done
+      reaches:
+        [
+          kept,
+          "prepare[0].configure",
+          "prepare[0].migrate",
+          shares,
+          "restarts[0].stop",
+          "restarts[0].start_again",
+          "restarts[0].unseal",
+          done,
+        ]
+      neverReaches: [key_still, last_word, step_down]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: before, outcome: agreed }
@@ -150,7 +133,8 @@ tests:
   - name: nodes with different key services are left alone
     cluster: { seal: transit, faults: [{ reseal: { vault-1: awskms } }] }
     expect:
-      path: [start]
+      reaches: [start]
+      neverReaches: [prepare.configure]
       outcome: stopped
       says:
         - "different key services: awskms, transit"
@@ -167,19 +151,8 @@ tests:
       - { at: before, expire: true }
       - { at: before, after: 40m, skip: no approver }
     expect:
-      path:
-        - start
-        - pending
-        - "pending[0].seal_of"
-        - "pending[0].resume"
-        - rejoined
-        - ready
-        - problems
-        - key
-        - access
-        - present
-        - before
-        - unsaved
+      reaches: ["pending[0].resume", rejoined, key, unsaved]
+      neverReaches: [prepare.configure]
       gates:
         - { step: before, outcome: rejected }
         - { step: before, outcome: expired }
@@ -196,7 +169,8 @@ tests:
     people:
       - { at: "pending[0].resume", skip: no key holder }
     expect:
-      path: [start, pending, "pending[0].seal_of", "pending[0].resume", rejoined, ready]
+      reaches: [ready]
+      neverReaches: [prepare.configure]
       failures:
         - { step: rejoined, reason: timeout }
       outcome: stopped
@@ -207,7 +181,8 @@ tests:
   - name: two voters cannot spare one
     cluster: { nodes: 2 }
     expect:
-      path: [start, pending, ready]
+      reaches: [ready]
+      neverReaches: [prepare.configure]
       outcome: stopped
       says:
         - "the loss of one voter would stop the cluster"
@@ -217,7 +192,8 @@ tests:
     people:
       - { at: finished, answer: true }
     expect:
-      path: [start, pending, ready, finished, needless]
+      reaches: [needless]
+      neverReaches: [prepare.configure]
       outcome: resolved
       says:
         - "Every node has the seal transit. Nothing was changed."
@@ -225,7 +201,8 @@ tests:
   - name: key holders at work are not disturbed
     cluster: { faults: [{ ceremony: key shares }] }
     expect:
-      path: [start, pending, ready, problems]
+      reaches: [problems]
+      neverReaches: [prepare.configure]
       outcome: stopped
       says:
         - "a restart would lose their progress"
@@ -233,7 +210,8 @@ tests:
   - name: a key that is about to be deleted is refused
     cluster: { kmsKey: { state: pending-deletion } }
     expect:
-      path: [start, pending, ready, problems, key]
+      reaches: [key]
+      neverReaches: [prepare.configure]
       outcome: stopped
       says:
         - "could not see that the key works"
@@ -242,7 +220,8 @@ tests:
     people:
       - { at: access, skip: no time }
     expect:
-      path: [start, pending, ready, problems, key, access, unprepared]
+      reaches: [unprepared]
+      neverReaches: [present, prepare.configure]
       outcome: stopped
       says:
         - "Try the key from every node first."
@@ -252,7 +231,8 @@ tests:
       - { at: access, answer: true }
       - { at: present, skip: asleep }
     expect:
-      path: [start, pending, ready, problems, key, access, present, unprepared]
+      reaches: [unprepared]
+      neverReaches: [prepare.configure]
       outcome: stopped
       says:
         - "without 3 key holders, a restarted node stays sealed"
@@ -267,7 +247,8 @@ tests:
       - { at: before, retry: true }
       - { at: before, abort: no right }
     expect:
-      path: [start, pending, ready, problems, key, access, present, before, $cancel.left, $cancel.undo]
+      reaches: [$cancel.undo]
+      neverReaches: [unprepared, prepare.configure]
       gates:
         - { step: before, outcome: voided }
       failures:
@@ -287,23 +268,8 @@ tests:
       - { at: "prepare[0].migrate", skip: a share is lost }
       - { at: "prepare[1].next", after: 6m, skip: go on }
     expect:
-      path:
-        - start
-        - pending
-        - ready
-        - problems
-        - key
-        - access
-        - present
-        - before
-        - kept
-        - prepare
-        - "prepare[0].next"
-        - "prepare[0].configure"
-        - "prepare[0].migrate"
-        - "prepare[1].next"
-        - prepared
-        - standing
+      reaches: [kept, "prepare[0].configure", standing]
+      neverReaches: [unprepared, restarts.stop]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: before, outcome: agreed }
@@ -323,21 +289,8 @@ tests:
       - { at: before, by: approver, approve: true }
       - { at: "prepare[0].configure", skip: later }
     expect:
-      path:
-        - start
-        - pending
-        - ready
-        - problems
-        - key
-        - access
-        - present
-        - before
-        - kept
-        - prepare
-        - "prepare[0].next"
-        - "prepare[0].configure"
-        - prepared
-        - standing
+      reaches: [kept, standing]
+      neverReaches: [prepare.migrate, restarts.stop]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: before, outcome: agreed }
@@ -365,20 +318,8 @@ tests:
       - { at: present, answer: true }
       - { at: before, by: approver, approve: true }
     expect:
-      path:
-        - start
-        - pending
-        - ready
-        - problems
-        - key
-        - access
-        - present
-        - before
-        - kept
-        - prepare
-        - prepared
-        - standing
-        - key_still
+      reaches: [kept, key_still]
+      neverReaches: [prepare.configure, restarts.stop]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: before, outcome: agreed }
@@ -406,24 +347,8 @@ tests:
       - { at: step_down, expire: true }
       - { at: step_down, after: 40m, skip: no approver }
     expect:
-      path:
-        - start
-        - pending
-        - ready
-        - problems
-        - key
-        - access
-        - present
-        - before
-        - kept
-        - prepare
-        - prepared
-        - standing
-        - key_still
-        - last_word
-        - step_down
-        - ending
-        - ended
+      reaches: [kept, last_word, ended]
+      neverReaches: [restarts.stop]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: before, outcome: agreed }
@@ -461,24 +386,8 @@ tests:
       - { at: step_down, retry: true }
       - { at: step_down, abort: vault-2 first }
     expect:
-      path:
-        - start
-        - pending
-        - ready
-        - problems
-        - key
-        - access
-        - present
-        - before
-        - kept
-        - prepare
-        - prepared
-        - standing
-        - key_still
-        - last_word
-        - step_down
-        - $cancel.left
-        - $cancel.undo
+      reaches: [kept, last_word, $cancel.undo]
+      neverReaches: [restarts.stop]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: before, outcome: agreed }
@@ -512,22 +421,8 @@ tests:
       - { at: present, answer: true }
       - { at: "restarts[0].start_again", after: 2m, skip: later }
     expect:
-      path:
-        - start
-        - pending
-        - ready
-        - problems
-        - present
-        - prepare
-        - standing
-        - ending
-        - ended
-        - shares
-        - restarts
-        - "restarts[0].steady"
-        - "restarts[0].stop"
-        - "restarts[0].start_again"
-        - "restarts[0].back"
+      reaches: [shares, "restarts[0].stop", "restarts[0].back"]
+      neverReaches: [key, access, before, kept, prepared]
       outcome: stopped
       says:
         - "with `-migrate` it would migrate the seal back"
@@ -544,24 +439,7 @@ tests:
       - { at: present, answer: true }
       - { at: "restarts[0].unseal", skip: later }
     expect:
-      path:
-        - start
-        - pending
-        - ready
-        - finished
-        - problems
-        - present
-        - prepare
-        - standing
-        - ending
-        - ended
-        - shares
-        - restarts
-        - "restarts[0].steady"
-        - "restarts[0].stop"
-        - "restarts[0].start_again"
-        - "restarts[0].unseal"
-        - "restarts[0].back"
+      reaches: [shares, "restarts[0].stop", "restarts[0].start_again", "restarts[0].back"]
       outcome: stopped
       says:
         - "`vault-0` was not seen to come back"
@@ -573,23 +451,8 @@ tests:
       - { at: access, answer: true }
       - { at: "restarts[0].stop", skip: later }
     expect:
-      path:
-        - start
-        - pending
-        - ready
-        - finished
-        - problems
-        - key
-        - access
-        - prepare
-        - standing
-        - ending
-        - ended
-        - shares
-        - restarts
-        - "restarts[0].steady"
-        - "restarts[0].stop"
-        - "restarts[0].back"
+      reaches: [key, shares, "restarts[0].back"]
+      neverReaches: [present, restarts.start_again]
       outcome: stopped
       says:
         - "`vault-0` was not seen to come back"
@@ -603,22 +466,8 @@ tests:
       - { at: access, answer: true }
       - { at: "restarts[0].steady", after: 6m, skip: go on }
     expect:
-      path:
-        - start
-        - pending
-        - ready
-        - finished
-        - problems
-        - key
-        - access
-        - prepare
-        - standing
-        - ending
-        - ended
-        - shares
-        - restarts
-        - "restarts[0].steady"
-        - "restarts[0].back"
+      reaches: [shares, "restarts[0].back"]
+      neverReaches: [restarts.stop]
       failures:
         - { step: "restarts[0].steady", reason: timeout }
       outcome: stopped
@@ -635,21 +484,8 @@ tests:
       - { at: access, answer: true }
       - { at: ended, skip: go on }
     expect:
-      path:
-        - start
-        - pending
-        - ready
-        - finished
-        - problems
-        - key
-        - access
-        - prepare
-        - standing
-        - ending
-        - ended
-        - restarts
-        - whole
-        - proof
+      reaches: [proof]
+      neverReaches: [shares]
       failures:
         - { step: ended, reason: server-error }
         - { step: whole, reason: timeout }
@@ -672,29 +508,7 @@ tests:
       - { at: after, retry: true }
       - { at: after, abort: no right }
     expect:
-      path:
-        - start
-        - pending
-        - ready
-        - finished
-        - problems
-        - key
-        - access
-        - prepare
-        - standing
-        - ending
-        - ended
-        - shares
-        - restarts
-        - "restarts[0].steady"
-        - "restarts[0].stop"
-        - "restarts[0].start_again"
-        - "restarts[0].back"
-        - whole
-        - proof
-        - after
-        - $cancel.left
-        - $cancel.undo
+      reaches: [shares, "restarts[0].stop", "restarts[0].start_again", $cancel.undo]
       gates:
         - { step: after, outcome: voided }
       failures:

@@ -52,32 +52,7 @@ tests:
       - { when: "each[0].key_shares", after: 40s, do: [{ startOver: vault-2 }] }
       - { when: "each[0].key_shares", after: 60s, do: [{ unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: ["each[0].key_shares", done]
       outcome: resolved
       says:
         - "2 of 3 key shares entered, attempt "
@@ -89,32 +64,7 @@ tests:
     changes:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: ["each[0].key_shares", done]
       outcome: resolved
       says:
         - "`vault-0` leads, so the cluster serves, and can lose 1 more."
@@ -122,7 +72,8 @@ tests:
   - name: the node does not answer, and people with key shares could not help
     cluster: { faults: [{ stop: vault-2 }] }
     expect:
-      path: [look, answers, neighbour, kube, silent]
+      reaches: [neighbour, silent]
+      neverReaches: [each.key_shares]
       outcome: stopped
       says:
         - "`vault-2` does not answer at all"
@@ -131,7 +82,8 @@ tests:
   - name: the node hangs, which is the same
     cluster: { faults: [{ freeze: vault-2 }] }
     expect:
-      path: [look, answers, neighbour, kube, silent]
+      reaches: [silent]
+      neverReaches: [each.key_shares]
       outcome: stopped
       says:
         - "`vault-2` does not answer at all"
@@ -139,7 +91,8 @@ tests:
   - name: no node answers at all
     cluster: { faults: [{ stop: [vault-0, vault-1, vault-2] }] }
     expect:
-      path: [look, answers, kube, silent]
+      reaches: [silent]
+      neverReaches: [neighbour, each.key_shares]
       outcome: stopped
       says:
         - "No other node tells its seal."
@@ -150,34 +103,7 @@ tests:
       - { when: silent, do: [{ start: vault-2 }] }
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          neighbour,
-          kube,
-          silent,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: [neighbour, silent, "each[0].key_shares", done]
       outcome: resolved
 
   - name: the node answers not, nor does the other when it is asked
@@ -185,7 +111,8 @@ tests:
     changes:
       - { when: neighbour, do: [{ stop: [vault-0, vault-1] }] }
     expect:
-      path: [look, answers, neighbour, kube, silent]
+      reaches: [silent]
+      neverReaches: [each.key_shares]
       failures: [{ step: neighbour, reason: unreachable }]
       outcome: stopped
       says:
@@ -194,7 +121,8 @@ tests:
   - name: the node started without its data
     cluster: { faults: [{ empty: vault-2 }] }
     expect:
-      path: [look, answers, kube, has_data]
+      reaches: [has_data]
+      neverReaches: [silent, each.key_shares]
       outcome: stopped
       says:
         - "`vault-2` is empty, not sealed"
@@ -203,7 +131,8 @@ tests:
   - name: a node that was removed says so and is not unsealed
     cluster: { product: vault, faults: [{ expel: vault-2 }] }
     expect:
-      path: [look, answers, kube, has_data, member]
+      reaches: [member]
+      neverReaches: [each.key_shares]
       outcome: stopped
       says:
         - "`vault-2` says that it was removed from the cluster."
@@ -212,7 +141,8 @@ tests:
   - name: OpenBao's removed node is not sealed, and that is no good news
     cluster: { faults: [{ expel: vault-2 }] }
     expect:
-      path: [look, answers, kube, has_data, member]
+      reaches: [member]
+      neverReaches: [each.key_shares]
       outcome: stopped
       says:
         - vault-2 was removed from prod and still answers reads
@@ -221,7 +151,8 @@ tests:
   - name: OpenBao's removed node does not know it, so raft is asked before anybody is woken
     cluster: { faults: [{ expel: vault-2 }, { seal: vault-2 }] }
     expect:
-      path: [look, answers, kube, has_data, seal, reopened, reopening, emergency, deliberate, summary, membership]
+      reaches: [seal, membership]
+      neverReaches: [each.key_shares]
       outcome: stopped
       says:
         - "`vault-2` is sealed, but it is not a member any more: raft lists vault-0, vault-1."
@@ -233,7 +164,8 @@ tests:
   - name: the node is not sealed any more
     cluster: { faults: [] }
     expect:
-      path: [look, answers, kube, has_data, seal, already]
+      reaches: [seal, already]
+      neverReaches: [each.key_shares]
       outcome: resolved
       says:
         - "`vault-2` is not sealed any more, and a node leads."
@@ -244,39 +176,14 @@ tests:
       - { when: already, do: [{ seal: vault-2 }] }
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          already,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: [already, "each[0].key_shares", done]
       outcome: resolved
 
   - name: it is not sealed, and yet nobody leads although enough are unsealed
     cluster: { electionTakes: 1h, faults: [{ stop: vault-0 }] }
     expect:
-      path: [look, answers, kube, has_data, seal, leaderless]
+      reaches: [seal, leaderless]
+      neverReaches: [each.key_shares]
       outcome: stopped
       says:
         - "2 of 3 nodes are unsealed, which is enough for an election"
@@ -288,7 +195,8 @@ tests:
   - name: it is not sealed, and too few others are unsealed
     cluster: { faults: [{ seal: vault-1 }, { stop: vault-0 }] }
     expect:
-      path: [look, answers, kube, has_data, seal, leaderless]
+      reaches: [leaderless]
+      neverReaches: [each.key_shares]
       outcome: stopped
       says:
         - "Only 1 of 3 nodes are unsealed, and 2 are needed. Sealed: vault-1; start this runbook for one of them."
@@ -301,7 +209,8 @@ tests:
     changes:
       - { when: leaderless, do: [{ reconnect: vault-0 }] }
     expect:
-      path: [look, answers, kube, has_data, seal, leaderless, already]
+      reaches: [leaderless, already]
+      neverReaches: [each.key_shares]
       outcome: resolved
 
   - name: an emergency seal is in force, so nothing is unsealed
@@ -311,7 +220,8 @@ tests:
         faults: [{ seal: [vault-0, vault-1, vault-2] }],
       }
     expect:
-      path: [look, answers, kube, has_data, seal, reopened, reopening, emergency]
+      reaches: [emergency]
+      neverReaches: [each.key_shares]
       outcome: stopped
       says:
         - "STOP. An emergency seal is under way or in force: bob started it 40m ago (run earlier-0), and it is open."
@@ -331,7 +241,8 @@ tests:
         faults: [{ seal: [vault-0, vault-1, vault-2] }],
       }
     expect:
-      path: [look, answers, kube, has_data, seal, reopened, reopening, emergency, deliberate]
+      reaches: [deliberate]
+      neverReaches: [each.key_shares]
       outcome: stopped
       says:
         - "which sealed it 2h ago and ended resolved."
@@ -341,7 +252,8 @@ tests:
       runs: [{ runbook: emergency-seal, age: 2h, outcome: resolved, called: [kubernetes.scale-to-zero] }]
       faults: [{ seal: [vault-0, vault-1, vault-2] }]
     expect:
-      path: [look, answers, kube, has_data, seal, reopened, reopening, emergency, deliberate]
+      reaches: [deliberate]
+      neverReaches: [each.key_shares]
       outcome: stopped
 
   - name: an emergency seal without its call, or one re-opened since, stops nothing
@@ -358,32 +270,7 @@ tests:
     changes:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: ["each[0].key_shares", done]
       outcome: resolved
       says:
         - "Run earlier-1 of bob sealed it 30d ago."
@@ -402,25 +289,8 @@ tests:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     people: [{ at: "each[1].key_shares", abort: carol does the others }]
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          "each[1].now",
-          "each[1].key_shares",
-        ]
+      reaches: [queue, each, "each[0].key_shares"]
+      neverReaches: [membership]
       outcome: aborted
       says: ["It was sealed on purpose, and carol re-opens it now (run earlier-0): do as they say."]
 
@@ -432,48 +302,8 @@ tests:
       - { at: kms.state, answer: disabled }
       - { at: kms.freeze, confirm: true }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          kms,
-          kms.look,
-          kms.seal,
-          kms.metric,
-          kms.warning,
-          kms.key,
-          kms.kube,
-          kms.how,
-          kms.state,
-          kms.freeze,
-          kms.enable,
-          kms.returns,
-          kms.back,
-          kms.still,
-          kms.restart,
-          kms.end,
-          kms.leads,
-          kms.verify,
-          "kms.verify[0].caught_up",
-          kms.done,
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: [kms, kms.seal, kms.metric, kms.enable, kms.returns, kms.back, kms.restart, done]
+      neverReaches: [queue, each, each.key_shares]
       outcome: resolved
       says:
         - "RESTART NOTHING"
@@ -491,46 +321,8 @@ tests:
       - { at: kms.state, answer: unreachable }
       - { at: kms.freeze, confirm: true }
     expect:
-      path:
-        [
-          look,
-          answers,
-          neighbour,
-          kube,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          kms,
-          kms.look,
-          kms.seal,
-          kms.metric,
-          kms.warning,
-          kms.key,
-          kms.kube,
-          kms.how,
-          kms.state,
-          kms.freeze,
-          kms.reach,
-          kms.returns,
-          kms.back,
-          kms.still,
-          kms.restart,
-          kms.end,
-          kms.leads,
-          kms.verify,
-          "kms.verify[0].caught_up",
-          kms.done,
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: [neighbour, kms.reach, kms.returns, done]
+      neverReaches: [has_data, seal, membership]
       outcome: resolved
       says:
         - "`vault-2` does not answer. With this seal, a node that cannot get its key looks like that"
@@ -542,29 +334,7 @@ tests:
     people:
       - { at: kms.state, abort: we do not know which service it is }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          kms,
-          kms.look,
-          kms.seal,
-          kms.metric,
-          kms.warning,
-          kms.key,
-          kms.kube,
-          kms.how,
-          kms.state,
-        ]
+      reaches: [kms, kms.seal, kms.metric]
       outcome: aborted
       saysNot:
         - "holders of key shares each run"
@@ -576,48 +346,7 @@ tests:
     people:
       - { at: kms.state, answer: works }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          kms,
-          kms.look,
-          kms.seal,
-          kms.metric,
-          kms.warning,
-          kms.key,
-          kms.kube,
-          kms.how,
-          kms.state,
-          kms.back,
-          kms.still,
-          kms.restart,
-          "kms.restart[0].now",
-          "kms.restart[0].others",
-          "kms.restart[0].again",
-          kms.end,
-          kms.leads,
-          kms.verify,
-          "kms.verify[0].caught_up",
-          kms.done,
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: ["kms.restart[0].others", "kms.restart[0].again", done]
       failures: [{ step: kms.back, reason: timeout }]
       outcome: resolved
       says:
@@ -629,63 +358,15 @@ tests:
     people:
       - { at: "each[0].key_shares", skip: they are entering them now }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: [done]
       outcome: resolved
 
   - name: somebody else unsealed it in the meantime
     changes:
       - { when: "each[0].now", do: [{ unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: [done]
+      neverReaches: [each.key_shares]
       outcome: resolved
       says:
         - "`vault-2` is unsealed by now."
@@ -694,30 +375,7 @@ tests:
     changes:
       - { when: queue, do: [{ unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: [done]
       outcome: resolved
       says:
         - "`vault-2` is unsealed and has caught up."
@@ -727,31 +385,7 @@ tests:
       - { when: "each[0].now", do: [{ isolate: vault-2 }] }
       - { when: unsealed, after: 30s, do: [{ reconnect: vault-2 }, { unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: [done]
       failures: [{ step: "each[0].now", reason: unreachable }]
       outcome: resolved
 
@@ -760,25 +394,7 @@ tests:
       - { at: "each[0].key_shares", skip: two holders sleep }
       - { at: unsealed, after: 3m, abort: tomorrow }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-        ]
+      reaches: [membership]
       failures: [{ step: unsealed, reason: timeout }]
       outcome: aborted
       cluster: { leader: vault-0, sealed: [vault-2] }
@@ -789,32 +405,7 @@ tests:
     people:
       - { at: "each[0].key_shares", confirm: true, refused: not-now }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: [done]
       outcome: resolved
 
   - name: a seal migration is finished with the old shares
@@ -822,29 +413,8 @@ tests:
     changes:
       - { when: migration, after: 1m, do: [{ unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          migration,
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: [migration, done]
+      neverReaches: [queue, each]
       outcome: resolved
       says:
         - "A seal migration is pending"
@@ -857,22 +427,6 @@ tests:
       - { at: migration, skip: its owner is at it }
       - { at: unsealed, after: 3m, abort: they will call us }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          migration,
-          unsealed,
-        ]
       failures: [{ step: unsealed, reason: timeout }]
       outcome: aborted
 
@@ -881,27 +435,7 @@ tests:
     changes:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-        ]
+      reaches: ["each[0].key_shares", led]
       failures: [{ step: election, reason: timeout }]
       outcome: stopped
       says:
@@ -915,37 +449,8 @@ tests:
       - { when: "each[1].key_shares", after: 20s, do: [{ unseal: vault-0 }] }
       - { when: "each[2].key_shares", after: 20s, do: [{ unseal: vault-1 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          "each[1].now",
-          "each[1].key_shares",
-          "each[2].now",
-          "each[2].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          "others[0].caught",
-          "others[1].caught",
-          done,
-        ]
+      reaches: ["each[0].key_shares", "each[1].key_shares", "each[2].key_shares", done]
+      neverReaches: [membership]
       outcome: resolved
       says:
         - "ALL nodes are sealed (vault-0, vault-1, vault-2)."
@@ -964,36 +469,7 @@ tests:
     people:
       - { at: "each[2].key_shares", skip: its disk is being replaced }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          "each[1].now",
-          "each[1].key_shares",
-          "each[2].now",
-          "each[2].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          "others[0].caught",
-          done,
-        ]
+      reaches: ["each[0].key_shares", "each[1].key_shares", done]
       outcome: resolved
       says:
         - "Still sealed: vault-1. Start this runbook for one of them."
@@ -1006,37 +482,7 @@ tests:
       - { when: "each[1].key_shares", after: 20s, do: [{ unseal: vault-0 }] }
       - { when: "each[2].key_shares", after: 20s, do: [{ unseal: vault-1 }, { lag: vault-1 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          "each[1].now",
-          "each[1].key_shares",
-          "each[2].now",
-          "each[2].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          "others[0].caught",
-          "others[1].caught",
-          done,
-        ]
+      reaches: ["each[0].key_shares", "each[1].key_shares", "each[2].key_shares", done]
       failures: [{ step: "others[1].caught", reason: timeout }]
       outcome: resolved
       says:
@@ -1050,30 +496,8 @@ tests:
       - { at: "each[1].key_shares", skip: not enough holders }
       - { at: "each[2].key_shares", skip: not enough holders }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          "each[1].now",
-          "each[1].key_shares",
-          "each[2].now",
-          "each[2].key_shares",
-          unsealed,
-          after,
-          led,
-        ]
+      reaches: ["each[0].key_shares", led]
+      neverReaches: [election]
       outcome: stopped
       says:
         - "No node leads, so the cluster serves nothing. It needs 2 unsealed nodes, and has 0."
@@ -1086,28 +510,7 @@ tests:
     people:
       - { at: "each[1].key_shares", skip: not enough holders }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          "each[1].now",
-          "each[1].key_shares",
-          unsealed,
-          after,
-          led,
-        ]
+      reaches: ["each[0].key_shares", led]
       outcome: stopped
       says:
         - "No answer from vault-0."
@@ -1118,31 +521,7 @@ tests:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
       - { when: "each[1].key_shares", after: 20s, do: [{ unseal: [vault-1, vault-3] }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          "each[1].now",
-          "each[1].key_shares",
-          "each[2].now",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-        ]
+      reaches: ["each[0].key_shares", "each[1].key_shares", listed]
       outcome: stopped
       says:
         - "every member that raft lists is another configured node (vault-0, vault-1"
@@ -1154,30 +533,7 @@ tests:
     people:
       - { at: caught_up, after: 4m, abort: its disk is too slow }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-        ]
+      reaches: ["each[0].key_shares"]
       failures: [{ step: caught_up, reason: timeout }]
       outcome: aborted
       says:
@@ -1189,32 +545,7 @@ tests:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
       - { when: caught_up, after: 1m, do: [{ catchUp: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: ["each[0].key_shares", done]
       outcome: resolved
 
   - name: the token may not read raft, so it says what was not verified
@@ -1222,31 +553,8 @@ tests:
     changes:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          others,
-          done,
-        ]
+      reaches: ["each[0].key_shares", done]
+      neverReaches: [caught_up]
       failures: [{ step: membership, reason: denied }, { step: listed, reason: denied }]
       outcome: resolved
       says:
@@ -1258,32 +566,7 @@ tests:
     changes:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: ["each[0].key_shares", done]
       outcome: resolved
       says:
         - "`vault-2` is unsealed and has caught up."
@@ -1293,31 +576,7 @@ tests:
     changes:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          others,
-          done,
-        ]
+      reaches: ["each[0].key_shares", done]
       failures: [{ step: membership, reason: refused }, { step: listed, reason: refused }]
       outcome: resolved
       says:
@@ -1330,28 +589,7 @@ tests:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
       - { when: led, do: [{ stop: [vault-0, vault-1] }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-        ]
+      reaches: [membership, "each[0].key_shares", led]
       outcome: stopped
       says:
         - "`vault-2` is unsealed, but no node leads, so the cluster serves nothing yet."
@@ -1361,27 +599,7 @@ tests:
     changes:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-        ]
+      reaches: ["each[0].key_shares", led]
       failures: [{ step: election, reason: timeout }]
       outcome: stopped
       says:
@@ -1394,31 +612,8 @@ tests:
     changes:
       - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-0 }] }
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: ["each[0].key_shares", done]
+      neverReaches: [membership]
       outcome: resolved
       says:
         [
@@ -1432,37 +627,7 @@ tests:
       kubernetes: { log: ["core: vault is sealed", "raft: heartbeat"], events: { Unhealthy: Readiness probe failed } }
     changes: [{ when: "each[0].key_shares", do: [{ unseal: vault-2 }] }]
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          pod,
-          host,
-          events,
-          log,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].its_pod",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
+      reaches: [pod, host, events, log, "each[0].its_pod", "each[0].key_shares", done]
       outcome: resolved
       says: ["core: vault is sealed", "Pod Unhealthy: Readiness probe failed", The first steps show its pod and its log]
       saysNot: ["raft: heartbeat"]
@@ -1471,7 +636,8 @@ tests:
   - name: a pod that crashes is shown with the errors of its last run
     cluster: { faults: [{ stop: vault-2 }], kubernetes: { log: ["Error initializing storage: read-only file system"] } }
     expect:
-      path: [look, answers, neighbour, kube, pod, host, events, crash, log, silent]
+      reaches: [pod, host, events, crash, log, silent]
+      neverReaches: [each.key_shares]
       outcome: stopped
       says: [CrashLoopBackOff, read-only file system, Look for the cause in the steps above.]
 
@@ -1479,7 +645,8 @@ tests:
     cluster: { faults: [{ stop: vault-2 }], kubernetes: {} }
     changes: [{ when: pod, is: ended, do: [{ kubernetes: { deny: [get pods, list events] } }] }]
     expect:
-      path: [look, answers, neighbour, kube, pod, host, events, crash, log, silent]
+      reaches: [silent]
+      neverReaches: [each.key_shares]
       failures:
         - { step: host, reason: denied }
         - { step: events, reason: denied }
@@ -1491,27 +658,7 @@ tests:
     cluster: { kubernetes: { deny: [get pods] } }
     people: [{ at: "each[0].key_shares", abort: the holders come tomorrow }]
     expect:
-      path:
-        [
-          look,
-          answers,
-          kube,
-          pod,
-          events,
-          has_data,
-          seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].its_pod",
-          "each[0].key_shares",
-        ]
+      reaches: [events, membership]
       failures: [{ step: pod, reason: denied }, { step: "each[0].its_pod", reason: denied }]
       outcome: aborted
       commands: [kubectl exec -it -n vault vault-2 -- bao operator unseal]

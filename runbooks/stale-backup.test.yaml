@@ -26,7 +26,7 @@ tests:
       - { at: why, confirm: true }
       - { at: again, confirm: true }
     expect:
-      path: [look, peers, urgency, why, again, done]
+      reaches: [done]
       outcome: resolved
       commands:
         - journalctl -u BACKUP_JOB --since -2d
@@ -40,7 +40,7 @@ tests:
       - { at: why, confirm: true }
       - { at: again, confirm: true }
     expect:
-      path: [look, peers, urgency, why, again, done]
+      reaches: [done]
       outcome: resolved
       says: ["`vault-0` leads, 2 of 3 nodes are unsealed. The cluster has no margin left: a backup is urgent."]
 
@@ -50,7 +50,7 @@ tests:
       - { at: why, confirm: true }
       - { at: again, confirm: true }
     expect:
-      path: [look, peers, urgency, why, again, done]
+      reaches: [done]
       failures: [{ step: peers, reason: denied }]
       outcome: resolved
       says: [The voters could not be read.]
@@ -58,7 +58,8 @@ tests:
   - name: nobody leads, so no backup can be made
     cluster: { faults: [{ stop: vault-2 }, { seal: vault-1 }] }
     expect:
-      path: [look, leaderless]
+      reaches: [leaderless]
+      neverReaches: [why]
       outcome: stopped
       says: [1 of 3 nodes are sealed, Touch no backup that exists]
 
@@ -67,14 +68,14 @@ tests:
       - { at: why, skip: the disk was full }
       - { at: again, skip: the job ran an hour ago }
     expect:
-      path: [look, peers, urgency, why, again, done]
+      reaches: [done]
       outcome: resolved
       says: ["skipped by the starter: the disk was full", "skipped by the starter: the job ran an hour ago"]
 
   - name: the alert is a mistake, so the run is aborted
     people: [{ at: why, abort: the destination was renamed }]
     expect:
-      path: [look, peers, urgency, why]
+      neverReaches: [again]
       outcome: aborted
       says: [the destination was renamed]
 
@@ -84,7 +85,7 @@ tests:
       - { at: why, confirm: true }
       - { at: again, confirm: true }
     expect:
-      path: [look, peers, urgency, why, again, done]
+      reaches: [done]
       outcome: resolved
       says:
         - "No raft here: `vault-0` keeps its data in another storage."

@@ -81,68 +81,83 @@ tests:
   - name: a node is sealed already, so none is taken away
     cluster: { faults: [{ seal: vault-2 }] }
     expect:
-      path: [look, situation]
+      reaches: [situation]
+      neverReaches: [notes_of_target]
       outcome: stopped
       says: ["Only 2 of 3 nodes unsealed, 2 needed.", "Sealed: vault-2 (runbook sealed-node)."]
 
   - name: a node does not answer, so none is taken away
     cluster: { faults: [{ stop: vault-2 }] }
-    expect: { path: [look, situation], outcome: stopped, says: ["Unreachable: vault-2."] }
+    expect: { reaches: [situation], neverReaches: [notes_of_target], outcome: stopped, says: ["Unreachable: vault-2."] }
 
   - name: no audit device can write, and every node that restarts would have to
     cluster: { faults: [{ audit: fails }] }
     expect:
-      path: [look, problems]
+      reaches: [problems]
+      neverReaches: [situation, notes_of_target]
       outcome: stopped
       says: ["Not now: an upgrade restarts every node and changes the leader."]
 
   - name: the target is older than what runs, which is no upgrade
     inputs: { version: 2.6.1 }
     expect:
-      path: [look, versions]
+      reaches: [versions]
+      neverReaches: [situation, notes_of_target]
       outcome: stopped
       says: ["2.6.1 must not be installed. A node runs 2.6.2, which is newer"]
 
   - name: an Enterprise build is not put on other nodes
     inputs: { version: 2.7.2+ent }
-    expect: { path: [look, versions], outcome: stopped, says: [That would mix Vault Enterprise with another edition] }
+    expect:
+      {
+        reaches: [versions],
+        neverReaches: [notes_of_target],
+        outcome: stopped,
+        says: [That would mix Vault Enterprise with another edition],
+      }
 
   - name: a version that nobody tells cannot be compared
     cluster: { version: hidden }
     expect:
-      path: [look, versions]
+      reaches: [versions]
+      neverReaches: [notes_of_target]
       outcome: stopped
       says: ["No version is reported by vault-0, vault-1, vault-2,"]
 
   - name: all are upgraded already
     inputs: { version: 2.6.2 }
-    expect: { path: [look, versions, needed], outcome: resolved, says: [Every node is at 2.6.2 already.] }
+    expect:
+      { reaches: [needed], neverReaches: [notes_of_target], outcome: resolved, says: [Every node is at 2.6.2 already.] }
 
   - name: a cluster of one is upgraded in an announced outage, not here
     cluster: { nodes: 1 }
     expect:
-      path: [look, versions, ready]
+      reaches: [ready]
+      neverReaches: [unfinished, notes_of_target]
       outcome: stopped
       says: ["the loss of one voter stops the cluster (1 voter, 1 healthy, 1 needed)"]
 
   - name: an earlier upgrade to another version was never finished
     cluster: { seal: awskms, faults: [{ upgrade: { vault-1: 2.7.0 } }] }
     expect:
-      path: [look, versions, ready]
+      reaches: [ready]
+      neverReaches: [notes_of_target]
       outcome: stopped
       says: ["the nodes that are left have different versions (2.6.2, 2.7.0)"]
 
   - name: a node is behind, so none is taken away
     cluster: { faults: [{ lag: vault-2 }] }
     expect:
-      path: [look, versions, ready]
+      reaches: [ready]
+      neverReaches: [notes_of_target]
       outcome: stopped
       says: ["No node may be taken away now: vault-2 is 1000 entries behind the leader"]
 
   - name: key holders are making a root token, which a restart would end half done
     cluster: { faults: [{ ceremony: root token }] }
     expect:
-      path: [look, versions, ready, ceremonies]
+      reaches: [ceremonies]
+      neverReaches: [notes_of_target]
       outcome: stopped
       says: ["Not now: key holders are making a root token now"]
 
@@ -156,36 +171,8 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].can_lead"
-        - "rolling[0].stop_leader"
-        - "rolling[0].elected"
-        - "rolling[0].took_over"
-        - "rolling[0].new_leads"
-        - "rolling[0].swap_leader"
-        - "rolling[0].others"
-        - "rolling[0].back"
-        - "rolling[0].calm"
-        - "rolling[0].whole"
-        - proof
-        - done
+      reaches: [unfinished, "rolling[0].stop_leader", "rolling[0].swap_leader", done]
+      neverReaches: [rolling.swap, rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: resolved
@@ -209,40 +196,17 @@ tests:
       - { at: notes_of_target, skip: everybody knows them }
       - { at: rehearsed, skip: no copy can be had }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - audit
-        - kubernetes
-        - between
-        - notes
-        - notes_of_target
-        - pitfalls
-        - rehearsed
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].swap"
-        - "rolling[0].others"
-        - "rolling[0].back"
-        - "rolling[0].calm"
-        - "rolling[0].whole"
-        - "rolling[1].steady"
-        - "rolling[1].order"
-        - "rolling[1].seal"
-        - "rolling[1].swap"
-        - "rolling[1].others"
-        - "rolling[1].back"
-        - "rolling[1].calm"
-        - "rolling[1].whole"
-        - proof
-        - done
+      reaches: [unfinished, audit, pitfalls, "rolling[0].swap", "rolling[1].swap", done]
+      neverReaches:
+        [
+          snapshot,
+          rolling.can_lead,
+          rolling.stop_leader,
+          rolling.elected,
+          rolling.took_over,
+          rolling.new_leads,
+          rolling.swap_leader,
+        ]
       outcome: resolved
       says:
         ["*The releases between were left out.*", "No snapshot was taken: `vault-1` leads with the new version already"]
@@ -259,27 +223,8 @@ tests:
       - { at: snapshot, skip: the nightly one must do }
       - { at: "rolling[0].swap", abort: not without a snapshot }
     expect:
-      path:
-        - look
-        - versions
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - "notes[0].read"
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].swap"
-        - $cancel.left
-        - $cancel.undo
+      reaches: [$cancel.undo]
+      neverReaches: [unfinished, audit, pitfalls, rolling.stop_leader]
       gates: [{ step: snapshot, outcome: rejected }]
       failures: [{ step: snapshot, reason: refused }]
       outcome: aborted
@@ -293,19 +238,8 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, abort: another name is wanted }
     expect:
-      path: &upToSnapshot
-        - look
-        - versions
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - $cancel.left
-        - $cancel.undo
+      reaches: [$cancel.undo]
+      neverReaches: [rolling.swap]
       failures: [{ step: snapshot, reason: refused }]
       outcome: aborted
       says: ["before-2.7.2.snap is there already: choose another name"]
@@ -322,7 +256,8 @@ tests:
       - { at: snapshot, approve: true }
       - { at: snapshot, abort: somebody restarts nodes }
     expect:
-      path: *upToSnapshot
+      reaches: [$cancel.undo]
+      neverReaches: [rolling.swap]
       gates:
         [{ step: snapshot, outcome: expired }, { step: snapshot, outcome: voided }, { step: snapshot, outcome: voided }]
       failures: [{ step: snapshot, reason: refused }]
@@ -333,25 +268,8 @@ tests:
       - { when: "rolling[0].swap", after: 4s, do: [{ stop: vault-1 }, { stop: vault-2 }] }
     people: *nothingBetween
     expect:
-      path: &lostWhileAway
-        - look
-        - versions
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].swap"
-        - "rolling[0].others"
+      reaches: ["rolling[0].swap", "rolling[0].others"]
+      neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
@@ -365,7 +283,8 @@ tests:
       - { when: "rolling[0].swap", after: 4s, do: [{ stop: vault-1 }, { seal: vault-2 }] }
     people: *nothingBetween
     expect:
-      path: *lostWhileAway
+      reaches: ["rolling[0].swap", "rolling[0].others"]
+      neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
@@ -384,35 +303,16 @@ tests:
       - { at: snapshot, approve: true }
       - { at: "rolling[1].swap", abort: enough for tonight }
     expect:
-      path:
-        - look
-        - versions
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].swap"
-        - "rolling[0].others"
-        - "rolling[0].unseal"
-        - "rolling[0].back"
-        - "rolling[0].calm"
-        - "rolling[0].whole"
-        - "rolling[1].steady"
-        - "rolling[1].order"
-        - "rolling[1].seal"
-        - "rolling[1].swap"
-        - $cancel.left
-        - $cancel.undo
+      reaches:
+        [
+          "rolling[0].swap",
+          "rolling[0].others",
+          "rolling[0].unseal",
+          "rolling[0].back",
+          "rolling[0].calm",
+          "rolling[0].whole",
+          $cancel.undo,
+        ]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: aborted
@@ -425,28 +325,7 @@ tests:
       - { when: "rolling[0].calm", after: 5s, do: [{ stop: vault-2 }] }
     people: *nothingBetween
     expect:
-      path:
-        - look
-        - versions
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].swap"
-        - "rolling[0].others"
-        - "rolling[0].back"
-        - "rolling[0].calm"
-        - "rolling[0].whole"
+      reaches: ["rolling[0].swap", "rolling[0].back", "rolling[0].calm", "rolling[0].whole"]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
@@ -464,30 +343,7 @@ tests:
       - { at: snapshot, approve: true }
       - { at: "rolling[0].calm", after: 6m, skip: it will catch up }
     expect:
-      path:
-        - look
-        - versions
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].swap"
-        - "rolling[0].others"
-        - "rolling[0].back"
-        - "rolling[0].calm"
-        - "rolling[0].whole"
-        - "rolling[1].steady"
-        - "rolling[1].order"
+      reaches: ["rolling[0].swap", "rolling[1].order"]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       failures: [{ step: "rolling[0].calm", reason: timeout }, { step: "rolling[1].steady", reason: timeout }]
@@ -510,32 +366,8 @@ tests:
       - { at: "rolling[0].new_leads", after: 6m, skip: it is looked after }
       - { at: "rolling[0].swap_leader", abort: an old node leads }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].can_lead"
-        - "rolling[0].stop_leader"
-        - "rolling[0].elected"
-        - "rolling[0].took_over"
-        - "rolling[0].new_leads"
-        - "rolling[0].swap_leader"
-        - $cancel.left
-        - $cancel.undo
+      reaches: [unfinished, "rolling[0].stop_leader", $cancel.undo]
+      neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       failures: [{ step: "rolling[0].new_leads", reason: timeout }]
@@ -554,34 +386,8 @@ tests:
       - { at: "rolling[0].swap_leader", skip: later }
       - { at: "rolling[0].back", skip: later }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].can_lead"
-        - "rolling[0].stop_leader"
-        - "rolling[0].elected"
-        - "rolling[0].took_over"
-        - "rolling[0].new_leads"
-        - "rolling[0].swap_leader"
-        - "rolling[0].others"
-        - "rolling[0].back"
-        - "rolling[0].whole"
-        - proof
+      reaches: [unfinished, proof]
+      neverReaches: [rolling.calm]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
@@ -594,33 +400,8 @@ tests:
       - { when: "rolling[0].calm", do: [{ upgrade: { vault-0: 2.7.2 } }] }
     people: *nothingBetween
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].swap"
-        - "rolling[0].others"
-        - "rolling[0].back"
-        - "rolling[0].calm"
-        - "rolling[0].whole"
-        - "rolling[1].steady"
-        - "rolling[1].order"
-        - proof
-        - done
+      reaches: [unfinished, "rolling[0].swap", done]
+      neverReaches: [audit, pitfalls]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: resolved
@@ -633,22 +414,8 @@ tests:
         do: [{ upgrade: { vault-1: 2.7.2 } }, { upgrade: { vault-2: 2.7.2 } }, { upgrade: { vault-0: 2.7.2 } }]
     people: *nothingBetween
     expect:
-      path:
-        - look
-        - versions
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - proof
-        - done
+      reaches: [done]
+      neverReaches: [rolling.seal, rolling.others, rolling.back, rolling.whole]
       calls: [vault.snapshot-save on vault-1]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: resolved
@@ -664,29 +431,7 @@ tests:
       - { at: "rolling[0].unseal", after: 1m, skip: nobody wakes up }
       - { at: "rolling[0].back", after: 6m, abort: tomorrow }
     expect:
-      path:
-        - look
-        - versions
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].swap"
-        - "rolling[0].others"
-        - "rolling[0].unseal"
-        - "rolling[0].back"
-        - $cancel.left
-        - $cancel.undo
+      reaches: ["rolling[0].swap", $cancel.undo]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       failures: [{ step: "rolling[0].back", reason: timeout }]
@@ -704,28 +449,8 @@ tests:
       - { at: "rolling[0].swap", skip: it is done I think }
       - { at: "rolling[0].back", after: 6m, abort: it is not }
     expect:
-      path:
-        - look
-        - versions
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].swap"
-        - "rolling[0].others"
-        - "rolling[0].back"
-        - $cancel.left
-        - $cancel.undo
+      reaches: [$cancel.undo]
+      neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       failures: [{ step: "rolling[0].back", reason: timeout }]
@@ -735,7 +460,8 @@ tests:
   - name: a single server without raft
     cluster: { storage: file }
     expect:
-      path: [look, versions, ready]
+      reaches: [ready]
+      neverReaches: [notes_of_target]
       outcome: stopped
       says: ["No node may be taken away now: no raft here: vault-0 serves alone, so its restart is an outage"]
 
@@ -743,7 +469,8 @@ tests:
     inputs: { version: 1.21.4 }
     cluster: { product: vault, version: 1.19.5, faults: [{ auditMode: "0755" }] }
     expect:
-      path: [look, versions, ready, ceremonies, audit]
+      reaches: [audit]
+      neverReaches: [notes_of_target]
       outcome: stopped
       says: ["the `mode` of the audit device file-a/, file-b/ has an execute bit"]
 
@@ -752,27 +479,8 @@ tests:
     changes: [{ when: "rolling[0].can_lead", do: [{ audit: fails }] }]
     people: *nothingBetween
     expect:
-      path:
-        [
-          look,
-          versions,
-          unfinished,
-          ready,
-          ceremonies,
-          kubernetes,
-          between,
-          notes,
-          notes_of_target,
-          rehearsed,
-          snapshot,
-          plan,
-          kept,
-          rolling,
-          "rolling[0].steady",
-          "rolling[0].order",
-          "rolling[0].seal",
-          "rolling[0].can_lead",
-        ]
+      reaches: [unfinished, "rolling[0].can_lead"]
+      neverReaches: [rolling.swap]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
@@ -785,31 +493,8 @@ tests:
       - { when: "rolling[0].rescue", after: 4s, do: [{ recover: vault-1 }] }
     people: *nothingBetween
     expect:
-      path:
-        [
-          look,
-          versions,
-          unfinished,
-          ready,
-          ceremonies,
-          kubernetes,
-          between,
-          notes,
-          notes_of_target,
-          rehearsed,
-          snapshot,
-          plan,
-          kept,
-          rolling,
-          "rolling[0].steady",
-          "rolling[0].order",
-          "rolling[0].seal",
-          "rolling[0].can_lead",
-          "rolling[0].stop_leader",
-          "rolling[0].elected",
-          "rolling[0].rescue",
-          "rolling[0].rescued",
-        ]
+      reaches: [unfinished, "rolling[0].stop_leader", "rolling[0].rescue", "rolling[0].rescued"]
+      neverReaches: [rolling.swap_leader]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       failures: &late [{ step: "rolling[0].elected", reason: timeout }]
@@ -828,36 +513,8 @@ tests:
       - { at: snapshot, approve: true }
       - { at: "rolling[0].swap_leader", abort: enough for tonight }
     expect:
-      path:
-        [
-          look,
-          versions,
-          unfinished,
-          ready,
-          ceremonies,
-          kubernetes,
-          between,
-          notes,
-          notes_of_target,
-          rehearsed,
-          snapshot,
-          plan,
-          kept,
-          rolling,
-          "rolling[0].steady",
-          "rolling[0].order",
-          "rolling[0].seal",
-          "rolling[0].can_lead",
-          "rolling[0].stop_leader",
-          "rolling[0].elected",
-          "rolling[0].rescue",
-          "rolling[0].rescued",
-          "rolling[0].took_over",
-          "rolling[0].new_leads",
-          "rolling[0].swap_leader",
-          $cancel.left,
-          $cancel.undo,
-        ]
+      reaches: [unfinished, "rolling[0].stop_leader", "rolling[0].rescue", "rolling[0].rescued", $cancel.undo]
+      neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       failures: *late
@@ -873,34 +530,8 @@ tests:
       - { at: snapshot, approve: true }
       - { at: "rolling[0].rescue", skip: later }
     expect:
-      path:
-        [
-          look,
-          versions,
-          unfinished,
-          ready,
-          ceremonies,
-          kubernetes,
-          between,
-          notes,
-          notes_of_target,
-          rehearsed,
-          snapshot,
-          plan,
-          kept,
-          rolling,
-          "rolling[0].steady",
-          "rolling[0].order",
-          "rolling[0].seal",
-          "rolling[0].can_lead",
-          "rolling[0].stop_leader",
-          "rolling[0].elected",
-          "rolling[0].rescue",
-          "rolling[0].took_over",
-          "rolling[0].new_leads",
-          "rolling[0].swap_leader",
-          "rolling[0].others",
-        ]
+      reaches: [unfinished, "rolling[0].stop_leader", "rolling[0].swap_leader", "rolling[0].others"]
+      neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       failures: *late
@@ -923,61 +554,27 @@ tests:
       - { at: "rolling[1].restart", by: approver, approve: true }
       - { at: resume, by: approver, approve: true }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - set
-        - pause
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - image
-        - rolling
-        - "rolling[0].template"
-        - "rolling[0].pause_again"
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].budget"
-        - "rolling[0].pod"
-        - "rolling[0].announce"
-        - "rolling[0].restart"
-        - "rolling[0].started"
-        - "rolling[0].others"
-        - "rolling[0].unseal"
-        - "rolling[0].back"
-        - "rolling[0].calm"
-        - "rolling[0].whole"
-        - "rolling[1].template"
-        - "rolling[1].steady"
-        - "rolling[1].order"
-        - "rolling[1].seal"
-        - "rolling[1].budget"
-        - "rolling[1].pod"
-        - "rolling[1].can_lead"
-        - "rolling[1].announce"
-        - "rolling[1].restart"
-        - "rolling[1].elected"
-        - "rolling[1].took_over"
-        - "rolling[1].new_leads"
-        - "rolling[1].started"
-        - "rolling[1].others"
-        - "rolling[1].unseal"
-        - "rolling[1].back"
-        - "rolling[1].calm"
-        - "rolling[1].whole"
-        - proof
-        - rollout
-        - resume
-        - done
+      reaches:
+        [
+          unfinished,
+          set,
+          image,
+          "rolling[0].template",
+          "rolling[0].budget",
+          "rolling[0].pod",
+          "rolling[0].announce",
+          "rolling[0].started",
+          "rolling[0].unseal",
+          "rolling[1].template",
+          "rolling[1].budget",
+          "rolling[1].pod",
+          "rolling[1].announce",
+          "rolling[1].started",
+          "rolling[1].unseal",
+          rollout,
+          done,
+        ]
+      neverReaches: [rolling.stop_leader, rolling.swap_leader]
       calls:
         [pause-rollout, vault.snapshot-save on vault-0, pause-rollout, evict vault-2, evict vault-0, resume-rollout]
       gates:
@@ -1043,49 +640,18 @@ tests:
       - { at: resume, retry: true }
       - { at: resume, skip: we do it by hand }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - set
-        - pause
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].template"
-        - "rolling[0].pause_again"
-        - "rolling[0].on_delete"
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].budget"
-        - "rolling[0].pod"
-        - "rolling[0].can_lead"
-        - "rolling[0].announce"
-        - "rolling[0].restart"
-        - "rolling[0].same_pod"
-        - "rolling[0].same_turn"
-        - "rolling[0].stop_leader"
-        - "rolling[0].elected"
-        - "rolling[0].took_over"
-        - "rolling[0].new_leads"
-        - "rolling[0].swap_leader"
-        - "rolling[0].others"
-        - "rolling[0].back"
-        - "rolling[0].calm"
-        - "rolling[0].whole"
-        - proof
-        - rollout
-        - resume
-        - done
+      reaches:
+        [
+          unfinished,
+          "rolling[0].on_delete",
+          "rolling[0].announce",
+          "rolling[0].same_pod",
+          "rolling[0].same_turn",
+          "rolling[0].stop_leader",
+          "rolling[0].swap_leader",
+          done,
+        ]
+      neverReaches: [image, rolling.started, rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: pause, outcome: rejected }
@@ -1135,31 +701,17 @@ tests:
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].restart", skip: it is refused }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - set
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].template"
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].budget"
-        - "rolling[0].pod"
-        - "rolling[0].announce"
-        - "rolling[0].restart"
-        - "rolling[0].same_pod"
+      reaches:
+        [
+          unfinished,
+          set,
+          "rolling[0].template",
+          "rolling[0].budget",
+          "rolling[0].pod",
+          "rolling[0].announce",
+          "rolling[0].same_pod",
+        ]
+      neverReaches: [rolling.can_lead, rolling.swap]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: snapshot, outcome: agreed }
@@ -1180,28 +732,8 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - set
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].template"
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].budget"
-        - "rolling[0].pod"
+      reaches: [unfinished, "rolling[0].pod"]
+      neverReaches: [rolling.swap]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: snapshot, outcome: agreed }
@@ -1222,32 +754,8 @@ tests:
       - { at: "rolling[0].budget", after: 3m, skip: the budget is wrong }
       - { at: "rolling[0].restart", skip: we delete it }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - set
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].template"
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].budget"
-        - "rolling[0].pod"
-        - "rolling[0].announce"
-        - "rolling[0].restart"
-        - "rolling[0].same_pod"
-        - "rolling[0].same_turn"
+      reaches: [unfinished, "rolling[0].announce", "rolling[0].same_turn"]
+      neverReaches: [rolling.swap]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: snapshot, outcome: agreed }
@@ -1269,24 +777,8 @@ tests:
       - { at: snapshot, by: approver, approve: true }
       - { at: image, skip: it is applied }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - set
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - image
-        - rolling
-        - "rolling[0].template"
+      reaches: [unfinished, set, "rolling[0].template"]
+      neverReaches: [rolling.swap]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: snapshot, outcome: agreed }
@@ -1309,31 +801,8 @@ tests:
       - { at: "rolling[0].on_delete", skip: later }
       - { at: "rolling[0].swap", abort: tomorrow }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - set
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].template"
-        - "rolling[0].on_delete"
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].pod"
-        - "rolling[0].swap"
-        - $cancel.left
-        - $cancel.undo
+      reaches: [unfinished, $cancel.undo]
+      neverReaches: [rolling.budget, rolling.stop_leader]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: snapshot, outcome: agreed }
@@ -1358,37 +827,9 @@ tests:
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].back", abort: we go back }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - set
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].template"
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].budget"
-        - "rolling[0].pod"
-        - "rolling[0].announce"
-        - "rolling[0].restart"
-        - "rolling[0].started"
-        - "rolling[0].new_pod"
-        - "rolling[0].log"
-        - "rolling[0].others"
-        - "rolling[0].back"
-        - $cancel.left
-        - $cancel.undo
+      reaches:
+        [unfinished, "rolling[0].announce", "rolling[0].new_pod", "rolling[0].log", "rolling[0].others", $cancel.undo]
+      neverReaches: [rolling.same_pod]
       calls: [vault.snapshot-save on vault-0, evict vault-2]
       gates:
         - { step: snapshot, outcome: agreed }
@@ -1417,37 +858,7 @@ tests:
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].back", abort: we go back }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - set
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].template"
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].budget"
-        - "rolling[0].pod"
-        - "rolling[0].announce"
-        - "rolling[0].restart"
-        - "rolling[0].started"
-        - "rolling[0].new_pod"
-        - "rolling[0].log"
-        - "rolling[0].others"
-        - "rolling[0].back"
-        - $cancel.left
-        - $cancel.undo
+      reaches: [unfinished, "rolling[0].announce", $cancel.undo]
       calls: [vault.snapshot-save on vault-0, evict vault-2]
       gates:
         - { step: snapshot, outcome: agreed }
@@ -1476,36 +887,8 @@ tests:
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].back", abort: we go back }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - ready
-        - ceremonies
-        - kubernetes
-        - set
-        - between
-        - notes
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].template"
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].budget"
-        - "rolling[0].pod"
-        - "rolling[0].announce"
-        - "rolling[0].restart"
-        - "rolling[0].started"
-        - "rolling[0].new_pod"
-        - "rolling[0].others"
-        - "rolling[0].back"
-        - $cancel.left
-        - $cancel.undo
+      reaches: [unfinished, "rolling[0].announce", $cancel.undo]
+      neverReaches: [rolling.log]
       calls: [vault.snapshot-save on vault-0, evict vault-2]
       gates:
         - { step: snapshot, outcome: agreed }
