@@ -287,7 +287,7 @@ tests:
       - { at: grows, confirm: true }
     expect:
       reaches: [counted, done]
-      neverReaches: [failing]
+      neverReaches: [failing, blocked]
       failures: [{ step: devices, reason: timeout }, { step: before, reason: timeout }]
       calls: [vault.audit-disable on vault-0]
       gates: [{ step: unblock, danger: destructive, outcome: agreed }]

@@ -737,7 +737,7 @@ tests:
           "rounds[0].still",
           "rounds[1].taken_over",
         ]
-      neverReaches: [leader_now, seal_all, rounds.election, rounds.leads]
+      neverReaches: [leader_now, seal_all, rounds.election, rounds.leads, retained, "rounds[1].size"]
       calls: [stop-healer argocd, scale to 0, stop-healer argocd, scale to 0]
       gates:
         - { step: stop_healers, danger: reversible, outcome: agreed }

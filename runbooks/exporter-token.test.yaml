@@ -27,7 +27,7 @@ tests:
     people: [{ at: use, skip: no idea }, { at: how, skip: no idea }]
     expect:
       reaches: [replace, done]
-      neverReaches: [old, revoke, still]
+      neverReaches: [old, revoke, still, login]
       outcome: resolved
       says: [The token is REFUSED, "*restart sealwatch*"]
       saysNot: [old token]
@@ -41,7 +41,7 @@ tests:
       - { at: revoke_unseen, confirm: true }
     expect:
       reaches: [approle, done]
-      neverReaches: [replace, revoke]
+      neverReaches: [replace, revoke, role]
       failures: [{ step: old, reason: denied }]
       outcome: resolved
       says: [first make sure that an administrator can log in, cannot see whether the old token is revoked]
@@ -97,7 +97,7 @@ tests:
     cluster: &small_role { faults: [{ ownToken: { from: kubernetes, state: too-small } }] }
     changes: [{ when: role, after: 3s, do: [*good] }]
     people: [*for_metrics]
-    expect: { reaches: [role, done], neverReaches: [rewrite], outcome: resolved, says: [logs in by kubernetes] }
+    expect: { reaches: [role, done], neverReaches: [rewrite, login], outcome: resolved, says: [logs in by kubernetes] }
 
   - name: the new token is skipped
     cluster: *ending

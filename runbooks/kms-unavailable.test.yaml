@@ -522,7 +522,7 @@ tests:
       - { at: "restart[0].evict", by: approver, approve: true }
     expect:
       reaches: [logs, "restart[0].pod", "restart[0].budget", "restart[0].unseals", done]
-      neverReaches: [restart.again]
+      neverReaches: [restart.again, restarters, "restart[0].same", "restart[0].new_log"]
       gates: [{ step: "restart[0].evict", danger: disruptive, outcome: agreed }]
       calls: [evict vault-2]
       failures:

@@ -522,6 +522,7 @@ tests:
       - { at: evict, by: approver, approve: true }
     expect:
       reaches: [pod, claims, host, events, log, joined, next]
+      neverReaches: [pod_now, claims_now]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-2, evict vault-2]
       gates:
         [

@@ -337,7 +337,7 @@ tests:
       - { at: restore_healers, by: approver, approve: true }
     expect:
       reaches: [set, "first[0].answers", "first[1].answers", "first[2].answers", healers, done]
-      neverReaches: [first.seal, first.shares]
+      neverReaches: [first.seal, first.shares, scale_by_hand, "first[0].pod"]
       calls: [scale to 3, restore-healer argocd]
       gates:
         - { step: scale_up, approvals: 2, outcome: agreed }
@@ -381,6 +381,7 @@ tests:
     expect:
       reaches:
         [scale_by_hand, "first[0].seal", "first[0].pod", "first[0].shares", "rest[0].its_pod", "rest[0].open", done]
+      neverReaches: ["rest[0].its_pod_now"]
       gates:
         - { step: scale_up, outcome: rejected }
         - { step: scale_up, outcome: expired }
@@ -457,6 +458,7 @@ tests:
           healers,
           done,
         ]
+      neverReaches: ["first[0].pod_now", "first[1].pod_now", "rest[0].its_pod_now"]
       calls: [evict vault-1, evict vault-2]
       gates:
         - { step: "first[1].restart", approvals: 2, outcome: agreed }

@@ -321,7 +321,7 @@ tests:
           "standbys[0].unseal",
           restore_needed,
         ]
-      neverReaches: [standbys.replace, stop_all]
+      neverReaches: [standbys.replace, stop_all, "standbys[0].replace_pod"]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-1, evict vault-1]
       gates:
         - { step: "standbys[0].remove", outcome: agreed }
@@ -359,7 +359,7 @@ tests:
     expect:
       reaches:
         [set, "standbys[0].template", "standbys[0].still_safe", "standbys[0].volumes", "standbys[0].pod", unfinished]
-      neverReaches: [standbys.replace, stop_all]
+      neverReaches: [standbys.replace, stop_all, "standbys[0].same_pod"]
       gates:
         - { step: "standbys[0].remove", outcome: rejected }
         - { step: "standbys[0].remove", outcome: expired }

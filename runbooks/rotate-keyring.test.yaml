@@ -114,6 +114,7 @@ tests:
     people: [*approved, { at: "each[0].stored", skip: its disk hangs, after: 3m }]
     expect:
       reaches: ["each[0].unseen"]
+      neverReaches: ["each[0].loaded"]
       gates: *agreed
       calls: *rotation
       failures: [{ step: "each[0].stored", reason: timeout }]

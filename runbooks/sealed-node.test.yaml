@@ -165,7 +165,7 @@ tests:
     cluster: { faults: [] }
     expect:
       reaches: [seal, already]
-      neverReaches: [each.key_shares]
+      neverReaches: [each.key_shares, leaderless]
       outcome: resolved
       says:
         - "`vault-2` is not sealed any more, and a node leads."
@@ -628,6 +628,7 @@ tests:
     changes: [{ when: "each[0].key_shares", do: [{ unseal: vault-2 }] }]
     expect:
       reaches: [pod, host, events, log, "each[0].its_pod", "each[0].key_shares", done]
+      neverReaches: [crash]
       outcome: resolved
       says: ["core: vault is sealed", "Pod Unhealthy: Readiness probe failed", The first steps show its pod and its log]
       saysNot: ["raft: heartbeat"]

@@ -574,7 +574,8 @@ tests:
           rollout,
           done,
         ]
-      neverReaches: [rolling.stop_leader, rolling.swap_leader]
+      neverReaches:
+        [rolling.stop_leader, rolling.swap_leader, "rolling[1].on_delete", "rolling[0].on_delete", "rolling[0].new_pod"]
       calls:
         [pause-rollout, vault.snapshot-save on vault-0, pause-rollout, evict vault-2, evict vault-0, resume-rollout]
       gates:
@@ -802,7 +803,7 @@ tests:
       - { at: "rolling[0].swap", abort: tomorrow }
     expect:
       reaches: [unfinished, $cancel.undo]
-      neverReaches: [rolling.budget, rolling.stop_leader]
+      neverReaches: [rolling.budget, rolling.stop_leader, "rolling[0].announce", "rolling[0].same_pod"]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: snapshot, outcome: agreed }
