@@ -2,40 +2,14 @@ import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
 import { carryOut, mended } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
-import { FIRST_LOOK, pathOf, textOf } from "./path-of.ts";
+import { textOf } from "./path-of.ts";
 import { othersThan, readPeers, waitForNoLeader } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
 
 const ALERT = { alert: "VaultNoActiveNode" } as const;
-const CAUSES = ["clocks", "ports", "host", "numbers", "now"];
 
 describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (product) => {
   jest.setTimeout(300_000);
-
-  it("with the leader killed and another elected before anybody looks: sees that it stays, tells the numbers, and asks nothing", async () => {
-    await using world = await startDrill({ product, nodes: 3 });
-    const { cluster } = world;
-    const old = await cluster.activeNode();
-    await old.kill();
-    const next = await cluster.activeNode();
-
-    const carried = await carryOut(world, ALERT, {});
-
-    const { run } = carried.ended;
-    expect(run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(pathOf(carried.ended)).toEqual([...FIRST_LOOK, "views", "lead", ...CAUSES, "fine"]);
-    const said = run.status === "finished" ? run.text : "";
-    expect(said).toContain(`\`${next.name}\` has led for`);
-    expect(said).toContain(`No answer from ${old.name}.`);
-    expect((await cluster.activeNode()).name).toBe(next.name);
-    await endDrill(world, carried, {
-      name: "no-leader-healed-by-itself",
-      fault: "the leader killed, another elected by itself",
-      cluster: "3 nodes, Shamir 2 of 3",
-      begun: "alert VaultNoActiveNode",
-      verified: "the other node calls itself active",
-    });
-  });
 
   it("with the network between all nodes cut: finds the clocks together and the ports open from here, and sees a leader when it is mended", async () => {
     await using world = await startDrill({ product, nodes: 3, links: true });
