@@ -39,10 +39,13 @@ function onVault(rehearsed: Rehearsed, version: string): readonly Rehearsed[] {
   const setting = { version, ...rehearsed.setting, product: "vault" } as const;
   if (rehearsed.setting.product === "vault") return [{ ...rehearsed, setting }];
   if (WITH_OWN_TESTS.has(entry.runbook.id) || ONLY_OPENBAO.some((name) => test.name.startsWith(name))) return [];
-  const { path, says, commands } = test.expect;
+  const { path, neverReaches, says, commands } = test.expect;
   const expected = {
     ...test.expect,
     path: path?.flatMap((step) => (step === path.at(-1) ? [step] : [step, STEP_AFTER[step] ?? []].flat())),
+    neverReaches: neverReaches?.filter(
+      (step) => entry.runbook.id !== "upgrade" || !Object.values(STEP_AFTER).includes(step),
+    ),
     says: says.map(inVaultWords),
     commands: commands?.map(inVaultWords),
   };
