@@ -156,7 +156,9 @@ describeWith(["etcd", "kube-apiserver", "openssl", "helm", "kubectl"], "the char
 
   describe("a release", () => {
     let before: ReadonlyMap<string, Stored>;
-    const added = async () => new Map([...(await everyObject())].filter(([name]) => !before.has(name)));
+    // The chart makes no Event; the API server writes its own at any time.
+    const added = async () =>
+      new Map([...(await everyObject())].filter(([name]) => !before.has(name) && !name.startsWith("Event ")));
 
     beforeAll(async () => {
       before = await everyObject();
