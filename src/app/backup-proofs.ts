@@ -6,12 +6,12 @@ import { createVerifier, type Verifier } from "../backup/verifier.ts";
 import type { Backup } from "../config/sections/backup/backup.ts";
 import { verifyBudget } from "../config/sections/backup/verify.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
-import { DEFAULT_STORE_PATH, type StoreConfig } from "../config/sections/store.ts";
+import type { StoreConfig } from "../config/sections/store.ts";
 import { untilAborted } from "../exporter/until-aborted.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
-import type { MessageStore } from "../runs/runner/ports.ts";
-import { createDrillRecords } from "../runs/store/drill-records.ts";
-import { postgresOptions, type OpenStoreOptions } from "./postgres-options.ts";
+import { readDrillRecords } from "../runs/store/drill-records.ts";
+import { peekRecords } from "./peek-records.ts";
+import type { OpenStoreOptions } from "./postgres-options.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
 /** Undefined if verification is off, or the place has no files. */
@@ -39,18 +39,8 @@ export async function peekLastDrills(
   store: StoreConfig,
   env: OpenStoreOptions["env"],
 ): Promise<ReadonlyMap<string, LastDrill>> {
-  const readAll = async (records: DrillRecords) =>
-    await Promise.all(backups.map(async ({ name }) => [name, (await records.get(cluster, name)) ?? "never"] as const));
-  const read = async (messages: MessageStore) => new Map(await readAll(createDrillRecords(messages)));
-  try {
-    if (backups.length === 0) return new Map();
-    if (store.postgres === undefined) {
-      const { peekSqliteMessages } = await import("../runs/store/sqlite/clusters.ts");
-      return await peekSqliteMessages(store.path ?? DEFAULT_STORE_PATH, read);
-    }
-    const { peekPostgresMessages } = await import("../runs/store/postgres/clusters.ts");
-    return await peekPostgresMessages(postgresOptions(store.postgres, { env, logger: silentLogger }), read);
-  } catch {
-    return new Map();
-  }
+  if (backups.length === 0) return new Map();
+  const readAll = async (get: DrillRecords["get"]) =>
+    await Promise.all(backups.map(async ({ name }) => [name, (await get(cluster, name)) ?? "never"] as const));
+  return new Map(await peekRecords(store, env, async (get) => await readAll(readDrillRecords(get))).catch(() => []));
 }

@@ -93,7 +93,7 @@ export function openRuns(
   const restoreDrills = createRestoreDrills({
     clusters: () => current().clusters,
     environment: { env },
-    records: createDrillRecords(store.messages),
+    records: createDrillRecords(store.records),
     logger,
   });
   const readAccess = createReadAccess(() => ({ ...config, ...current() }), { env });

@@ -13,12 +13,12 @@ const LONGEST_TEXT = 400;
 
 /** The critical ones first, then the newest. It reads the same records as the cards in Slack, and agrees with them. */
 export async function readFiringAlerts(
-  { alerts, messages }: Pick<Store, "alerts" | "messages">,
+  { alerts, records }: Pick<Store, "alerts" | "records">,
   catalog: Runbooks,
 ): Promise<readonly FiringAlert[]> {
   const runbooks = [...catalog.values()].map(({ runbook, layer }) => ({ ...runbook, layer }));
   const groups = (await alerts.firing()).map(async (group) => {
-    const muting = mutingOf(group, readGroupSilences(await messages.get(KEYS.silenced(await alertId(group.key)))));
+    const muting = mutingOf(group, readGroupSilences(await records.get(KEYS.silenced(await alertId(group.key)))));
     return group.alerts
       .filter(({ status }) => status === "firing")
       .map(({ labels: given, annotations, startsAt, fingerprint }): FiringAlert => {

@@ -38,11 +38,7 @@ export function createLateStore(why: () => string): LateStore {
         list: async () => await now().locks.list(),
       },
       alerts: lateAlerts(now),
-      messages: {
-        get: async (...given) => await now().messages.get(...given),
-        put: async (...given) => await now().messages.put(...given),
-        list: async (...given) => await now().messages.list(...given),
-      },
+      ...lateTables(now),
       outbox: {
         note: async (...given) => await now().outbox.note(...given),
         due: async (...given) => await now().outbox.due(...given),
@@ -82,6 +78,25 @@ function lateAlerts(now: () => Store): AlertStore {
     find: async (...given) => await now().alerts.find(...given),
     list: async () => await now().alerts.list(),
     firing: async () => await now().alerts.firing(),
+  };
+}
+
+function lateTables(now: () => Store): Pick<Store, "messages" | "records" | "pruning"> {
+  return {
+    messages: {
+      get: async (...given) => await now().messages.get(...given),
+      put: async (...given) => await now().messages.put(...given),
+      list: async (...given) => await now().messages.list(...given),
+    },
+    records: {
+      get: async (...given) => await now().records.get(...given),
+      put: async (...given) => await now().records.put(...given),
+      list: async (...given) => await now().records.list(...given),
+    },
+    pruning: {
+      due: async (...given) => await now().pruning.due(...given),
+      remove: async (...given) => await now().pruning.remove(...given),
+    },
   };
 }
 

@@ -71,11 +71,6 @@ function issuerOf({ oidc }: Access): NonNullable<Access["oidc"]> {
   throw new FailureError({ reason: "refused", retryable: false, message });
 }
 
-/** Keeps its records among those of Slack's messages, a table of texts by key that every store has. */
-function memoryIn({ messages, inbox }: Pick<Store, "messages" | "inbox">): SessionMemory {
-  return {
-    get: async (key) => (await messages.get(key))?.digest,
-    put: async (key, digest) => await messages.put({ key, channel: "", ts: undefined, digest }),
-    first: async (key) => await inbox.first(key, systemClock.now()),
-  };
+function memoryIn({ records, inbox }: Pick<Store, "records" | "inbox">): SessionMemory {
+  return { ...records, first: async (key) => await inbox.first(key, systemClock.now()) };
 }

@@ -83,8 +83,8 @@ function openSilencer({ config, env, logger }: SlackParts): Silencer | undefined
 }
 
 function storeParts({ runs, store }: SlackParts["core"]) {
-  const { alerts, messages, outbox, inbox, timedLock } = store;
-  return { runs, alerts, messages, outbox, inbox, lock: timedLock };
+  const { alerts, messages, records, outbox, inbox, timedLock } = store;
+  return { runs, alerts, messages, records, outbox, inbox, lock: timedLock };
 }
 
 function openInsight({ core, clusters, diagnosis, reloadable, watches, collectors, logger }: SlackParts) {

@@ -37,7 +37,7 @@ export async function keepSchedules(served: Served, signal: AbortSignal): Promis
 
 function schedulerDeps({ store: { store }, runs, logger }: Served, signal: AbortSignal): SchedulerDeps {
   return {
-    memory: createScheduleMemory(store.messages),
+    memory: createScheduleMemory(store.records),
     timedLock: store.timedLock,
     locks: store.locks,
     store: store.runs,

@@ -83,7 +83,7 @@ export function openWatching(options: WatchingOptions): Watching {
     logger,
     observe: recorder.observe,
   });
-  const drills = createDrillRecords(store.store.messages);
+  const drills = createDrillRecords(store.store.records);
   const watches = createBackupWatches(config.clusters, { env, clusters: clusters.byName }, logger, drills);
   const kmsKeys = createKeyWatches(config.clusters, { env }, logger);
   const seenBefore = rememberDiagnoses(store, logger);

@@ -9,7 +9,7 @@ import type { SlackAccount, Told } from "../people/access/sources.ts";
 import type { RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { Runbook } from "../runbook/schema.ts";
 import type { Gate } from "../runs/engine/run.ts";
-import type { AlertStore, Inbox, MessageStore, Outbox, RunService } from "../runs/runner/ports.ts";
+import type { AlertStore, Inbox, MessageStore, Outbox, RecordStore, RunService } from "../runs/runner/ports.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { Insight } from "./insight.ts";
 import type { SlackObserver } from "./observer.ts";
@@ -36,6 +36,7 @@ type Services = {
   readonly runs: RunService;
   readonly alerts: AlertStore;
   readonly messages: MessageStore;
+  readonly records: RecordStore;
   readonly outbox: Outbox;
   readonly inbox: Inbox;
   readonly insight: Insight;

@@ -65,7 +65,7 @@ describeOnBoth(["vault", "openbao"], "scheduled verification beside a real clust
       snapshot: "",
       summary: "the key is missing",
     };
-    await createDrillRecords(world.app.core.store.messages).put("prod", "local", drill);
+    await createDrillRecords(world.app.core.store.records).put("prod", "local", drill);
     await write(cluster, "sys/mounts/kv", { type: "kv" });
     const goodAt = await backUp(world, "good.snap", 120);
 

@@ -77,6 +77,7 @@ async function ours(directory: string): Promise<RequestListener> {
     runs: service,
     alerts: store.alerts,
     messages: store.messages,
+    records: store.records,
     outbox: store.outbox,
     inbox: store.inbox,
     lock: store.timedLock,

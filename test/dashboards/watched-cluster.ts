@@ -78,7 +78,7 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
     void (await seeRun(app, runId, "ended", ({ run }) => run.status === "finished"));
   // Before the first scrape, because the drills are looked up only every five minutes.
   await ended(await startRun("no-leader", {}, true));
-  await createDrillRecords(app.core.store.messages).put("prod", "local", { ...PASSED_DRILL, startedAt: Date.now() });
+  await createDrillRecords(app.core.store.records).put("prod", "local", { ...PASSED_DRILL, startedAt: Date.now() });
   const second = resources.use(await serveProcess(file, env));
   const home = join(directory, "prometheus");
   await mkdir(home);

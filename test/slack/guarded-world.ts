@@ -53,6 +53,7 @@ export async function openGuarded(mode: Mode, danger: Danger = "disruptive"): Pr
   const change = {
     runs: service,
     messages: store.messages,
+    records: store.records,
     alerts: store.alerts,
     outbox: store.outbox,
     inbox: store.inbox,

@@ -71,11 +71,12 @@ export async function openWorld(
     clock: sameTime ? clock : { now: () => Date.now() },
     ...more.slack,
   });
-  const { outbox, inbox, timedLock } = createMemoryStore();
+  const { records, outbox, inbox, timedLock } = createMemoryStore();
   const noting = { outbox, clock };
   const stores = {
     runs: memoryRuns(noting),
     messages: memoryMessages(),
+    records,
     alerts: memoryAlerts(noting),
     outbox,
     inbox,

@@ -65,7 +65,7 @@ async function drill(
     await clusters.discover();
     const [source] = clusters.all;
     if (source === undefined) throw new Error(`cluster ${config.name} was not opened`);
-    const records = store === undefined ? undefined : createDrillRecords(store.messages);
+    const records = store === undefined ? undefined : createDrillRecords(store.records);
     const result = await runRestoreDrill(
       { config, source, destination, snapshot, environment: { env }, records, logger },
       {

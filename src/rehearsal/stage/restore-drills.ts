@@ -15,7 +15,7 @@ type Around = {
 /** Restore drills that end as the test says, and start no server. Their records are in the store, and outlast a crash. */
 export function stagedRestoreDrills({ restoreDrill = {} }: ClusterSetting, { stage, die }: Around): RestoreDrills {
   const { fails, last } = restoreDrill;
-  const records = createDrillRecords(stage.store.messages);
+  const records = createDrillRecords(stage.store.records);
   const earlier = last && recordOf(TEST_START - last.age, last.fails);
   return {
     placeOf: () => "on the machine of sealwatch",

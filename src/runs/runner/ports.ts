@@ -140,6 +140,13 @@ export type MessageStore = {
   readonly list: (prefix: string) => Promise<readonly SentMessage[]>;
 };
 
+/** Texts by key, shared by all replicas. The word before a key's colon names its owner, as in `schedule:nightly`. */
+export type RecordStore = {
+  readonly get: (key: string) => Promise<string | undefined>;
+  readonly put: (key: string, value: string) => Promise<void>;
+  readonly list: (prefix: string) => Promise<ReadonlyMap<string, string>>;
+};
+
 /**
  * A subject whose messages may be out of date: `run:<id>`, `alert:<group key>`, `home:<member id>`,
  * `refusal:<channel>`, `silence:<id>/<what>`.

@@ -161,6 +161,12 @@ export function readSentMessage(row: unknown): SentMessage {
   return { ...message, ts: message.ts === NOT_POSTED ? undefined : message.ts };
 }
 
+const RecordRow = z.object({ key: z.string(), value: z.string() });
+
+export function readRecords(rows: readonly unknown[]): ReadonlyMap<string, string> {
+  return new Map(rows.map((row) => RecordRow.parse(row)).map(({ key, value }) => [key, value]));
+}
+
 /** How long the inbox remembers a delivery. */
 export const REMEMBER_MS = 3_600_000;
 

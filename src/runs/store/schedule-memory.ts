@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { MessageStore } from "../runner/ports.ts";
+import type { RecordStore } from "../runner/ports.ts";
 import type { ScheduleMemory } from "../runner/scheduler.ts";
 
 const Stored = z.object({
@@ -10,14 +10,12 @@ const Stored = z.object({
   noted: z.string().optional(),
 });
 
-/** Keeps the schedules' records among those of Slack's messages, a table of texts by key that every store has. */
-export function createScheduleMemory(messages: Pick<MessageStore, "get" | "put">): ScheduleMemory {
+export function createScheduleMemory(records: RecordStore): ScheduleMemory {
   return {
     get: async (key) => {
-      const stored = await messages.get(`schedule:${key}`);
-      return stored === undefined ? undefined : Stored.parse(JSON.parse(stored.digest));
+      const stored = await records.get(`schedule:${key}`);
+      return stored === undefined ? undefined : Stored.parse(JSON.parse(stored));
     },
-    put: async (key, record) =>
-      await messages.put({ key: `schedule:${key}`, channel: "", ts: undefined, digest: JSON.stringify(record) }),
+    put: async (key, record) => await records.put(`schedule:${key}`, JSON.stringify(record)),
   };
 }

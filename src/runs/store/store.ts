@@ -2,7 +2,17 @@ import type { DiagnosisStore } from "../../diagnosis/stored-memory.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { TimedLock } from "../../lib/timed-lock.ts";
 import type { ClusterIdentity, IdentityMemory } from "../../vault/cluster.ts";
-import type { AlertStore, ClusterLocks, Holders, Inbox, MessageStore, Outbox, RunStore } from "../runner/ports.ts";
+import type {
+  AlertStore,
+  ClusterLocks,
+  Holders,
+  Inbox,
+  MessageStore,
+  Outbox,
+  RecordStore,
+  RunStore,
+} from "../runner/ports.ts";
+import type { Pruning } from "./pruning.ts";
 
 /** Everything that outlives the process. */
 export type Store = {
@@ -10,6 +20,8 @@ export type Store = {
   readonly locks: ClusterLocks;
   readonly alerts: AlertStore;
   readonly messages: MessageStore;
+  readonly records: RecordStore;
+  readonly pruning: Pruning;
   readonly outbox: Outbox;
   readonly inbox: Inbox;
   readonly holders: Holders;

@@ -1,6 +1,13 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
-import type { AlertGroup, AlertStore, LoadedRun, RunService, SentMessage } from "../../runs/runner/ports.ts";
+import type {
+  AlertGroup,
+  AlertStore,
+  LoadedRun,
+  RecordStore,
+  RunService,
+  SentMessage,
+} from "../../runs/runner/ports.ts";
 import { alertMessages, alertNames, earlierCard, firingSign, type AlertCard } from "../draw/alert-card.ts";
 import { say, type Wanted } from "../draw/content.ts";
 import { line, time } from "../draw/mrkdwn.ts";
@@ -16,6 +23,7 @@ import type { Sender, Thread } from "./sender.ts";
 export type AlertPlanner = {
   readonly sender: Sender;
   readonly alerts: AlertStore;
+  readonly records: RecordStore;
   readonly runs: Pick<RunService, "get">;
   readonly groups: RunGroups;
   readonly match: MatchAlert;
@@ -39,7 +47,7 @@ export async function planAlert(planner: AlertPlanner, groupKey: string, at?: Ti
   if (group === undefined) return { calls: [], againAt: undefined, root: undefined };
   const id = await alertId(groupKey);
   const records = await planner.sender.ledger.records(KEYS.alert(id));
-  const silences = planner.silencer && readGroupSilences(await planner.sender.ledger.get(KEYS.silenced(id)));
+  const silences = planner.silencer && readGroupSilences(await planner.records.get(KEYS.silenced(id)));
   const drawing = { group, id, records, silences, runs: await readRuns(planner, groupKey) };
   const card = records.get(KEYS.alertCard(id, group.incidentAt));
   const current = currentMessages(planner, drawing);

@@ -6,18 +6,17 @@ import type { AlertPlanner } from "./plan-alert.ts";
 
 /** Plans the one message that tells the cluster's channel who made or removed a silence. */
 export async function planSilenceNotice(
-  { sender, channelOf }: Pick<AlertPlanner, "sender" | "channelOf">,
+  { sender, records, channelOf }: Pick<AlertPlanner, "sender" | "records" | "channelOf">,
   subject: string,
 ): Promise<Plan> {
-  const records = await sender.ledger.records(subject);
-  const stored = records.get(subject);
+  const stored = await records.get(subject);
   if (stored === undefined) return UP_TO_DATE;
   const notice = readNotice(stored);
   const cluster = notice.silence.matchers.find(({ name, operator }) => name === "vault_cluster" && operator === "=");
   const calls = await planMessages(sender, {
     subject,
     wanted: [{ ...noticeContent(notice), key: KEYS.posted(subject), mode: "once", urgent: true }],
-    records,
+    records: await sender.ledger.records(subject),
     threadOf: () => ({ place: { channel: channelOf(cluster?.value), threadTs: undefined }, root: undefined }),
     order: 0,
     rankOf: () => 1,

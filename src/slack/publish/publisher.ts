@@ -2,7 +2,15 @@ import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { TimedLock } from "../../lib/timed-lock.ts";
-import type { AlertGroup, AlertStore, MessageStore, Outbox, OutboxItem, RunService } from "../../runs/runner/ports.ts";
+import type {
+  AlertGroup,
+  AlertStore,
+  MessageStore,
+  Outbox,
+  OutboxItem,
+  RecordStore,
+  RunService,
+} from "../../runs/runner/ports.ts";
 import type { AlertCard } from "../draw/alert-card.ts";
 import type { Insight } from "../insight.ts";
 import type { Outgoing } from "../outgoing.ts";
@@ -50,6 +58,7 @@ export type PublisherOptions = Omit<RunDrawing, "facts" | "permalink"> & {
   readonly runs: Pick<RunService, "get" | "list" | "subscribe">;
   readonly alerts: AlertStore;
   readonly messages: MessageStore;
+  readonly records: RecordStore;
   readonly outbox: Outbox;
   readonly lock: TimedLock;
   readonly insight: Pick<Insight, "cluster">;

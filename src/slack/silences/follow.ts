@@ -5,16 +5,12 @@ import type { AlertFact, AlertGroup } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
 import { alertId, KEYS } from "../ids.ts";
 import type { Delay } from "../timing.ts";
-import {
-  readAuthor,
-  readGroupSilences,
-  toRecord,
-  type GroupSilences,
-  type SilenceNotice,
-  type Silencer,
-} from "./records.ts";
+import { readAuthor, readGroupSilences, type GroupSilences, type SilenceNotice, type Silencer } from "./records.ts";
 
-export type SilencingBot = Pick<Bot, "alerts" | "messages" | "outbox" | "clusters" | "clock" | "logger" | "inTurn"> & {
+export type SilencingBot = Pick<
+  Bot,
+  "alerts" | "messages" | "records" | "outbox" | "clusters" | "clock" | "logger" | "inTurn"
+> & {
   readonly silencer: Silencer;
 };
 
@@ -59,24 +55,24 @@ export async function storeSilences(
   listed: readonly Silence[] | undefined,
   before: readonly AlertGroup[] = [],
 ): Promise<readonly AlertGroup[]> {
-  const { alerts, messages, outbox, clock, silencer } = bot;
+  const { alerts, records, outbox, clock, silencer } = bot;
   const now = clock.now();
-  const records = new Map((await messages.list(KEYS.silenced(""))).map((record) => [record.key, record]));
+  const stored = await records.list(KEYS.silenced(""));
   const firing = await alerts.firing();
   const seen = Map.groupBy([...before, ...firing], ({ key }) => key);
   const keys = new Set(seen.keys());
-  for (const record of records.values()) {
+  for (const [key, record] of stored) {
     if (readGroupSilences(record).active.length === 0) continue;
-    const group = await alerts.find(record.key.slice(KEYS.silenced("").length));
+    const group = await alerts.find(key.slice(KEYS.silenced("").length));
     if (group !== undefined) keys.add(group.key);
   }
   for (const groupKey of keys) {
     const key = KEYS.silenced(await alertId(groupKey));
-    const known = readGroupSilences(records.get(key));
+    const known = readGroupSilences(stored.get(key));
     const facts = (seen.get(groupKey) ?? []).flatMap((group) => group.alerts);
     const next = nextSilences(known, { listed, alerts: facts, now, accepts: silencer.accepts });
     if (JSON.stringify(next) === JSON.stringify(known)) continue;
-    await messages.put(toRecord(key, next));
+    await records.put(key, JSON.stringify(next));
     await outbox.note(`alert:${groupKey}`, now);
   }
   // From the list, so that the channel also hears of a silence whose answer was lost.
@@ -117,10 +113,13 @@ function fits(accepts: Accepts, { matchers }: Silence, labels: AlertFact["labels
 }
 
 /** Has the channel told, once. */
-export async function announce({ messages, outbox, clock }: SilencingBot, notice: SilenceNotice): Promise<void> {
+export async function announce(
+  { messages, records, outbox, clock }: SilencingBot,
+  notice: SilenceNotice,
+): Promise<void> {
   const key = KEYS.silenceNotice(notice.silence.id, notice.removedBy === undefined ? "made" : "removed");
   if ((await messages.get(KEYS.posted(key)))?.ts !== undefined) return;
-  if ((await messages.get(key)) === undefined) await messages.put(toRecord(key, notice));
+  if ((await records.get(key)) === undefined) await records.put(key, JSON.stringify(notice));
   await outbox.note(key, clock.now());
 }
 

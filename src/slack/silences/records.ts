@@ -1,11 +1,11 @@
 /*
- * Alertmanager owns the silences. What messages say about them is copied into the message store, so that Slack stays a
- * view of the store: a record without a ts, whose digest is JSON.
+ * Alertmanager owns the silences. What messages say about them is copied into records, as JSON, so that Slack stays a
+ * view of the store.
  */
 import type { AlertmanagerClient } from "../../alerting/alertmanager.ts";
 import type { Silence } from "../../alerting/silence.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import type { AlertFact, Incident, SentMessage } from "../../runs/runner/ports.ts";
+import type { AlertFact, Incident } from "../../runs/runner/ports.ts";
 
 /** Alertmanager's API, with the limits of `alertmanager.api`. */
 export type Silencer = AlertmanagerClient & { readonly maxMs: number; readonly refreshMs: number };
@@ -25,16 +25,12 @@ export type GroupSilences = {
 /** What the channel is told: a silence was made in Slack, or this person removed one. */
 export type SilenceNotice = { readonly silence: Silence; readonly removedBy?: string | undefined };
 
-export function toRecord(key: string, held: GroupSilences | SilenceNotice): SentMessage {
-  return { key, channel: "", ts: undefined, digest: JSON.stringify(held) };
+export function readGroupSilences(record: string | undefined): GroupSilences {
+  return record === undefined ? { active: [] } : (JSON.parse(record) as GroupSilences);
 }
 
-export function readGroupSilences(record: SentMessage | undefined): GroupSilences {
-  return record === undefined ? { active: [] } : (JSON.parse(record.digest) as GroupSilences);
-}
-
-export function readNotice({ digest }: SentMessage): SilenceNotice {
-  return JSON.parse(digest) as SilenceNotice;
+export function readNotice(record: string): SilenceNotice {
+  return JSON.parse(record) as SilenceNotice;
 }
 
 /** `createdBy` of a silence. The member id tells two people of one name apart. */

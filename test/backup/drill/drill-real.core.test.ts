@@ -43,7 +43,7 @@ describeOnBoth(["vault", "openbao", "bwrap", "postgresql", "openssl"], "a restor
     const args = ["drill", "restore", "--from=nightly", `--report=${report}`, `--config=${config}`];
     const { signal } = new AbortController();
     const code = await main(args, { io: watched, env: { PATH: process.env["PATH"] }, signal });
-    const record = await createDrillRecords(store.messages).get("prod", "nightly");
+    const record = await createDrillRecords(store.records).get("prod", "nightly");
     return { source, code, out: out.join("\n"), err: err.join("\n"), report: await readFile(report, "utf8"), record };
   }
 

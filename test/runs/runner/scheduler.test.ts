@@ -34,7 +34,7 @@ async function scheduledWorld() {
   const { store, time } = world;
   const { logger, entries } = recordingLogger();
   const depsOf = ({ service }: Instance): SchedulerDeps => ({
-    memory: createScheduleMemory(store.messages),
+    memory: createScheduleMemory(store.records),
     timedLock: store.timedLock,
     locks: store.locks,
     store: store.runs,

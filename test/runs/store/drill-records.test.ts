@@ -6,7 +6,7 @@ const DRILL = { startedAt: 1000, durationMs: 9000, passed: true, snapshot: "a.sn
 
 describe("the records of restore drills", () => {
   it("are kept for each destination of each cluster", async () => {
-    const records = createDrillRecords(createMemoryStore().messages);
+    const records = createDrillRecords(createMemoryStore().records);
 
     await records.put("prod", "nightly", DRILL);
 
@@ -16,7 +16,7 @@ describe("the records of restore drills", () => {
   });
 
   it("remember the last drill that passed behind any number that failed", async () => {
-    const records = createDrillRecords(createMemoryStore().messages);
+    const records = createDrillRecords(createMemoryStore().records);
     await records.put("prod", "nightly", DRILL);
 
     for (const startedAt of [2000, 3000]) await records.put("prod", "nightly", { ...DRILL, startedAt, passed: false });

@@ -3,6 +3,7 @@ import type { AlertGroup, MergeGroups, SentMessage } from "../../../src/runs/run
 import type { Machine } from "../../../src/runs/store/holder.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
 import { alertId } from "../../../src/slack/ids.ts";
+import { ended, finished, said, summary } from "./run-fixtures.ts";
 
 /** Makes an alert group as Alertmanager told it at a time. */
 export function alertGroup(changes: Partial<AlertGroup> = {}): AlertGroup {
@@ -44,6 +45,17 @@ export function sideStoresContract(
   });
   describe("sent messages", () => {
     messagesContract(() => store);
+  });
+  it("keeps the last text of each record, apart from the messages, and lists them by prefix", async () => {
+    for (const [key, value] of Object.entries({ "silenced:a": "0", "silenced:b": "2", "silence:a": "3" }))
+      await store.records.put(key, value);
+    await store.records.put("silenced:a", "1");
+    expect(Object.fromEntries(await store.records.list("silenced:"))).toEqual({ "silenced:a": "1", "silenced:b": "2" });
+    expect([await store.records.get("silence:a"), await store.records.get("silence")]).toEqual(["3", undefined]);
+    expect(await store.messages.list("")).toEqual([]);
+  });
+  describe("pruning", () => {
+    pruningContract(() => store);
   });
   describe("holders", () => {
     holdersContract(() => store, hear);
@@ -210,5 +222,41 @@ function diagnosesContract(store: () => Store): void {
       { cluster: "prod", memory: '{"at":2}' },
       { cluster: "staging", memory: "{}" },
     ]);
+  });
+}
+
+function pruningContract(store: () => Store): void {
+  const dueBefore = async (time: number) => (await store().pruning.due(time, 10)).map(({ id }) => id);
+
+  it("offers the runs that ended before the time, but not the newest of its runbook, cluster and result", async () => {
+    const runs = {
+      old: ended(),
+      elsewhere: ended({ cluster: "staging" }),
+      other: ended({ runbook: "upgrade" }),
+      failed: ended({ state: "failed" }),
+      young: ended({ finishedAt: 50 }),
+      newest: ended({ finishedAt: 60 }),
+      drill: ended({ drill: true }),
+    };
+    for (const id of ["open", "open too"]) await store().runs.append(id, 0, [said("one")], summary());
+    for (const [id, told] of Object.entries(runs)) await store().runs.append(id, 0, [finished()], told);
+    expect([await dueBefore(50), await dueBefore(100)]).toEqual([["old"], ["old", "young"]]);
+  });
+
+  it("removes all of a finished run, and nothing of an open one or of another", async () => {
+    const { runs, messages, outbox, pruning } = store();
+    await runs.append("R1", 0, [said("one"), finished()], ended());
+    await runs.append("R10", 0, [finished()], ended());
+    await runs.append("R2", 0, [said("one")], summary());
+    for (const id of ["R1", "R10", "R2"])
+      await messages.put({ key: `run:${id}/card`, channel: "C", ts: "1", digest: "" });
+
+    for (const id of ["R1", "R2", "unknown"]) await pruning.remove(id);
+
+    expect(await runs.read("R1")).toEqual([]);
+    expect((await runs.list({ limit: 10 })).map(({ id }) => id)).toEqual(["R2", "R10"]);
+    expect([await runs.verify("R2"), await runs.verify("R10")]).toEqual([undefined, undefined]);
+    expect((await messages.list("")).map(({ key }) => key)).toEqual(["run:R10/card", "run:R2/card"]);
+    expect((await outbox.due(100, 10)).map(({ subject }) => subject)).toEqual(["run:R2", "run:R10"]);
   });
 }

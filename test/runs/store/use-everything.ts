@@ -3,8 +3,8 @@ import type { Store } from "../../../src/runs/store/store.ts";
 import { ended, finished, said, summary } from "./run-fixtures.ts";
 import { alertGroup } from "./side-stores.contract.ts";
 
-/** The tables that only grow, because timelines are kept for ever. All others hold what is going on. */
-export const GROWING = ["runs", "events", "texts", "alert_groups", "messages"];
+/** The tables that only grow, unless runs are pruned. All others hold what is going on. */
+export const GROWING = ["runs", "events", "texts", "alert_groups", "messages", "records"];
 
 const FILTERS: readonly Omit<RunFilter, "limit">[] = [
   {},
@@ -44,6 +44,8 @@ async function use({
   locks,
   alerts,
   messages,
+  records,
+  pruning,
   outbox,
   inbox,
   holders,
@@ -68,6 +70,11 @@ async function use({
   await messages.put({ key: "run:R1/card", channel: "C1", ts: "1.1", digest: "d" });
   await messages.get("run:R1/card");
   await messages.list("run:R1/");
+  await records.put("schedule:a", "{}");
+  await records.get("schedule:a");
+  await records.list("schedule:");
+  await pruning.due(1, 10);
+  await pruning.remove("R1");
   await outbox.note("home:U1", 1);
   const [item] = await outbox.due(1, 10);
   await outbox.nextDueAt(1);

@@ -78,6 +78,7 @@ export function fakeBot(change: Partial<Bot> = {}, role: Actor["role"] = "respon
       start: watched("start", runs.start),
     },
     alerts: { ...alerts, list: watched("read", alerts.list) },
+    records: { get: unasked, put: unasked, list: unasked },
     messages: { get: unasked, put: unasked, list: unasked },
     outbox: { note: unasked, due: unasked, nextDueAt: unasked, settle: unasked, backlog: unasked, watch: unasked },
     inbox: { first: unasked },

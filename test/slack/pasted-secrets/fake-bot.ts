@@ -1,4 +1,5 @@
 import type { Actor, Role } from "../../../src/people/access/person.ts";
+import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { Bot } from "../../../src/slack/bot.ts";
 import type { Content } from "../../../src/slack/draw/content.ts";
 import { silentObserver, type SlackRefusal } from "../../../src/slack/observer.ts";
@@ -51,6 +52,7 @@ export function fakeBot(change: Partial<Pick<Outgoing, "whisper" | "direct" | "d
     runs,
     alerts: memoryAlerts(),
     messages,
+    records: createMemoryStore().records,
     outgoing,
     observer: { ...silentObserver, refused: (reason) => void refused.push(reason) },
     outbox: { note: unasked, due: unasked, nextDueAt: unasked, settle: unasked, backlog: unasked, watch: unasked },

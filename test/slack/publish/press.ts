@@ -97,6 +97,7 @@ export async function openPress(change: PressOptions = {}): Promise<Press> {
   };
   const another = (options: Partial<PublisherOptions> = {}): Publisher =>
     createPublisher({
+      records: createMemoryStore().records,
       ...stores,
       outgoing,
       insight: littleInsight,

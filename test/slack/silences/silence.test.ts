@@ -33,7 +33,7 @@ function silenceOf(node: string, change: Partial<Silence> = {}): Silence {
 
 /** A bot with an Alertmanager in memory, whose `silencer` a test may change. */
 function open(role: Actor["role"] = "responder") {
-  const { messages, outbox, inbox } = createMemoryStore();
+  const { messages, records, outbox, inbox } = createMemoryStore();
   const held: Silence[] = [];
   const time = { now: T0 + 5000 };
   const silencer: { -readonly [Key in keyof Silencer]: Silencer[Key] } = {
@@ -48,7 +48,7 @@ function open(role: Actor["role"] = "responder") {
     maxMs: 24 * HOUR,
     refreshMs: 15_000,
   };
-  const fake = fakeBot({ messages, outbox, inbox, silencer, clock: { now: () => time.now } }, role);
+  const fake = fakeBot({ messages, records, outbox, inbox, silencer, clock: { now: () => time.now } }, role);
   const bot = { ...fake.bot, silencer };
   const submit = async (formId: string, change: Readonly<Record<string, string>> = {}) => {
     const chosen = {
@@ -66,7 +66,7 @@ function open(role: Actor["role"] = "responder") {
     return JSON.stringify(await submitSilence(bot, { actor, slackId: "U0BOB", metadata, body }));
   };
   const card = async (group: AlertGroup) => {
-    const silences = readGroupSilences(await messages.get(KEYS.silenced(await alertId(GROUP_KEY))));
+    const silences = readGroupSilences(await records.get(KEYS.silenced(await alertId(GROUP_KEY))));
     return textOf(alertCard({ ...CARD, group, silences }));
   };
   const notices = async () => (await messages.list("silence:")).map(({ key }) => key);

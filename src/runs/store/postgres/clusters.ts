@@ -4,12 +4,10 @@ import { wait, type Timers } from "../../../lib/clock.ts";
 import { toFailure } from "../../../lib/failure.ts";
 import type { Logger } from "../../../lib/logger.ts";
 import type { ClusterIdentity, IdentityMemory } from "../../../vault/cluster.ts";
-import type { MessageStore } from "../../runner/ports.ts";
 import { DiagnosisRow } from "../rows.ts";
 import type { SeenClusters } from "../store.ts";
 import type { PostgresOptions } from "./connection.ts";
 import { openDatabase, type Database } from "./database.ts";
-import { createPostgresMessages } from "./notifications.ts";
 
 const RETRY_MS = 5000;
 
@@ -116,19 +114,6 @@ export async function peekPostgres(options: PostgresOptions): Promise<SeenCluste
       createPostgresDiagnoses(database).list(),
     ]);
     return { identities, memories };
-  } finally {
-    await database.close();
-  }
-}
-
-/** As `peekPostgres`, for the records among the messages. */
-export async function peekPostgresMessages<T>(
-  options: PostgresOptions,
-  read: (messages: MessageStore) => Promise<T>,
-): Promise<T> {
-  const database = openDatabase(options);
-  try {
-    return await read(createPostgresMessages(database));
   } finally {
     await database.close();
   }

@@ -15,6 +15,8 @@ import {
   createPostgresMessages,
   createPostgresOutbox,
 } from "./notifications.ts";
+import { createPostgresPruning } from "./pruning.ts";
+import { openPostgresRecords } from "./records.ts";
 import { createPostgresRuns } from "./runs.ts";
 
 /**
@@ -34,6 +36,7 @@ export async function openPostgresStore(options: PostgresOptions): Promise<Store
 async function openOn(database: Database, options: PostgresOptions): Promise<Store> {
   const { timers, logger = silentLogger, machine = thisMachine } = options;
   const schema = await migrate(database);
+  const records = await openPostgresRecords(database);
   const identities = await openPostgresIdentities({ database, timers, logger });
   const instance = randomUUID();
   const notifier = createNotifier();
@@ -45,6 +48,8 @@ async function openOn(database: Database, options: PostgresOptions): Promise<Sto
     locks: createPostgresLocks(database),
     alerts: createPostgresAlerts(noting),
     messages: createPostgresMessages(database),
+    records,
+    pruning: createPostgresPruning(database),
     outbox: { ...createPostgresOutbox(noting), watch: watch.watchOutbox },
     inbox: createPostgresInbox(database),
     holders: createPostgresHolders(database, machine),

@@ -1,14 +1,10 @@
-import { existsSync } from "node:fs";
-import { pathToFileURL } from "node:url";
 import { z } from "zod";
 import type { DiagnosisStore } from "../../../diagnosis/stored-memory.ts";
 import type { IdentityMemory } from "../../../vault/cluster.ts";
-import type { MessageStore } from "../../runner/ports.ts";
 import { DiagnosisRow } from "../rows.ts";
 import type { SeenClusters } from "../store.ts";
-import { attempt, DatabaseSync, type Database } from "./database.ts";
+import { attempt, openReadOnly, type Database } from "./database.ts";
 import { refuseForeign } from "./migrate.ts";
-import { createSqliteMessages } from "./notifications.ts";
 
 const IdentityRow = z.object({ clusterId: z.string(), clusterName: z.string() });
 
@@ -48,12 +44,9 @@ export function createSqliteDiagnoses({ path, sqlite }: Database): DiagnosisStor
   };
 }
 
-/** Writers do not block readers; this covers the moments in which the file is being opened or restored. */
-const READ_BUSY_TIMEOUT_MS = 200;
-
 /** Works with or without a running server, and creates and changes no file. Throws if the store is missing or older. */
 export async function peekSqlite(path: string, clusters: readonly string[]): Promise<SeenClusters> {
-  const sqlite = new DatabaseSync(placeOf(path), { readOnly: true, timeout: READ_BUSY_TIMEOUT_MS });
+  const sqlite = openReadOnly(path);
   try {
     const identities = createSqliteIdentities({ path, sqlite });
     const memories = await createSqliteDiagnoses({ path, sqlite }).list();
@@ -63,31 +56,14 @@ export async function peekSqlite(path: string, clusters: readonly string[]): Pro
   }
 }
 
-/** As `peekSqlite`, for the records among the messages. */
-export async function peekSqliteMessages<T>(path: string, read: (messages: MessageStore) => Promise<T>): Promise<T> {
-  const sqlite = new DatabaseSync(placeOf(path), { readOnly: true, timeout: READ_BUSY_TIMEOUT_MS });
-  try {
-    return await read(createSqliteMessages({ path, sqlite }));
-  } finally {
-    sqlite.close();
-  }
-}
-
 /** Throws what opening the store would if the file is no database, another program's, or too new. Changes nothing. */
 export function recognizeSqlite(path: string): void {
   attempt("open the store", path, () => {
-    const sqlite = new DatabaseSync(placeOf(path), { readOnly: true, timeout: READ_BUSY_TIMEOUT_MS });
+    const sqlite = openReadOnly(path);
     try {
       refuseForeign({ path, sqlite });
     } finally {
       sqlite.close();
     }
   });
-}
-
-/**
- * Without a running server, even a reader would create the -wal and -shm files, unless it opens the file as immutable.
- */
-function placeOf(path: string): string {
-  return existsSync(`${path}-shm`) ? path : `${pathToFileURL(path).href}?immutable=1`;
 }

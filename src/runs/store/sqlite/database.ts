@@ -1,4 +1,6 @@
+import { existsSync } from "node:fs";
 import type { DatabaseSync as Connection } from "node:sqlite";
+import { pathToFileURL } from "node:url";
 import { isNativeError } from "node:util/types";
 import { FailureError, type FailureReason } from "../../../lib/failure.ts";
 
@@ -20,6 +22,19 @@ function withoutItsWarning<T>(load: () => T): T {
 
 /** `path` is for error messages. */
 export type Database = { readonly path: string; readonly sqlite: Connection };
+
+/** Writers do not block readers; this covers the moments in which the file is being opened or restored. */
+const READ_BUSY_TIMEOUT_MS = 200;
+
+/** Without a running server, even a reader would create the -wal and -shm files, unless it opens the file as immutable. */
+export function openReadOnly(path: string): Connection {
+  const place = existsSync(`${path}-wal`) ? path : `${pathToFileURL(path).href}?immutable=1`;
+  return new DatabaseSync(place, { readOnly: true, timeout: READ_BUSY_TIMEOUT_MS });
+}
+
+export function hasTable(sqlite: Connection, name: string): boolean {
+  return sqlite.prepare("SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?").get(name) !== undefined;
+}
 
 /** Primary result codes (https://www.sqlite.org/rescode.html) that an operator can act on. */
 const WHY: ReadonlyMap<number, { readonly reason: FailureReason; readonly why: string; readonly advice: string }> =

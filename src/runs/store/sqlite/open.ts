@@ -9,6 +9,8 @@ import { attempt, DatabaseSync, type Database } from "./database.ts";
 import { createSqliteHolders, createSqliteLocks, createSqliteTimedLock } from "./locks.ts";
 import { latestSchema, migrate } from "./migrate.ts";
 import { createSqliteAlerts, createSqliteInbox, createSqliteMessages, createSqliteOutbox } from "./notifications.ts";
+import { createSqlitePruning } from "./pruning.ts";
+import { createSqliteRecords } from "./records.ts";
 import { createSqliteRuns } from "./runs.ts";
 
 const BUSY_TIMEOUT_MS = 5000;
@@ -84,6 +86,8 @@ function storeOn(database: Database, machine: Machine): LocalStore {
     locks: createSqliteLocks(database),
     alerts: createSqliteAlerts(database, notifier),
     messages: createSqliteMessages(database),
+    records: createSqliteRecords(database),
+    pruning: createSqlitePruning(database),
     outbox: createSqliteOutbox(database, notifier),
     inbox: createSqliteInbox(database),
     holders: createSqliteHolders(database, machine),

@@ -1,6 +1,7 @@
 import { expect, it } from "@jest/globals";
-import { peekPostgres, peekPostgresMessages } from "../../../../src/runs/store/postgres/clusters.ts";
-import { createDrillRecords } from "../../../../src/runs/store/drill-records.ts";
+import { peekPostgres } from "../../../../src/runs/store/postgres/clusters.ts";
+import { createDrillRecords, readDrillRecords } from "../../../../src/runs/store/drill-records.ts";
+import { peekPostgresRecords } from "../../../../src/runs/store/postgres/records.ts";
 import { PASSED_DRILL } from "../../../backup/fake-watch.ts";
 import { describeWith } from "../../../support/real.ts";
 import { optionsFor, testServer } from "./test-database.ts";
@@ -24,10 +25,10 @@ describeWith(["postgresql"], "looking into a PostgreSQL store", () => {
   it("tells the last restore drill", async () => {
     const database = await emptyDatabase();
     const store = await open({ database });
-    await createDrillRecords(store.messages).put("prod", "nfs", PASSED_DRILL);
+    await createDrillRecords(store.records).put("prod", "nfs", PASSED_DRILL);
     await store.close();
-    const last = await peekPostgresMessages(optionsFor(server(), database), (messages) =>
-      createDrillRecords(messages).get("prod", "nfs"),
+    const last = await peekPostgresRecords(optionsFor(server(), database), (get) =>
+      readDrillRecords(get)("prod", "nfs"),
     );
     expect(last).toEqual(PASSED_DRILL);
   });
