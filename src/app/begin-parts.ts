@@ -13,6 +13,7 @@ import type { SlackBotConfig } from "../slack/bot.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
 import { openStore } from "./open-store.ts";
 import type { Part } from "./parts.ts";
+import { pruningPart } from "./pruning-part.ts";
 import { logRunbooks } from "./reload.ts";
 import type { Served } from "./start-server.ts";
 import { systemClock, systemTimers } from "./system.ts";
@@ -25,7 +26,7 @@ type PartContext = Served & {
 
 /** Starts everything that `/metrics` does not depend on, each part independently. */
 export function beginParts(options: PartContext): void {
-  const { parts, exporter, clusters, config } = options;
+  const { parts, exporter, clusters, config, store, logger } = options;
   parts.begin(storePart(options));
   if (config.store.postgres === undefined) parts.begin(storeFilePart(config.store));
   parts.begin({ name: "collectors", start: exporter.follow, stop: exporter.stop });
@@ -33,6 +34,8 @@ export function beginParts(options: PartContext): void {
   parts.begin(runbooksPart(options));
   parts.begin(runsPart(options));
   if (config.slack !== undefined) parts.begin(slackPart(options));
+  const afterMs = config.store.pruneAfter;
+  if (afterMs !== undefined) parts.begin(pruningPart(store.store.pruning, { afterMs, clock: systemClock, logger }));
   beginSchedule(options);
   followSnapshots(options);
 }

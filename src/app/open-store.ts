@@ -5,17 +5,34 @@ import { DEFAULT_STORE_PATH, isStoreFile, type Postgres, type StoreConfig } from
 import { errorCode, toFailure } from "../lib/failure.ts";
 import { recognizeSqlite } from "../runs/store/sqlite/clusters.ts";
 import { openSqliteStore } from "../runs/store/sqlite/open.ts";
-import type { Store } from "../runs/store/store.ts";
+import { RESTORED, type Store } from "../runs/store/store.ts";
 import { postgresOptions, type OpenStoreOptions } from "./postgres-options.ts";
+import { systemClock } from "./system.ts";
 
 /** Opens the SQLite file or the PostgreSQL database, whose driver is loaded only if needed. Throws `FailureError`. */
 export async function openStore(config: StoreConfig, options: OpenStoreOptions): Promise<Store> {
-  if (config.postgres === undefined) {
-    const { path = DEFAULT_STORE_PATH, isDefault = false } = config;
-    // If this fails, SQLite reports the error.
-    if (isDefault) await mkdir(dirname(path), { recursive: true, mode: 0o700 }).catch(() => undefined);
-    return openSqliteStore({ path, logger: options.logger });
+  const store = await connect(config, options);
+  try {
+    if ((await store.records.get(RESTORED.key)) === RESTORED.value) {
+      await (await import("./settle-restore.ts")).settleRestore(store, systemClock.now());
+      options.logger.warn("the store was restored from a backup; open approvals are void, and everyone is signed out");
+    }
+    return store;
+  } catch (error) {
+    await store.close();
+    throw error;
   }
+}
+
+/** The SQLite file's path. Creates the folder of a default one; if that fails, writing the file says why. */
+export async function prepareStorePath({ path = DEFAULT_STORE_PATH, isDefault }: StoreConfig): Promise<string> {
+  if (isDefault === true) await mkdir(dirname(path), { recursive: true, mode: 0o700 }).catch(() => undefined);
+  return path;
+}
+
+async function connect(config: StoreConfig, options: OpenStoreOptions): Promise<Store> {
+  if (config.postgres === undefined)
+    return openSqliteStore({ path: await prepareStorePath(config), logger: options.logger });
   const { openPostgresStore } = await import("../runs/store/postgres/open.ts");
   return await openPostgresStore(postgresOptions(config.postgres, options));
 }

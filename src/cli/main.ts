@@ -14,6 +14,7 @@ import { addRunCommands } from "./run-commands.ts";
 import { addRunbookCommands } from "./runbook-commands.ts";
 import { addRunbooks, withSettings } from "./settings.ts";
 import { addSnapshotCommands } from "./snapshot-commands.ts";
+import { addStoreCommands } from "./store-commands.ts";
 import type { AlertsFlags } from "./subcommands/alerts.ts";
 import type { SlackManifestOptions } from "./subcommands/slack-manifest.ts";
 
@@ -53,6 +54,7 @@ export function createProgram(cli: Cli): Command {
   addRunbookCommands(program, cli);
   addSnapshotCommands(program, cli);
   addDrillCommands(program, cli);
+  addStoreCommands(program, cli);
   addSetupCommands(program, cli);
   addAlertsCommand(program, cli);
   addSlackCommands(program, cli);

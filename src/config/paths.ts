@@ -103,7 +103,7 @@ export async function placeStore(
     return { store, problems: [] };
   const { path, warning } = written === undefined ? await defaultPlace(world) : await relativePlace(written, world);
   return {
-    store: { path, ...(written === undefined && { isDefault: true }) },
+    store: { ...store, path, ...(written === undefined && { isDefault: true }) },
     problems: warning === undefined ? [] : [pathWarning(["store", "path"], warning)],
   };
 }

@@ -3,6 +3,7 @@ import { access, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { loginDependencies, openClusters } from "../../app/clusters.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
+import { createLogger } from "../../app/logger.ts";
 import { openStore, probeStoreFile } from "../../app/open-store.ts";
 import { runRestoreDrill } from "../../app/restore-drill.ts";
 import type { DrillResult, DrillStage } from "../../backup/drill/result.ts";
@@ -85,7 +86,7 @@ async function drill(
 async function openExistingStore(config: StoreConfig, env: Env): Promise<{ store?: Store; whyNot?: string }> {
   if (config.postgres === undefined && (await probeStoreFile(config)).state === "new")
     return { whyNot: `there is no store at ${config.path}; run the drill with the server's configuration and user` };
-  return await openStore(config, { env, logger: silentLogger }).then(
+  return await openStore(config, { env, logger: createLogger("warn") }).then(
     (store) => ({ store }),
     (error: unknown) => ({ whyNot: toFailure(error).message }),
   );

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { Duration } from "../../runbook/schema.ts";
 import { SecretSource } from "./values.ts";
 
 /**
@@ -47,6 +48,9 @@ export const Postgres = z.strictObject({
 });
 export type Postgres = z.infer<typeof Postgres>;
 
+/** The minimum also catches `6m`, meant as months. */
+export const RunAge = Duration.refine((ms) => ms >= 86_400_000, "at least 1d is wanted; write days, as in 180d");
+
 /** Holds runs, alerts and messages: a SQLite file for one instance, or PostgreSQL for several. */
 export const Store = z.strictObject({
   path: z
@@ -57,6 +61,9 @@ export const Store = z.strictObject({
       "SQLite file of runs, alerts and messages; default: a file for this configuration in the user's state directory.",
     ),
   postgres: Postgres.optional().describe("PostgreSQL instead of SQLite, for several instances that share a store."),
+  pruneAfter: RunAge.optional().describe(
+    "Deletes a finished run this long after its end, such as `365d`. Default: runs are kept for ever.",
+  ),
 });
 export type StoreConfig = z.infer<typeof Store> & {
   /**

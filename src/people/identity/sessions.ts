@@ -9,7 +9,15 @@ import { Identity } from "../access/identity.ts";
 /** A token works only where it was made for. Above all, an assistant's token opens neither the pages nor the API. */
 export type Purpose = "browser" | "terminal" | "assistant";
 
-const Session = z.object({ id: z.string(), identity: Identity, expiresAt: z.number() });
+const Session = z.object({
+  id: z.string(),
+  identity: Identity,
+  expiresAt: z.number(),
+  /** Absent in the tokens of version 1.0.0. */
+  beganAt: z.number().optional(),
+  /** Of a terminal: the id of the browser's session, with which it ends. */
+  parent: z.string().optional(),
+});
 export type Session = z.infer<typeof Session>;
 
 /** What a browser must bring back from the provider. `next` is the path of the page that it came from. */
@@ -52,25 +60,37 @@ type SessionsOptions = {
 export const PENDING_MS = 10 * 60_000;
 const CODE_MS = 5 * 60_000;
 
+const ALL_ENDED_AT = "sessions:ended-at";
+
+/** For a restored store, which has forgotten the sign-outs since its backup. */
+export async function endAllSessions(memory: Pick<SessionMemory, "put">, at: Timestamp): Promise<void> {
+  await memory.put(ALL_ENDED_AT, String(at));
+}
+
 export function createSessions(options: SessionsOptions): Sessions {
   const { lengthMs, memory, clock } = options;
   const { sign, verify } = createSigner(options);
+  const accept = async (audience: string, token: Secret): Promise<Session> => {
+    const session = Session.parse(await verify(audience, token));
+    const { id, parent = id, beganAt = 0 } = session;
+    for (const each of new Set([id, parent]))
+      if ((await memory.get(`signed-out:${each}`)) !== undefined) throw denied("it was signed out");
+    if (beganAt < Number((await memory.get(ALL_ENDED_AT)) ?? 0)) throw denied("the store was restored since");
+    return session;
+  };
   return {
-    begin: (identity) => ({ id: newId(), identity, expiresAt: clock.now() + lengthMs }),
+    begin: (identity) => ({ id: newId(), identity, beganAt: clock.now(), expiresAt: clock.now() + lengthMs }),
     write: async (purpose, session) => await sign(purpose, session, session.expiresAt),
-    read: async (purpose, token) => {
-      const session = Session.parse(await verify(purpose, token));
-      if ((await memory.get(`signed-out:${session.id}`)) !== undefined) throw denied("it was signed out");
-      return session;
-    },
+    read: accept,
     end: async ({ id, expiresAt }) => await memory.put(`signed-out:${id}`, String(expiresAt)),
     writePending: async (pending) => await sign("pending", pending, clock.now() + PENDING_MS),
     readPending: async (token) => PendingSignIn.parse(await verify("pending", token)),
     offerCode: async (session, challenge) => {
       const code = newCode();
       const key = codeKey(code, challenge);
+      const own = { ...session, id: newId(), parent: session.id };
       // Signed for this key alone, so that the stored text is of no use to a reader of the store.
-      const offer = await sign(key, { ...session, id: newId() }, Math.min(session.expiresAt, clock.now() + CODE_MS));
+      const offer = await sign(key, own, Math.min(session.expiresAt, clock.now() + CODE_MS));
       await memory.put(key, offer.reveal());
       return code;
     },
@@ -78,7 +98,7 @@ export function createSessions(options: SessionsOptions): Sessions {
       const key = codeKey(code, sha256(verifier));
       const offer = await memory.get(key);
       if (offer === undefined) throw denied("the code is wrong, or was made for another terminal");
-      const session = Session.parse(await verify(key, new Secret(offer)));
+      const session = await accept(key, new Secret(offer));
       if (!(await memory.first(key))) throw denied("the code was used already");
       return session;
     },

@@ -7,6 +7,7 @@ import type { Command } from "./commands.ts";
 import { followedBy, happened, nothing, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import type { Program } from "./program.ts";
+import { predatesRestore } from "./restored.ts";
 import type { OpenRun, Phase, Plan, Probing } from "./run.ts";
 
 /** Failures that prove that the server did nothing. After any other failure the effect is probed. */
@@ -160,7 +161,7 @@ function provenNotDone(run: OpenRun, phase: Probing, { at, evidence, program }: 
   const text = `After ${describe(cause)}: ${evidence}. The call took no effect`;
   const gate = run.gates.findLast((record) => record.gate.step === step)?.gate;
   // An idempotent call is repeated while its approval is valid. Any other call needs a new approval.
-  if (plan.effect === "idempotent" && gate !== undefined && at < gate.expiresAt) {
+  if (plan.effect === "idempotent" && gate !== undefined && at < gate.expiresAt && !predatesRestore(run, gate)) {
     return [
       { type: "Said", at, text: `${text}; it may be repeated, and its approval still stands.`, by: undefined },
       { type: "RecheckBegun", at, step, gate },

@@ -11,6 +11,7 @@ import type { RunEvent } from "./events.ts";
 import { countingVotes, gateTerms } from "./gate-terms.ts";
 import { planDifferences, planHash } from "./plan.ts";
 import type { Program } from "./program.ts";
+import { RESTORE_WARNING } from "./restored.ts";
 import type { Gate, OpenRun, Plan, ResolvedCall } from "./run.ts";
 import { approvalsReached } from "./vote-expiry.ts";
 
@@ -29,12 +30,12 @@ export function recordPreconditions(
   return nothing;
 }
 
-type Asked = { readonly call: ResolvedCall; readonly program: Program; readonly before?: Plan };
+type Asked = { readonly call: ResolvedCall; readonly program: Program; readonly differences?: readonly string[] };
 
 function openGate(
   command: Command<"record-preconditions">,
   run: OpenRun,
-  { call, program, before }: Asked,
+  { call, program, differences = [] }: Asked,
 ): readonly RunEvent[] {
   const { outcome, at, step } = command;
   if (!outcome.ok) return fail(run, { step, failure: outcome.failure, at, program });
@@ -46,7 +47,7 @@ function openGate(
   }
   const plan = planOf(run, call, outcome.value, program);
   if (isHeld(run, plan.danger)) return [{ type: "StepHeld", at, step, call }];
-  return [{ type: "GateOpened", at, gate: gateFor(run, plan, { step, at, ...(before && { before }) }) }];
+  return [{ type: "GateOpened", at, gate: gateFor(run, plan, { step, at, differences }) }];
 }
 
 /** Ends the step in a dry run: says what would be called, who would have to approve, and what prevents it now. */
@@ -58,7 +59,7 @@ function planned(
   const { outcome, at, step } = command;
   if (!outcome.ok) return [];
   const plan = planOf(run, call, outcome.value, program);
-  const gate = gateFor(run, plan, { step, at });
+  const gate = gateFor(run, plan, { step, at, differences: [] });
   const people = gate.approvals === 1 ? "1 person" : `${gate.approvals} people`;
   const broken = plan.preconditions.filter(({ ok }) => !ok).map(({ text }) => text);
   const now = broken.length === 0 ? "It could be done now." : `Now it would be refused: ${broken.join("; ")}.`;
@@ -90,7 +91,7 @@ function planOf(run: OpenRun, call: ResolvedCall, reading: PreconditionReading, 
 function gateFor(
   run: OpenRun,
   plan: Plan,
-  { step, at, before }: { readonly step: string; readonly at: Timestamp; readonly before?: Plan },
+  { step, at, differences }: Pick<Gate, "step" | "differences"> & { readonly at: Timestamp },
 ): Gate {
   const terms = gateTerms(plan.danger, (stepOf(run, step) as DoStep).gate);
   return {
@@ -106,7 +107,7 @@ function gateFor(
     openedAt: at,
     expiresAt: at + terms.expiresMs,
     votes: [],
-    differences: before === undefined ? [] : planDifferences(before, plan),
+    differences: run.gatesAtRestore === undefined ? differences : [RESTORE_WARNING, ...differences],
   };
 }
 
@@ -129,8 +130,9 @@ function recheck(
     return giveUp(`the preconditions could not be read again: ${outcome.failure.message}`, outcome.failure);
   const plan = planOf(run, gate.plan.call, outcome.value, program);
   const broken = run.gates.find((record) => record.gate.id === gate.id)?.brokenBy;
+  const changes = planDifferences(gate.plan, plan);
   const differences = [
-    ...planDifferences(gate.plan, plan),
+    ...changes,
     // The run may have had no driver for a while. Approvals expire even after the gate was agreed.
     ...(broken === undefined && countingVotes(gate, at).length < gate.approvals
       ? [`the approvals are older than ${formatDuration(gate.votesExpireMs)}`]
@@ -138,7 +140,7 @@ function recheck(
   ];
   if (differences.length > 0) {
     return followedBy(run, [voided(...differences)], (state) =>
-      openGate(command, state, { call: gate.plan.call, program, before: gate.plan }),
+      openGate(command, state, { call: gate.plan.call, program, differences: changes }),
     );
   }
   // The alert was resolved after an earlier attempt that is known to have had no effect.

@@ -114,6 +114,8 @@ export type RunEvent = { readonly at: Timestamp } & (
       readonly by: Person | undefined;
       /** The open gate loses the votes that have expired by now. */
       readonly votesExpired?: true;
+      /** The store was restored from a backup. */
+      readonly restored?: true;
     }
   | { readonly type: "EvidenceAttached"; readonly evidence: Evidence }
   | { readonly type: "Assigned"; readonly to: Person; readonly by: Person }

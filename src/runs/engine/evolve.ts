@@ -159,8 +159,10 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   OutcomeUnknown: (run, { evidence }) =>
     run.phase.name === "probing" ? inPhase(run, unknownAfter(run.phase, evidence)) : run,
   DriverChanged: (run, { driver }) => ({ ...run, driver, epoch: run.epoch + 1 }),
-  Said: (run, { at, text, by, votesExpired }) =>
-    noted(votesExpired ? afterVotesExpired(run, at) : run, { at, text, by }),
+  Said: (run, { at, text, by, votesExpired, restored }) => ({
+    ...noted(votesExpired ? afterVotesExpired(run, at) : run, { at, text, by }),
+    ...(restored && { gatesAtRestore: run.gates.length }),
+  }),
   EvidenceAttached: (run, { evidence }) => ({ ...run, evidence: [...run.evidence, evidence] }),
   Assigned: assigned,
   CancelBegun: cancelBegun,

@@ -239,6 +239,8 @@ type Begun = {
   readonly notes: readonly Note[];
   /** Every gate that was opened, in order. */
   readonly gates: readonly GateRecord[];
+  /** How many there were when the store was last restored; absent if it never was. */
+  readonly gatesAtRestore?: number;
   readonly alert: "firing" | "resolved" | "none";
   /** A person has allowed calls since the alert was resolved. */
   readonly reopened: boolean;

@@ -177,3 +177,8 @@ export const FORGET_AT_ONCE = 100;
 export function inboxKey(id: string): string {
   return createHash("sha256").update(Buffer.from(id, "utf16le")).digest("hex");
 }
+
+export type Row = Readonly<Record<string, string | number | boolean | null>>;
+
+/** Rows on their way between the two databases. */
+export type RowPage = { readonly table: string; readonly rows: readonly Row[] };

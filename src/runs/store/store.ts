@@ -32,6 +32,9 @@ export type Store = {
   readonly close: () => Promise<void> | void;
 };
 
+/** The record of a restored store whose approvals and sessions are yet to be voided. */
+export const RESTORED = { key: "restore:state", value: "pending" } as const;
+
 /** What the store knows about clusters, for commands that only read. */
 export type SeenClusters = {
   readonly identities: ReadonlyMap<string, ClusterIdentity | undefined>;

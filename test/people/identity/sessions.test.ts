@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { describe, expect, it } from "@jest/globals";
 import { Secret } from "../../../src/lib/secret.ts";
 import type { Identity } from "../../../src/people/access/identity.ts";
-import { createSessions } from "../../../src/people/identity/sessions.ts";
+import { createSessions, endAllSessions } from "../../../src/people/identity/sessions.ts";
 
 const HOUR = 3_600_000;
 const BOB: Identity = { via: "oidc", sub: "1", subject: "bob", claims: [] };
@@ -93,5 +93,31 @@ describe("a terminal's code", () => {
     await expect(sessions.redeemCode(code, "w".repeat(43))).rejects.toThrow("another terminal");
     world.now += 5 * 60_000;
     await expect(sessions.redeemCode(code, VERIFIER)).rejects.toThrow("expired");
+  });
+});
+
+describe("the end of a session", () => {
+  it("in the browser ends its terminals and its codes, and no other session", async () => {
+    const { sessions, session } = start();
+    const own = await sessions.redeemCode(await sessions.offerCode(session, CHALLENGE), VERIFIER);
+    const [code, other] = [await sessions.offerCode(session, CHALLENGE), sessions.begin(BOB)];
+
+    await sessions.end(session);
+
+    await expect(sessions.read("terminal", await sessions.write("terminal", own))).rejects.toThrow("signed out");
+    await expect(sessions.redeemCode(code, VERIFIER)).rejects.toThrow("signed out");
+    expect(await sessions.read("browser", await sessions.write("browser", other))).toEqual(other);
+  });
+
+  it("by a restore reaches every earlier session, and no later one", async () => {
+    const { world, sessions, texts, session } = start();
+    const use = async (held: typeof session) => await sessions.read("browser", await sessions.write("browser", held));
+    const ofVersionOne = { ...session, beganAt: undefined };
+    expect(await use(ofVersionOne)).toEqual(ofVersionOne);
+
+    await endAllSessions({ put: async (key, text) => void texts.set(key, text) }, (world.now += 1));
+
+    for (const earlier of [session, ofVersionOne]) await expect(use(earlier)).rejects.toThrow("restored");
+    expect((await use(sessions.begin(BOB))).identity).toEqual(BOB);
   });
 });

@@ -69,7 +69,7 @@ function open(role: Actor["role"] = "responder") {
     const silences = readGroupSilences(await records.get(KEYS.silenced(await alertId(GROUP_KEY))));
     return textOf(alertCard({ ...CARD, group, silences }));
   };
-  const notices = async () => (await messages.list("silence:")).map(({ key }) => key);
+  const notices = async () => [...(await records.list("silence:")).keys()];
   return { ...fake, bot, silencer, held, time, submit, card, notices };
 }
 

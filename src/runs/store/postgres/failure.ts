@@ -103,7 +103,7 @@ const EXPLANATIONS: readonly Explanation[] = [
     reason: "invalid-answer",
     retryable: false,
     why: "the database is damaged",
-    advice: "restore it from its backup",
+    advice: "restore a backup with sealwatch store restore",
   },
 ];
 

@@ -1,6 +1,7 @@
 import type { PoolClient } from "pg";
 import { z } from "zod";
 import type { FailureError } from "../../../lib/failure.ts";
+import { silentLogger, type Logger } from "../../../lib/logger.ts";
 import { programFile } from "../../../lib/package/files.ts";
 import { readMigrations, type Migration } from "../read-migrations.ts";
 import { cannotOpen } from "../store.ts";
@@ -25,20 +26,28 @@ const Applied = z.array(z.object({ number: z.number(), name: z.string() }));
 export async function migrate(
   database: Database,
   migrations: readonly Migration[] = readMigrations(FOLDER),
+  logger: Logger = silentLogger,
 ): Promise<number> {
   await database.withConnection("open the store", async (client) => {
     // Migrating, or waiting for another replica to do so, may take longer than the usual limit.
     await client.query("BEGIN; SET LOCAL statement_timeout = '60s'");
     await client.query("SELECT pg_advisory_xact_lock($1)", [ADVISORY_LOCK]);
-    await apply(client, migrations, database.where);
+    await apply(client, migrations, database.where, logger);
     await client.query("COMMIT");
   });
   return migrations.length;
 }
 
-async function apply(client: PoolClient, migrations: readonly Migration[], where: string): Promise<void> {
+async function apply(
+  client: PoolClient,
+  migrations: readonly Migration[],
+  where: string,
+  logger: Logger,
+): Promise<void> {
   const applied = await readApplied(client, where);
   refuseForeign(applied, migrations, where);
+  if (applied.length > 0 && applied.length < migrations.length)
+    logger.warn("migrating the store; an older sealwatch cannot open it afterwards", { where, schema: applied.length });
   for (const { number, name, sql } of migrations.slice(applied.length)) {
     await client.query(sql);
     await client.query("INSERT INTO sealwatch.migrations (number, name) VALUES ($1, $2)", [number, name]);

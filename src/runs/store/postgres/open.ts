@@ -35,7 +35,7 @@ export async function openPostgresStore(options: PostgresOptions): Promise<Store
 
 async function openOn(database: Database, options: PostgresOptions): Promise<Store> {
   const { timers, logger = silentLogger, machine = thisMachine } = options;
-  const schema = await migrate(database);
+  const schema = await migrate(database, undefined, logger);
   const records = await openPostgresRecords(database);
   const identities = await openPostgresIdentities({ database, timers, logger });
   const instance = randomUUID();

@@ -12,8 +12,19 @@ const FOLDER = programFile("runs/store/sqlite/migrations/");
 
 const Header = z.object({ application_id: z.number(), user_version: z.number(), tables: z.number() });
 
-/** Migrates the file and returns its schema's number. Refuses files of other programs and of newer versions. */
-export function migrate(database: Database, migrations: readonly Migration[] = readMigrations(FOLDER)): number {
+export function sqliteMigrations(): readonly Migration[] {
+  return readMigrations(FOLDER);
+}
+
+/**
+ * Migrates the file and returns its schema's number. Refuses files of other programs and of newer versions.
+ * `beforeChange` is called for an existing store, with its schema, while no other connection can write.
+ */
+export function migrate(
+  database: Database,
+  migrations: readonly Migration[] = sqliteMigrations(),
+  beforeChange: (schema: number) => void = () => {},
+): number {
   const latest = migrations.length;
   refuseForeign(database, latest);
   const { user_version: held, tables } = readHeader(database);
@@ -24,6 +35,7 @@ export function migrate(database: Database, migrations: readonly Migration[] = r
   transact(database, "update the schema", () => {
     // Read again under the lock: another process may have migrated in the meantime.
     const current = readHeader(database).user_version;
+    if (current > 0 && current < latest) beforeChange(current);
     for (const { sql } of migrations.slice(current)) database.sqlite.exec(sql);
     database.sqlite.exec(`PRAGMA application_id = ${APPLICATION_ID}; PRAGMA user_version = ${latest}`);
   });
@@ -48,15 +60,15 @@ export function latestSchema(): string {
 const Check = z.object({ quick_check: z.string() });
 
 /** A damaged file is left untouched, because migrating would write into it. */
-function refuseDamaged(database: Database): void {
+export function refuseDamaged(database: Database): void {
   const { quick_check: result } = Check.parse(database.sqlite.prepare("PRAGMA quick_check(1)").get());
   if (result === "ok") return;
-  const message = `cannot open the store in ${database.path}: it is damaged (${result}); restore it from its backup`;
+  const message = `cannot open the store in ${database.path}: it is damaged (${result}); restore a backup with sealwatch store restore`;
   throw new FailureError({ reason: "invalid-answer", message, retryable: false });
 }
 
 /** Throws `FailureError` for a file of another program or a newer version. Only reads. */
-export function refuseForeign(database: Database, latest = readMigrations(FOLDER).length): void {
+export function refuseForeign(database: Database, latest = sqliteMigrations().length): void {
   const { application_id: application, user_version: version, tables } = readHeader(database);
   if (application !== APPLICATION_ID && tables > 0)
     throw cannotOpen(database.path, "it belongs to another program", "check store.path in the configuration");

@@ -1,9 +1,10 @@
-import { closeSync, openSync } from "node:fs";
+import { closeSync, openSync, rmSync } from "node:fs";
 import { z } from "zod";
 import { silentLogger, type Logger } from "../../../lib/logger.ts";
 import type { RunStore } from "../../runner/ports.ts";
 import { thisMachine, type Machine } from "../holder.ts";
-import { createNotifier, type LocalStore } from "../store.ts";
+import { createNotifier, RESTORED, type LocalStore } from "../store.ts";
+import { beginFile, copyDatabase, freeName, takeBackupMark } from "./backup-file.ts";
 import { createSqliteDiagnoses, createSqliteIdentities } from "./clusters.ts";
 import { attempt, DatabaseSync, type Database } from "./database.ts";
 import { createSqliteHolders, createSqliteLocks, createSqliteTimedLock } from "./locks.ts";
@@ -40,7 +41,7 @@ export function openSqliteStore(options: SqliteOptions): LocalStore {
   const { path, logger = silentLogger, machine = thisMachine } = options;
   const database = openDatabase(path, options.busyTimeoutMs ?? BUSY_TIMEOUT_MS);
   try {
-    const schema = attempt("open the store", path, () => prepare(database));
+    const schema = attempt("open the store", path, () => prepare(database, logger));
     logger.info("store opened", { path, schema });
     return storeOn(database, machine);
   } catch (error) {
@@ -114,11 +115,33 @@ function ownerOnly(path: string): void {
   }
 }
 
-function prepare(database: Database): number {
-  const schema = migrate(database);
+function prepare(database: Database, logger: Logger): number {
+  const schema = migrateWithCopy(database, logger);
   readEachTable(database);
   database.sqlite.exec(SETTINGS);
+  takeBackupMark(database, RESTORED);
   return schema;
+}
+
+/** The version before cannot open a migrated file. Without a copy for it, nothing is migrated. */
+function migrateWithCopy(database: Database, logger: Logger): number {
+  const path = database.sqlite.location() ?? database.path;
+  let copy: string | undefined;
+  try {
+    return migrate(database, undefined, (schema) => {
+      const name = freeName(`${path}.schema-${schema}`);
+      using target = beginFile(name);
+      using sqlite = new DatabaseSync(path, { readOnly: true });
+      copyDatabase({ path, sqlite }, target);
+      target.publish();
+      copy = name;
+      logger.warn("migrating the store; an older sealwatch can only open the copy", { path, schema, copy });
+    });
+  } catch (error) {
+    // The store is unchanged, and a copy from each further attempt would fill the disk.
+    if (copy !== undefined) rmSync(copy);
+    throw error;
+  }
 }
 
 const Table = z.object({ name: z.string() });

@@ -58,7 +58,7 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
     for (const [place, { runs }] of stores.entries()) await runs.append("R1", place, [said("one")], summary());
     await Promise.all(stores.map(async ({ close }) => await close()));
     const applied = await server().execute(database, "SELECT number FROM sealwatch.migrations");
-    expect(applied.map(({ number }) => number)).toEqual([1, 2, 3, 4, 5]);
+    expect(applied.map(({ number }) => number)).toEqual([1, 2, 3, 4, 5, 6]);
   });
 
   it("works in a schema that was made for it, without the right to make one", async () => {
@@ -182,10 +182,10 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
       name: "a schema of a newer sealwatch",
       make: async (database) => {
         await (await open({ database })).close();
-        await server().execute(database, "INSERT INTO sealwatch.migrations (number, name) VALUES (6, '0006-later')");
+        await server().execute(database, "INSERT INTO sealwatch.migrations (number, name) VALUES (7, '0006-later')");
       },
       reason: "refused",
-      says: "its schema 6 is newer than this sealwatch knows (5); run the version that wrote it, or a later one",
+      says: "its schema 7 is newer than this sealwatch knows (6); run the version that wrote it, or a later one",
     },
   ])("refuses $name, says why, and never the password", async ({ make, reason, says }) => {
     const database = await server().createDatabase();

@@ -19,10 +19,10 @@ async function filledFile(): Promise<string> {
   return path;
 }
 
-/** Writes over a page in the middle of the file. */
+/** Writes over a page near the end of the file. */
 async function damage(path: string): Promise<void> {
   const file = await open(path, "r+");
-  const page = Math.floor(statSync(path).size / 4096 / 2);
+  const page = Math.floor(statSync(path).size / 4096) - 5;
   await file.write(Buffer.alloc(4096, 0xff), 0, 4096, page * 4096);
   await file.close();
 }
@@ -42,7 +42,7 @@ describe("checking a whole file", () => {
     await expect(checkFile(path)).rejects.toMatchObject({
       reason: "invalid-answer",
       message: expect.stringMatching(
-        /^the store in \S+ is damaged or cannot be read \(.+\); restore it from its backup$/u,
+        /^the store in \S+ is damaged or cannot be read \(.+\); restore a backup with sealwatch store restore$/u,
       ),
     });
     const store = openSqliteStore({ path });

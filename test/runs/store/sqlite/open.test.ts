@@ -109,7 +109,7 @@ const REFUSALS: readonly Refusal[] = [
       withSqlite(path, (sqlite) => sqlite.exec("PRAGMA user_version = 99"));
     },
     reason: "refused",
-    says: "its schema 99 is newer than this sealwatch knows (8); run the version that wrote it, or a later one",
+    says: "its schema 99 is newer than this sealwatch knows (9); run the version that wrote it, or a later one",
   },
   { name: "a damaged database", make: makeDamaged, reason: "invalid-answer", says: "it is damaged (" },
 ];
