@@ -9,6 +9,7 @@ import type { RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { CatalogEntry } from "../runbook/catalog/load.ts";
 import type { Declarations } from "../runbook/scope.ts";
 import { compileProgram } from "../runs/runner/compile-program.ts";
+import type { ReadRights } from "../runs/runner/execute-effect.ts";
 import { createRunService, type RunningService, type RunObserver } from "../runs/runner/run-service.ts";
 import { createDrillRecords } from "../runs/store/drill-records.ts";
 import type { Store } from "../runs/store/store.ts";
@@ -17,6 +18,7 @@ import { openActionServices } from "./action-services.ts";
 import { loginDependencies, openClusters } from "./clusters.ts";
 import { createLookAtCluster } from "./diagnose.ts";
 import { openStore } from "./open-store.ts";
+import { identifyAgain } from "./people.ts";
 import { createReadAccess } from "./read-access.ts";
 import { createRestoreDrills } from "./restore-drill-service.ts";
 import { holderName, systemClock, systemIds, systemTimers } from "./system.ts";
@@ -44,6 +46,8 @@ export type CoreOptions = {
   readonly logger: Logger;
   /** The configuration after the latest reload; default: `config`. */
   readonly current?: () => Pick<Config, "access" | "clusters">;
+  /** For a terminal, which gets no reload: reads the file again before a call. */
+  readonly rereadConfig?: () => Promise<Config>;
   /** The name of this process in the store; default: a new one. */
   readonly holder?: string;
   /** A diagnosis to share with the rest of the program; default: a new one. */
@@ -97,9 +101,16 @@ export function openRuns(
     logger,
   });
   const readAccess = createReadAccess(() => ({ ...config, ...current() }), { env });
-  const breakGlass = (): Role | undefined => {
-    const { enabled, role } = current().access.breakGlass;
-    return enabled ? role : undefined;
+  const { rereadConfig } = options;
+  const readRights: ReadRights = async (persons) => {
+    const { access } = (await rereadConfig?.()) ?? current();
+    const sources = {
+      config: () => ({ ...config, access }),
+      env,
+      logger,
+      keepsUnreadGroups: rereadConfig !== undefined,
+    };
+    return { people: await identifyAgain(sources, persons), breakGlassRole: breakGlassRoleIn(access) };
   };
   const registry = registryFor(config.calls);
   const runs = createRunService({
@@ -117,7 +128,8 @@ export function openRuns(
     ids: systemIds,
     timers: systemTimers,
     logger,
-    breakGlass,
+    readRights,
+    breakGlass: () => breakGlassRoleIn(current().access),
     ...(options.observeRuns === undefined ? {} : { observer: options.observeRuns }),
   });
   return {
@@ -127,6 +139,10 @@ export function openRuns(
       await close();
     },
   };
+}
+
+function breakGlassRoleIn({ breakGlass: { enabled, role } }: Config["access"]): Role | undefined {
+  return enabled ? role : undefined;
 }
 
 function diagnosisServices(diagnosis: Diagnosis = createDiagnosis()): ActionServices {

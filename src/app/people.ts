@@ -6,13 +6,13 @@ import type { Logger } from "../lib/logger.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { onceItWorks } from "../lib/once-it-works.ts";
 import type { Secret } from "../lib/secret.ts";
-import { holdsClaim, type Identity } from "../people/access/identity.ts";
+import { identityAccounts } from "../people/access/accounts.ts";
+import type { Identity } from "../people/access/identity.ts";
 import { covers, NOBODY, type Actor, type Person, type Role } from "../people/access/person.ts";
 import {
   evaluate,
   findListed,
   unlistedMayBelong,
-  type Evidence,
   type ListedPerson,
   type Roster,
   type Surface,
@@ -20,8 +20,9 @@ import {
 import type { SlackAccount, SlackDirectory, Told } from "../people/access/sources.ts";
 import type { IdTokens } from "../people/identity/id-tokens.ts";
 import { createFreshSlackDirectory, type FreshSlackDirectory } from "../people/identity/slack-cache.ts";
+import { identify, type Sources } from "./identify.ts";
 import { isOnCall, openOnCall, readSchedules, type ReadOnCall } from "./on-call.ts";
-import { askSlack, askSlackAboutListed, isMember, readMembers, type Members } from "./slack-evidence.ts";
+import { isMember, readMembers, type Members } from "./slack-evidence.ts";
 import { steadyClock, systemClock } from "./system.ts";
 
 /** Everyone with at least this role, or everyone in this group. */
@@ -42,6 +43,8 @@ export type People = {
   readonly verify: (token: Secret) => Promise<Identity>;
   /** Never rejects. */
   readonly byIdentity: (identity: Identity) => Promise<Actor>;
+  /** Who a person of a run is by now, with their current rights. Never rejects. */
+  readonly again: (person: Person) => Promise<Actor>;
   /** The listed people, with the roles that they have without an ID token. Never rejects. */
   readonly listed: () => Promise<readonly Actor[]>;
   /** The matching Slack member ids, as far as they are known. For mentions only, NEVER for a permission. */
@@ -56,66 +59,36 @@ export type People = {
   readonly forgetSlack: () => void;
 };
 
-type PeopleOptions = {
-  /** The current configuration. */
-  readonly access: () => Access;
-  /** Undefined when no Slack is configured. */
-  readonly slack: FreshSlackDirectory | undefined;
-  readonly idTokens: (oidc: Oidc) => IdTokens;
-  /** Default: no schedule is read, and none grants anything. */
-  readonly onCall?: ReadOnCall;
-};
+type PeopleOptions = Sources & { readonly idTokens: (oidc: Oidc) => IdTokens };
 
 /** A person who is not listed is identified by their Slack, terminal or OIDC id, and has only what groups grant. */
-export function createPeople({ access, slack, idTokens, onCall }: PeopleOptions): People {
+export function createPeople(options: PeopleOptions): People {
+  const { access, slack, idTokens, onCall } = options;
   const verifier = cacheVerifier(idTokens);
-  const byListed = async (find: (roster: Access) => ListedPerson | undefined, known: Known): Promise<Actor> => {
-    const asked = find(access());
-    const [found, schedules] = await Promise.all([
-      askSlackAboutListed(access(), asked, slack),
-      readSchedules(access(), onCall),
-    ]);
-    const listed = find(access());
-    const person = listed === undefined ? known.person : { id: listed.name, name: listed.name };
-    return evaluate(access(), { ...known, ...found, person, listed, isOnCall: isOnCall(schedules, listed) });
-  };
   const verify = async (token: Secret): Promise<Identity> => {
-    const { sub, subject, hasClaim } = await verifier(oidcOf(access())).verify(token);
-    return {
-      via: "oidc",
-      sub,
-      subject,
-      claims: access()
-        .groups.flatMap(({ claim }) => claim ?? [])
-        .filter(hasClaim),
-    };
+    const { hasClaim, aliases = [], ...names } = await verifier(oidcOf(access())).verify(token);
+    const claims = access().groups.flatMap(({ claim }) => claim ?? []);
+    return { via: "oidc", ...names, aliases: [...aliases], claims: claims.filter(hasClaim) };
   };
-  const byIdentity = async (identity: Identity): Promise<Actor> =>
-    await byListed((roster) => findBySubject(roster, identity), {
-      person: { id: `oidc:${identity.sub}`, name: identity.subject },
-      hasClaim: (claim) => holdsClaim(identity, claim),
-    });
+  const byAccount = async (surface: Surface, name: string): Promise<Actor> => {
+    const account = `${surface}:${name}`;
+    return await identify(options, { id: account, name, accounts: [account] }, { account });
+  };
+  const byIdentity = async (identity: Identity): Promise<Actor> => {
+    const { via, sub, subject, claims } = identity;
+    const person = { id: `oidc:${sub}`, name: subject, accounts: identityAccounts(identity) };
+    return await identify(options, person, { account: `${via}:${subject}`, claims });
+  };
   return {
-    bySlack: async (memberId) => {
-      const [found, schedules] = await Promise.all([
-        askSlack(access(), memberId, slack),
-        readSchedules(access(), onCall),
-      ]);
-      // Read again: a reload may have happened meanwhile. A user group that it added grants nothing yet.
-      const roster = access();
-      const listed = findListed(roster, "slack", memberId);
-      const person = named(personOf(listed, "slack", memberId), listed === undefined ? found.name : undefined);
-      if (found.barred !== undefined) return powerless(person, found.barred);
-      return evaluate(roster, { person, listed, ...found, isOnCall: isOnCall(schedules, listed) });
-    },
-    byTerminal: async (user) =>
-      await byListed((roster) => findListed(roster, "cli", user), { person: personOf(undefined, "cli", user) }),
+    bySlack: async (memberId) => await byAccount("slack", memberId),
+    byTerminal: async (user) => await byAccount("cli", user),
     byIdToken: async (token) => await byIdentity(await verify(token)),
     verify,
     byIdentity,
+    again: async (person) => await identify(options, person, person.login ?? { account: person.id }),
     listed: async () =>
       await Promise.all(
-        access().people.map(async (listed) => await byListed(() => listed, { person: personOf(listed, "cli", "") })),
+        access().people.map(async ({ name }) => await identify(options, { id: name, name }, { account: name })),
       ),
     slackIds: async (wanted) => await slackIds(access(), wanted, slack, onCall),
     slackAccount: async (memberId) =>
@@ -135,12 +108,9 @@ export async function findResponder(people: Pick<People, "listed">, name: string
       name,
       listed.map(({ id }) => id),
     )}`;
-  if (covers(found.role, "responder")) return { id: name, name };
+  if (covers(found.role, "responder")) return found;
   return `${name} may not take charge of runs; the role responder is needed, ${name} has ${found.role ?? "none"}`;
 }
-
-/** What is known of a person before the configuration and the other sources are asked. */
-type Known = Pick<Evidence, "person" | "hasClaim">;
 
 function memberOf({ people }: Roster, id: string): string | undefined {
   const listed = people.find(({ name }) => name === id)?.slack;
@@ -150,22 +120,6 @@ function memberOf({ people }: Roster, id: string): string | undefined {
 
 function personOf(listed: ListedPerson | undefined, surface: Surface, id: string): Person {
   return listed === undefined ? { id: `${surface}:${id}`, name: id } : { id: listed.name, name: listed.name };
-}
-
-/** Users choose their own display names (anyone can be "alice"), so the id is always shown too. */
-function named({ id, name }: Person, chosen: string | undefined): Person {
-  return { id, name: chosen === undefined ? name : `${chosen} (${name})` };
-}
-
-function powerless(person: Person, why: string): Actor {
-  return { ...person, role: undefined, groups: [], standing: { source: undefined, untold: [why] } };
-}
-
-/** Only e-mail addresses and the names from a proxy are compared case-insensitively. */
-function findBySubject(access: Access, { via, subject }: Identity): ListedPerson | undefined {
-  if (via === "oidc" && access.oidc?.subjectClaim !== "email") return findListed(access, "oidc", subject);
-  const people = access.people.map((person) => ({ ...person, oidc: person.oidc?.toLowerCase() }));
-  return findListed({ ...access, people }, "oidc", subject);
 }
 
 function oidcOf({ oidc }: Access): Oidc {
@@ -211,7 +165,7 @@ async function slackIds(
   });
 }
 
-type OpenPeopleOptions = {
+type OpenPeopleOptions = Pick<Sources, "keepsUnreadGroups"> & {
   /** The current configuration: `access` follows reloads. */
   readonly config: () => Config;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -219,9 +173,10 @@ type OpenPeopleOptions = {
 };
 
 /** Makes no request and loads nothing of Slack until a person has to be identified. */
-export function openPeople({ config, env, logger }: OpenPeopleOptions): People {
+export function openPeople({ config, env, logger, ...more }: OpenPeopleOptions): People {
   const { slack } = config();
   return createPeople({
+    ...more,
     access: () => config().access,
     slack:
       slack === undefined
@@ -235,6 +190,11 @@ export function openPeople({ config, env, logger }: OpenPeopleOptions): People {
     idTokens: (oidc) => openIdTokens(oidc, env),
     onCall: openOnCall(env, logger),
   });
+}
+
+/** Uses no cached answer of Slack or of a schedule: a call depends on it. */
+export async function identifyAgain(options: OpenPeopleOptions, persons: readonly Person[]): Promise<readonly Actor[]> {
+  return await Promise.all(persons.map(openPeople(options).again));
 }
 
 /**

@@ -41,7 +41,19 @@ function checkPerson(person: PersonEntry, path: DocumentPath, config: Config): r
           ),
         ]),
     ...checkIds(person, path, access),
+    ...checkSubject(person, path, config),
   ];
+}
+
+/** Few providers put an e-mail address into `sub`. */
+function checkSubject(
+  { name, oidc }: PersonEntry,
+  path: DocumentPath,
+  { access, signIn }: Config,
+): readonly ConfigProblem[] {
+  if (oidc?.includes("@") !== true || access.oidc?.subjectClaim !== "sub" || signIn?.proxy !== undefined) return [];
+  const message = `this is compared with the claim \`sub\`, which is rarely an e-mail address, so "${name}" may not be recognised; set access.oidc.subjectClaim to \`email\`, or write their \`sub\``;
+  return [{ path: [...path, "oidc"], rule: "address-as-subject", severity: "warning", message }];
 }
 
 /**

@@ -35,7 +35,7 @@ export type PeopleWorld = {
 };
 
 /** Makes people of a configuration. Tokens are their own subject: `sub alice groups=a,b` is verified as it reads. */
-export function openPeopleWorld(access: unknown, { hasSlack = true } = {}): PeopleWorld {
+export function openPeopleWorld(access: unknown, { hasSlack = true, keepsUnreadGroups = false } = {}): PeopleWorld {
   let config = Access.parse(access);
   let now = T0;
   let shift = 0;
@@ -62,6 +62,7 @@ export function openPeopleWorld(access: unknown, { hasSlack = true } = {}): Peop
   };
   const people = createPeople({
     access: () => config,
+    keepsUnreadGroups,
     slack: hasSlack ? createFreshSlackDirectory({ directory, clock, steady, logger }) : undefined,
     idTokens: ({ groupsClaim }) => ({
       verify: async (token) => await Promise.resolve(readToken(token.reveal(), groupsClaim)),

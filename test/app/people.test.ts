@@ -40,7 +40,7 @@ describe("createPeople with a list", () => {
       shown: "bob",
     },
   ])("gives no role to $name who is not listed", async ({ actor, id, shown }) => {
-    expect(await actor).toEqual({
+    expect(await actor).toMatchObject({
       id,
       name: shown,
       role: undefined,

@@ -63,7 +63,9 @@ export async function withCore(
   const isAbsent =
     catalog === undefined && store.postgres === undefined && (await probeStoreFile(store)).state === "new";
   if (isAbsent) io.err(absentStore(store));
+  const reloadable = reloadableOf({ settings, env });
   const core = await openCore({
+    rereadConfig: async () => await reloadable.reload().then(reloadable.current),
     config: isAbsent ? { ...settings.config, store: { path: ":memory:" } } : settings.config,
     env,
     catalog: () => runbooks,
@@ -89,14 +91,17 @@ function absentStore({ path, isDefault = false }: StoreConfig): string {
  * It throws `FailureError` if the token is unreadable or invalid.
  */
 export function createIdentify({ settings, env, idTokenFile }: Identification): () => Promise<Actor> {
-  const source = { file: settings.file, env };
-  const config = createReloadableConfig({ first: settings.config, source, clock: systemClock });
+  const config = reloadableOf({ settings, env });
   const people = openPeople({ config: config.current, env, logger: createLogger("warn") });
   return async () => {
     await config.reload();
     if (idTokenFile === undefined) return await people.byTerminal(terminalUser());
     return await people.byIdToken(await readSecret({ file: idTokenFile }, { env }));
   };
+}
+
+function reloadableOf({ settings: { file, config }, env }: Identification): ReturnType<typeof createReloadableConfig> {
+  return createReloadableConfig({ first: config, source: { file, env }, clock: systemClock });
 }
 
 type Refusal = Extract<RunAnswer, { ok: false }>;

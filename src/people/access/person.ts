@@ -9,9 +9,24 @@ export type Role = z.infer<typeof Role>;
 /** The value with which a listed person declares that they have no Slack account or no ID token. */
 export const NOBODY = "none";
 
-/** A person as stored in a run. One human has one id on every surface: `alice`, or `slack:U123` if not listed. */
-export const Person = z.strictObject({ id: z.string().min(1), name: z.string().min(1) });
-export type Person = z.infer<typeof Person>;
+/** A person as stored in a run. `id` is `alice`, or `slack:U123` if not listed. Compare people with `mayBeSame`. */
+export type Person = {
+  readonly id: string;
+  readonly name: string;
+  /** Every account known at the time, such as `slack:U123`. Stored with starts, hand-overs and votes after 1.0.0. */
+  readonly accounts?: readonly string[];
+  readonly login?: Login;
+};
+
+/** How a person was identified, so that their rights can be looked up again. */
+export type Login = {
+  /** `slack:ID`, `cli:USER`, `oidc:SUBJECT` or `proxy:SUBJECT`; or only the name of a listed person. */
+  readonly account: string;
+  /** Those of the configured groups' claims that the ID token had. */
+  readonly claims?: readonly { readonly name?: string | undefined; readonly value: string }[];
+  /** The groups that the person was found in. */
+  readonly groups?: readonly string[];
+};
 
 /** Where a role came from, and which lookups failed. Only for explaining a refusal, NEVER for a decision. */
 type Standing = {

@@ -63,6 +63,8 @@ export type Evidence = {
   readonly hasClaim?: ((claim: GroupClaim) => boolean) | undefined;
   /** By the group's name; undefined for a group without a schedule. */
   readonly isOnCall?: ((group: string) => Told<boolean> | undefined) | undefined;
+  /** The groups that the person counts as a member of if their source cannot be read. Default: none. */
+  readonly ifUnread?: readonly string[] | undefined;
   /** Further clauses for a refusal. */
   readonly notes?: readonly string[];
 };
@@ -107,5 +109,11 @@ function membership(group: ListedGroup, evidence: Evidence): Membership {
   const found = answers.find(({ answer }) => answer?.told === true && answer.value);
   if (found !== undefined) return { by: found.by };
   const [why] = answers.flatMap(({ answer }) => (answer?.told === false ? [answer.why] : []));
-  return why === undefined ? {} : { untold: `whether they are in group ${name} ${why}` };
+  return why === undefined ? {} : unread(name, why, evidence);
+}
+
+function unread(group: string, why: string, { ifUnread = [] }: Evidence): Membership {
+  return ifUnread.includes(group)
+    ? { by: "when they approved" }
+    : { untold: `whether they are in group ${group} ${why}` };
 }

@@ -16,6 +16,8 @@ export type VerifiedToken = {
   readonly sub: string;
   /** The value of `subjectClaim`, by which listed people are found. E-mail addresses are in lower case. */
   readonly subject: string;
+  /** The e-mail address and user names in the token, verified or not, as accounts. */
+  readonly aliases?: readonly string[];
   readonly hasClaim: (claim: GroupClaim) => boolean;
 };
 
@@ -104,8 +106,20 @@ function factsOf(claims: IdTokenClaims, { audience, subjectClaim, groupsClaim }:
   return {
     sub: claims.sub,
     subject: isEmail ? subject.toLowerCase() : subject,
+    aliases: aliasesIn(claims),
     hasClaim: ({ name = groupsClaim, value }) => hasClaim(claims, name, value),
   };
+}
+
+const ALIAS_KINDS = { email: "email", preferred_username: "user", upn: "user", username: "user" };
+
+/** The limit keeps a session within the size of a cookie. */
+function aliasesIn(claims: Claims): readonly string[] {
+  const aliases = Object.entries(ALIAS_KINDS).flatMap(([claim, kind]) => {
+    const value = textClaim(claims, claim) ?? "";
+    return /^\P{C}{1,255}$/u.test(value) ? `${kind}:${value}` : [];
+  });
+  return [...new Set(aliases)];
 }
 
 function refused(why: string, cause?: unknown): FailureError {

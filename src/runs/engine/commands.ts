@@ -111,7 +111,12 @@ export type PreconditionReading = {
   readonly preconditions: readonly PreconditionValue[];
   readonly explain: Plan["explain"];
   readonly withoutProof?: Plan["withoutProof"];
+  /** After the approval. Absent where rights cannot change, as in a rehearsal. */
+  readonly rights?: Rights;
 };
+
+/** Those of `peopleToRecheck`, as the configuration and its groups have them now. */
+export type Rights = BreakGlassRule & { readonly people: readonly Actor[] };
 
 /** The reasons for refusing a command. They are label values of a metric, and runbook tests name them. */
 export const REFUSALS = [

@@ -5,7 +5,8 @@ import { advance, fail, requestCall, wantsLock } from "./advance.ts";
 import { stepOf } from "./blocks.ts";
 import type { PreconditionReading, Command } from "./commands.ts";
 import { isHeld } from "./decide-hold.ts";
-import { followedBy, happened, nothing, refusal, type Decision } from "./decision.ts";
+import { approversOf, brokenBy, lapsedApprovals } from "./decide-vote.ts";
+import { followedBy, happened, nothing, personOf, refusal, type Decision } from "./decision.ts";
 import { leftOutChange } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { countingVotes, gateTerms } from "./gate-terms.ts";
@@ -129,12 +130,12 @@ function recheck(
   if (!outcome.ok)
     return giveUp(`the preconditions could not be read again: ${outcome.failure.message}`, outcome.failure);
   const plan = planOf(run, gate.plan.call, outcome.value, program);
-  const broken = run.gates.find((record) => record.gate.id === gate.id)?.brokenBy;
-  const changes = planDifferences(gate.plan, plan);
+  const { rights } = outcome.value;
+  const changes = [...planDifferences(gate.plan, plan), ...(rights ? lapsedApprovals(run, gate, rights, at) : [])];
   const differences = [
     ...changes,
     // The run may have had no driver for a while. Approvals expire even after the gate was agreed.
-    ...(broken === undefined && countingVotes(gate, at).length < gate.approvals
+    ...(brokenBy(run, gate) === undefined && countingVotes(gate, at).length < gate.approvals
       ? [`the approvals are older than ${formatDuration(gate.votesExpireMs)}`]
       : []),
   ];
@@ -157,7 +158,7 @@ function recheck(
     holder,
     epoch: run.epoch,
     deadline: at + (program.actions.get(plan.call.name)?.performWithinMs ?? 0),
-    approvedBy: broken === undefined ? gate.votes.map((vote) => vote.by) : [broken],
+    approvedBy: approversOf(run, gate).map(personOf),
   };
   return [{ type: "StepAttempted", at, step, plan, attempt }];
 }

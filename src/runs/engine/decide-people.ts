@@ -1,9 +1,10 @@
+import { mayBeSame } from "../../people/access/accounts.ts";
 import type { Person } from "../../people/access/person.ts";
 import { readInputText } from "../../runbook/input-value.ts";
 import { abortedText, advance, requestCall, startStep } from "./advance.ts";
 import { stepOf } from "./blocks.ts";
 import type { Command } from "./commands.ts";
-import { followedBy, happened, lacksRole, personOf, refuse, type Decision } from "./decision.ts";
+import { followedBy, happened, lacksRole, personOf, refuse, withAccounts, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import type { Program } from "./program.ts";
 import type { Cancelling, OpenRun, Phase, Values } from "./run.ts";
@@ -115,9 +116,10 @@ function closing({ at, by }: Command<"abort">, { phase }: OpenRun): readonly Run
   return [{ type: "GateVoided", at, gate: phase.gate.id, differences: [`the run was aborted by ${by.name}`] }];
 }
 
-export function assign({ by, to, at }: Command<"assign">, run: OpenRun): Decision {
+export function assign({ by, to: named, at }: Command<"assign">, run: OpenRun): Decision {
   const denied = lacksRole(by, "responder", "take charge of runs");
   if (denied !== undefined) return denied;
+  const to = withAccounts(named.id === by.id ? by : named);
   if (to.id === run.assignee.id) return refuse("not-now", `${to.name} is in charge of this run already`);
   if (hasApproved(run, to))
     return refuse("self-approval", `${to.name} approved the call of this run; another person must be in charge of it`);
@@ -125,9 +127,9 @@ export function assign({ by, to, at }: Command<"assign">, run: OpenRun): Decisio
 }
 
 /** Whether the person has approved the current gate, and that gate excludes the person in charge. */
-function hasApproved({ phase }: OpenRun, { id }: Pick<Person, "id">): boolean {
+function hasApproved({ phase }: OpenRun, person: Person): boolean {
   if (phase.name !== "gate" && phase.name !== "rechecking") return false;
-  return phase.gate.notTheStarter && phase.gate.votes.some((vote) => vote.by.id === id);
+  return phase.gate.notTheStarter && phase.gate.votes.some((vote) => mayBeSame(vote.by, person));
 }
 
 export function addNote({ by, text, at }: Command<"note">): Decision {

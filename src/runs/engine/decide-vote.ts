@@ -1,8 +1,19 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { covers, whyNot, type Actor } from "../../people/access/person.ts";
+import { isSame, mayBeSame } from "../../people/access/accounts.ts";
+import { covers, whyNot, type Actor, type Person } from "../../people/access/person.ts";
 import { fail } from "./advance.ts";
-import type { Command } from "./commands.ts";
-import { followedBy, happened, lacksRole, personOf, refusal, refuse, type Decision, type Refused } from "./decision.ts";
+import type { Command, Rights } from "./commands.ts";
+import {
+  followedBy,
+  happened,
+  lacksRole,
+  personOf,
+  refusal,
+  refuse,
+  withAccounts,
+  type Decision,
+  type Refused,
+} from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import { countingVotes, gateTerms } from "./gate-terms.ts";
 import type { Program } from "./program.ts";
@@ -19,13 +30,12 @@ export function approve(command: Command<"approve">, run: OpenRun): Decision {
   const refused = whyNotApprove(run, gate, command) ?? whyNotThis(command, gate);
   if (refused !== undefined) return refused;
   const { at } = command;
-  const vote: RunEvent = { type: "GateVoted", at, gate: gate.id, by: personOf(command.by) };
+  const vote: RunEvent = { type: "GateVoted", at, gate: gate.id, by: withAccounts(command.by) };
   if (countingVotes(gate, at).length + 1 < gate.approvals) return happened(vote);
   return happened(vote, { type: "GateAgreed", at, gate: gate.id });
 }
 
 /** Why a person may not approve this gate now, apart from plan hash and phrase; undefined if they may. */
-// oxlint-disable-next-line complexity -- one line a rule: the table of what a yes takes
 export function whyNotApprove(
   run: OpenRun,
   gate: Gate,
@@ -35,13 +45,60 @@ export function whyNotApprove(
   if (denied !== undefined) return denied;
   const stranger = whyNot(by, { verb: "approve", groups: gate.groups });
   if (stranger !== undefined) return refuse("group", stranger);
-  if ((gate.notTheStarter || run.origin.surface === "schedule") && by.id === run.startedBy.id)
-    return refuse("self-approval", `${by.name} started this run; another person must approve`);
-  if (gate.notTheStarter && by.id === run.assignee.id)
-    return refuse("self-approval", `${by.name} is in charge of this run; another person must approve`);
-  if (countingVotes(gate, at).some((vote) => vote.by.id === by.id))
-    return refuse("voted-already", `${by.name} has approved already; another person must approve too`);
+  const excluded = excludedAt(run, gate, at).find(({ person }) => mayBeSame(by, person));
+  if (excluded !== undefined) return refuse(excluded.code, whyExcluded(by, excluded));
   return at >= gate.expiresAt ? refuse("expired", "this gate has expired") : undefined;
+}
+
+type Excluded = { readonly person: Person; readonly code: Refused["code"]; readonly because: string };
+
+function excludedAt(run: OpenRun, gate: Gate, at: Timestamp): readonly Excluded[] {
+  const code = "self-approval";
+  const starter: Excluded = { person: run.startedBy, code, because: "started this run" };
+  const assignee: Excluded = { person: run.assignee, code, because: "is in charge of this run" };
+  return [
+    ...(gate.notTheStarter || run.origin.surface === "schedule" ? [starter] : []),
+    ...(gate.notTheStarter ? [assignee] : []),
+    ...countingVotes(gate, at).map(({ by }): Excluded => ({
+      person: by,
+      code: "voted-already",
+      because: "has approved already",
+    })),
+  ];
+}
+
+function whyExcluded(by: Person, { person, code, because }: Excluded): string {
+  const next = `another person must approve${code === "voted-already" ? " too" : ""}`;
+  if (by.id === person.id) return `${by.name} ${because}; ${next}`;
+  if (isSame(by, person)) return `${by.name} shares an account with ${person.name}, who ${because}; ${next}`;
+  return `${by.name} may be ${person.name}, who ${because}; ${next} (if these are two people, list both under access.people)`;
+}
+
+/** Whose rights and accounts are looked up again before the call, in the order of `Rights.people`. */
+export function peopleToRecheck(run: OpenRun, gate: Gate): readonly Person[] {
+  return [run.startedBy, run.assignee, ...approversOf(run, gate)];
+}
+
+export function approversOf(run: OpenRun, gate: Gate): readonly Person[] {
+  const alone = brokenBy(run, gate);
+  return alone === undefined ? gate.votes.map(({ by }) => by) : [alone];
+}
+
+export function brokenBy({ gates }: OpenRun, { id }: Gate): Person | undefined {
+  return gates.find(({ gate }) => gate.id === id)?.brokenBy;
+}
+
+/** SAFETY: casts the votes again, as the people are now. Says why each one that would be refused no longer counts. */
+export function lapsedApprovals(run: OpenRun, gate: Gate, rights: Rights, at: Timestamp): readonly string[] {
+  const [startedBy = run.startedBy, assignee = run.assignee, ...approvers] = rights.people;
+  const { breakGlassRole: role } = rights;
+  if (brokenBy(run, gate) !== undefined)
+    return approvers.flatMap((by) => (role && covers(by.role, role) ? [] : `${by.name} may no longer bypass gates`));
+  return approvers.flatMap((by, index) => {
+    const votes = approvers.slice(0, index).map((earlier) => ({ by: earlier, at }));
+    const refused = whyNotApprove({ ...run, startedBy, assignee }, { ...gate, votes }, { by, at });
+    return refused === undefined ? [] : `an approval no longer counts: ${refused.refused}`;
+  });
 }
 
 function whyNotThis({ phrase, planHash: seen }: Command<"approve">, gate: Gate): Refused | undefined {
@@ -66,7 +123,7 @@ function breakGlass(command: Command<"approve">, gate: Gate, reason: string): De
   const refused = whyNotThis(command, { ...gate, phrase: gate.plan.cluster });
   if (refused !== undefined) return refused;
   return happened(
-    { type: "GateBroken", at, gate: gate.id, by: personOf(by), reason },
+    { type: "GateBroken", at, gate: gate.id, by: withAccounts(by), reason },
     { type: "Said", at, text: `BREAK-GLASS: ${by.name} went past the gate alone: ${reason}`, by: personOf(by) },
   );
 }

@@ -9,7 +9,7 @@ import { noteAlert, reopen } from "./decide-hold.ts";
 import { breakLock, recordLock } from "./decide-lock.ts";
 import { abort, addNote, answer, assign, attach, confirmManual, markDone, retry, skip } from "./decide-people.ts";
 import { approve, reject } from "./decide-vote.ts";
-import { followedBy, happened, lacksRole, nothing, personOf, refuse, type Decision } from "./decision.ts";
+import { followedBy, happened, lacksRole, nothing, withAccounts, refuse, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import type { Program } from "./program.ts";
 import type { OpenRun, Run } from "./run.ts";
@@ -86,7 +86,7 @@ function start(command: Command<"start">, run: Run, program: Program): Decision 
       "this runbook can change the cluster, so a person must start it; an assistant may make a dry run",
     );
   const { type: _type, by, ...facts } = command;
-  const started: RunEvent = { ...facts, type: "RunStarted", by: personOf(by) };
+  const started: RunEvent = { ...facts, type: "RunStarted", by: withAccounts(by) };
   return happened(...followedBy(run, [started], (begun) => advance(begun, command.at, program)));
 }
 

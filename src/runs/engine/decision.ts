@@ -41,6 +41,11 @@ export function lacksRole(by: Actor, role: Role, verb: string): Refused | undefi
 }
 
 /** Only id and name are stored, not roles or groups. */
-export function personOf({ id, name }: Actor): Person {
+export function personOf({ id, name }: Person): Person {
   return { id, name };
+}
+
+/** For those whom a gate tells apart: the starter, the person in charge and the approvers. */
+export function withAccounts({ id, name, accounts, login }: Person): Person {
+  return { id, name, ...(accounts && { accounts }), ...(login && { login }) };
 }

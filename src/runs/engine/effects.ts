@@ -1,5 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
+import type { Person } from "../../people/access/person.ts";
+import { peopleToRecheck } from "./decide-vote.ts";
 import type { Attempt, OpenRun, Plan, ResolvedCall } from "./run.ts";
 import { nextExpiry } from "./vote-expiry.ts";
 
@@ -11,7 +13,7 @@ export type Effect = { readonly key: string; readonly step: string } & (
   | { readonly type: "read"; readonly call: ResolvedCall }
   | { readonly type: "poll"; readonly call: ResolvedCall; readonly everyMs: number }
   | { readonly type: "lock"; readonly everyMs: number }
-  | { readonly type: "preconditions"; readonly call: ResolvedCall }
+  | { readonly type: "preconditions"; readonly call: ResolvedCall; readonly people?: readonly Person[] }
   | { readonly type: "perform"; readonly plan: Plan; readonly attempt: Attempt; readonly withinMs: number }
   | { readonly type: "probe"; readonly plan: Plan; readonly attempt: Attempt; readonly isAnswered?: true }
 );
@@ -40,7 +42,9 @@ export function effects(run: OpenRun): readonly Effect[] {
     case "planning":
       return [{ ...common, type: "preconditions", call: phase.call }];
     case "rechecking":
-      return [{ ...common, type: "preconditions", call: phase.gate.plan.call }];
+      return [
+        { ...common, type: "preconditions", call: phase.gate.plan.call, people: peopleToRecheck(run, phase.gate) },
+      ];
     // SAFETY: a call is wanted only in this phase, which only a stored `StepAttempted` leads to.
     case "attempted":
       return [perform(phase, common.step)];

@@ -9,7 +9,7 @@ import type { RunCommand } from "../engine/commands.ts";
 import { effects, wakeAt, type Effect } from "../engine/effects.ts";
 import type { FinishedRun, OpenRun } from "../engine/run.ts";
 import { createCallProgress } from "./call-progress.ts";
-import { executeEffect } from "./execute-effect.ts";
+import { executeEffect, type ReadRights } from "./execute-effect.ts";
 import { guardCluster } from "./guarded-cluster.ts";
 import { guardServices, lookBeforeCall } from "./look-before-call.ts";
 import type { ClusterLocks, Holders, ListedRun, RunStore } from "./ports.ts";
@@ -31,6 +31,8 @@ export type DriverDeps = {
   readonly holders: Holders;
   readonly locks: ClusterLocks;
   readonly services: ActionServices;
+  /** Looks the approvers up again before a call. Without it, rights are taken never to change. */
+  readonly readRights?: ReadRights;
   readonly holder: string;
   readonly checks: ReadonlyMap<string, Check>;
   readonly actions: ReadonlyMap<string, Action>;
@@ -254,7 +256,7 @@ class DriverState {
     effect: Effect,
     { abort, cutShort }: Ends,
   ): Promise<RunCommand | undefined> {
-    const { checks, actions, clock, timers, holder, locks, services } = this.#deps;
+    const { checks, actions, clock, timers, holder, locks, services, readRights } = this.#deps;
     // A timeout is an answer and is recorded.
     const cancel = timers.after(timeLimit(effect, checks, actions), () => cutShort.abort());
     const signal = AbortSignal.any([abort.signal, cutShort.signal]);
@@ -267,7 +269,7 @@ class DriverState {
       services: guardServices(services, mayLeave),
       progress: progress.report,
     };
-    const command = await executeEffect(effect, { checks, actions, holder, locks, run, mayLeave, context });
+    const command = await executeEffect(effect, { checks, actions, holder, locks, run, mayLeave, readRights, context });
     cancel();
     progress.end();
     const overtaken = abort.signal.aborted && this.#running.get(run.id)?.get(effect.key) === undefined;

@@ -1,14 +1,18 @@
 import { ProgramFailure, type Action, type ActionContext, type Check } from "../../actions/action.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
+import type { Person } from "../../people/access/person.ts";
 import type { OperatorSession } from "../../vault/cluster.ts";
-import type { Command, Outcome, RunCommand } from "../engine/commands.ts";
+import type { Command, Outcome, Rights, RunCommand } from "../engine/commands.ts";
 import type { Effect } from "../engine/effects.ts";
 import type { OpenRun, ResolvedCall } from "../engine/run.ts";
 import { guardCluster } from "./guarded-cluster.ts";
 import type { ClusterLocks } from "./ports.ts";
 
+export type ReadRights = (people: readonly Person[]) => Promise<Rights>;
+
 export type EffectDeps = {
+  readonly readRights?: ReadRights | undefined;
   readonly checks: ReadonlyMap<string, Check>;
   readonly actions: ReadonlyMap<string, Action>;
   readonly context: ActionContext;
@@ -38,7 +42,7 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
         at: clock.now(),
       };
     case "preconditions": {
-      const outcome = await outcomeOf(() => readPreconditions(effect.call, deps));
+      const outcome = await outcomeOf(() => readPreconditions(effect, deps));
       return { type: "record-preconditions", step: effect.step, holder: deps.holder, outcome, at: clock.now() };
     }
     case "lock": {
@@ -64,7 +68,7 @@ async function read(call: ResolvedCall, deps: EffectDeps): ReturnType<Check["rea
   return await check.read(deps.context, call.with);
 }
 
-async function readPreconditions(call: ResolvedCall, deps: EffectDeps) {
+async function readPreconditions({ call, people }: Extract<Effect, { type: "preconditions" }>, deps: EffectDeps) {
   const action = actionNamed(deps, call.name);
   const identity = await deps.context.cluster.identity({ signal: deps.context.signal });
   const preconditions = await action.preconditions(deps.context, call.with);
@@ -74,6 +78,8 @@ async function readPreconditions(call: ResolvedCall, deps: EffectDeps) {
     preconditions,
     explain: action.explain(call.with, deps.context),
     withoutProof,
+    // Last, because the preconditions may take a minute.
+    ...(people && deps.readRights && { rights: await deps.readRights(people) }),
   };
 }
 

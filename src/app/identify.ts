@@ -1,0 +1,74 @@
+import type { Access } from "../config/sections/access.ts";
+import { listedAccounts, splitAccount } from "../people/access/accounts.ts";
+import type { Actor, Login, Person } from "../people/access/person.ts";
+import { evaluate, findListed, type Evidence, type ListedPerson } from "../people/access/roster.ts";
+import type { FreshSlackDirectory } from "../people/identity/slack-cache.ts";
+import { isOnCall, readSchedules, type ReadOnCall } from "./on-call.ts";
+import { askSlack, askSlackAboutListed } from "./slack-evidence.ts";
+
+export type Sources = {
+  /** The current configuration. */
+  readonly access: () => Access;
+  /** Undefined when no Slack is configured. */
+  readonly slack: FreshSlackDirectory | undefined;
+  /** Default: no schedule is read, and none grants anything. */
+  readonly onCall?: ReadOnCall;
+  /**
+   * For a terminal, which may lack the tokens for Slack and the pager: where it cannot read a group, the membership
+   * that was recorded with a vote stands.
+   */
+  readonly keepsUnreadGroups?: boolean;
+};
+
+/** Who has this login now, with their role and groups. `known` is who they are if the list does not have them. */
+export async function identify(sources: Sources, known: Person, login: Login): Promise<Actor> {
+  const { access, slack, onCall, keepsUnreadGroups = false } = sources;
+  const [kind, value] = splitAccount(login.account);
+  const [found, schedules] = await Promise.all([
+    kind === "slack"
+      ? askSlack(access(), value, slack)
+      : askSlackAboutListed(access(), findOwner(access(), login), slack),
+    readSchedules(access(), onCall),
+  ]);
+  // Read again: a reload may have happened meanwhile. A user group that it added grants nothing yet.
+  const roster = access();
+  const listed = findOwner(roster, login);
+  const person = listed === undefined ? withSlackName(known, value, found.name) : asListed(known, listed);
+  if (found.barred !== undefined)
+    return { ...person, role: undefined, groups: [], standing: { source: undefined, untold: [found.barred] } };
+  const evidence: Evidence = {
+    ...found,
+    person,
+    listed,
+    hasClaim: (claim) => (login.claims ?? []).some((held) => held.name === claim.name && held.value === claim.value),
+    isOnCall: isOnCall(schedules, listed),
+    ifUnread: keepsUnreadGroups ? login.groups : undefined,
+  };
+  const actor = evaluate(roster, evidence);
+  return { ...actor, login: { ...login, groups: actor.groups } };
+}
+
+/** Only e-mail addresses and the names from a proxy are compared case-insensitively: this grants the person's rights. */
+function findOwner(access: Access, { account }: Login): ListedPerson | undefined {
+  const [kind, value] = splitAccount(account);
+  if (kind === "proxy" || (kind === "oidc" && access.oidc?.subjectClaim === "email")) {
+    const people = access.people.map((person) => ({ ...person, oidc: person.oidc?.toLowerCase() }));
+    return findListed({ ...access, people }, "oidc", value);
+  }
+  if (kind === "slack" || kind === "cli" || kind === "oidc") return findListed(access, kind, value);
+  return access.people.find(({ name }) => name === account);
+}
+
+function asListed({ accounts = [] }: Person, listed: ListedPerson): Person {
+  return { id: listed.name, name: listed.name, accounts: [...new Set([...accounts, ...listedAccounts(listed)])] };
+}
+
+/** Users choose their own display names (anyone can be "alice"), so the member id is always shown too. */
+function withSlackName(person: Person, memberId: string, chosen: string | undefined): Person {
+  if (chosen === undefined) return person;
+  return {
+    ...person,
+    name: `${chosen} (${memberId})`,
+    accounts: [...(person.accounts ?? [person.id]), `user:${chosen}`],
+  };
+}
