@@ -5,6 +5,7 @@ import { exportRun, exportText } from "../runs/export/export-file.ts";
 import { readImpact } from "../runs/export/impact.ts";
 import { exportMarkdown } from "../runs/export/markdown.ts";
 import { draftPostmortem, windowOf } from "../runs/export/postmortem.ts";
+import { reportRun } from "../runs/export/report.ts";
 import type { AlertStore, LoadedRun } from "../runs/runner/ports.ts";
 import { findIncident } from "../slack/read-alerts.ts";
 import type { ExportFormat } from "../web/sources.ts";
@@ -29,13 +30,16 @@ export async function readExport(
   const { run } = loaded;
   // Entries appended meanwhile are cut off: the state, the head and the entries must match.
   const stored = (await store.runs.read(runId)).slice(0, loaded.version);
-  const file = exportRun({ ...loaded, stored, firstBreak, exportedAt: systemClock.now() });
-  if (format !== "postmortem") return format === "json" ? exportText(file) : exportMarkdown(file, run);
+  const exported = exportRun({ ...loaded, stored, firstBreak, exportedAt: systemClock.now() });
+  if (format === "json") return exportText(exported);
+  const events = stored.map(({ event }) => event);
+  const file = { ...exported, report: reportRun(run, events) };
+  if (format !== "postmortem") return exportMarkdown(file, run);
   const alertAt = await alertStart(store.alerts, run);
   const prometheus = config?.prometheus && openPrometheus(config.prometheus, { env }, silentLogger);
   const impact = await readImpact(prometheus, run.cluster, windowOf(run, alertAt, systemClock.now()));
   await prometheus?.close();
-  return draftPostmortem({ run, file, events: stored.map(({ event }) => event), alertAt, impact });
+  return draftPostmortem({ run, file, events, alertAt, impact });
 }
 
 async function alertStart(alerts: AlertStore, { origin, startedAt }: LoadedRun["run"]): Promise<Timestamp | undefined> {

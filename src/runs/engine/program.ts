@@ -86,11 +86,14 @@ const NAMES = /^[A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*$/u;
 const UNKNOWN = "…";
 
 /** The title of a step that has not begun: names with a known value are filled in, other expressions become "…". */
-export function pendingTitle(title: string, scope: ScopeValues): string {
+export function pendingTitle(
+  title: string,
+  scope: ScopeValues,
+  show: (value: Json | undefined) => string = (value) => (value === undefined ? UNKNOWN : showValue(value)),
+): string {
   return title.replaceAll(EXPRESSION, (_whole, expression: string) => {
     const names = expression.trim();
-    const value = NAMES.test(names) ? valueOf(names.split("."), scope) : undefined;
-    return value === undefined ? UNKNOWN : showValue(value);
+    return show(NAMES.test(names) ? valueOf(names.split("."), scope) : undefined);
   });
 }
 

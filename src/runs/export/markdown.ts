@@ -7,7 +7,7 @@ import { showValue } from "../engine/program.ts";
 import { stepDepth } from "../engine/view.ts";
 import { drawCell, drawLine, drawText, fenced } from "./draw-text.ts";
 import type { ExportFile } from "./export-file.ts";
-import type { Report, ReportedGate, ReportedStep } from "./report.ts";
+import type { Report, ReportedGate, ReportedStep } from "./format-1/record.ts";
 
 /** The whole record of a run. */
 export function exportMarkdown(file: ExportFile, book: RunbookWithIncludes): string {

@@ -11,7 +11,7 @@ import { drawText, fenced } from "./draw-text.ts";
 import type { ExportFile } from "./export-file.ts";
 import type { Impact, Window } from "./impact.ts";
 import { line, marks, table, time, timelineRow } from "./markdown.ts";
-import type { Report } from "./report.ts";
+import type { Report } from "./format-1/record.ts";
 
 type Facts = {
   readonly run: OpenRun | FinishedRun;

@@ -6,7 +6,7 @@ import type { RunCommand } from "../../../src/runs/engine/commands.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { ExportFile } from "../../../src/runs/export/export-file.ts";
-import { reportRun } from "../../../src/runs/export/report.ts";
+import { recordRun } from "../../../src/runs/export/format-1/record.ts";
 import { chainHash } from "../../../src/runs/store/chain.ts";
 import { actor, attemptId, play, start, T0, toAttempted, toGate, yes } from "../../runs/engine/run-specification.ts";
 import { call } from "../captured-io.ts";
@@ -173,6 +173,22 @@ describe("sealwatch run verify --file", () => {
       },
       why: /entry 4 does not fit the chain/u,
     },
+    {
+      name: "an approver's name in entries that claim to be redacted",
+      change: ({ entries }) => {
+        for (const entry of entries.filter(({ text }) => text.includes("carol")))
+          Object.assign(entry, { text: entry.text.replaceAll("carol", "dave"), redacted: true });
+      },
+      why: /NOT verified: entry \d+, \d+ is marked as redacted/u,
+    },
+    {
+      name: "a changed report beside an entry that claims to be redacted",
+      change: ({ entries, report }) => {
+        Object.assign(entries[0] ?? {}, { redacted: true });
+        Object.assign(report, { startedBy: "dave" });
+      },
+      why: /its report does not follow/u,
+    },
     { name: "a deleted entry", change: (file) => void file.entries.splice(5, 1), why: /entry 6 is missing/u },
     { name: "a deleted end", change: (file) => void file.entries.pop(), why: /the last entry is not the head/u },
     {
@@ -247,9 +263,25 @@ describe("sealwatch run verify --file", () => {
     const text = await exported(files, "--format", "json");
     expect(text).not.toContain(token);
     expect(await exported(files)).not.toContain(token);
-    const { code, out } = await verify(files, text);
-    expect(code).toBe(0);
-    expect(out).toMatch(/NOT checked: entry \d+ \(a suspected secret was removed from it\)/u);
+    const { code, out } = await verify(files, text, "--json");
+    expect([code, JSON.parse(out)]).toMatchObject([1, { ok: false, runId: "R1", redacted: [4] }]);
+  });
+
+  it("verifies a head that was noted while the run was open, and says how far it reaches", async () => {
+    await using files = await startClusterFiles();
+    await keepRuns(files, { R1: night });
+    const text = await exported(files, "--format", "json");
+    const noted = ` ${(JSON.parse(text) as ExportFile).entries[6]?.hash.toUpperCase()}\n`;
+    expect(await verify(files, text, "--head", noted)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining("at entry 7;"),
+    });
+  });
+
+  it("verifies the run of a person whose sub looks like a key share", async () => {
+    await using files = await startClusterFiles();
+    await keepRuns(files, { R1: [{ ...start, by: { ...bob, accounts: [`sub:${"ab".repeat(32)}`] } }] });
+    expect((await verify(files, await exported(files, "--format", "json"))).code).toBe(0);
   });
 
   it("says that the chain was broken already when it was exported", async () => {
@@ -272,5 +304,5 @@ function forge(file: ExportFile): ExportFile {
   const events = entries.map(({ text }) => JSON.parse(text) as RunEvent);
   const run = replay(events);
   if (run.status === "none") throw new Error("no run");
-  return { ...file, entries, head: `sha256:${previous}`, report: reportRun(run, events) };
+  return { ...file, entries, head: `sha256:${previous}`, report: recordRun(run, events) };
 }

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it } from "@jest/globals";
 import { replay } from "../../../src/runs/engine/evolve.ts";
-import { exportRun, exportText, verifyExport } from "../../../src/runs/export/export-file.ts";
+import { exportRun, exportText } from "../../../src/runs/export/export-file.ts";
+import { verifyExport } from "../../../src/runs/export/verify-export.ts";
 import { summarize } from "../../../src/runs/runner/timeline.ts";
 import { chainHash } from "../../../src/runs/store/chain.ts";
 import type { Store } from "../../../src/runs/store/store.ts";

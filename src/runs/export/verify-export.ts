@@ -1,0 +1,96 @@
+import { toFailure } from "../../lib/failure.ts";
+import { canonicalJson, type Json } from "../../lib/json.ts";
+import type { RunEvent } from "../engine/events.ts";
+import { replay } from "../engine/evolve.ts";
+import { ExportFile, HASH_RULE } from "./export-file.ts";
+import { digest, recordRun, redactTexts } from "./format-1/record.ts";
+
+/** Must hash exactly as the store does. */
+type HashEntry = (
+  previous: string,
+  runId: string,
+  entry: { readonly sequence: number; readonly text: string },
+) => string;
+
+type Chain = {
+  readonly runId: string;
+  readonly head: string;
+  readonly entries: number;
+  /** Entries that do not fit their hash, and claim that a secret was taken out of them. */
+  readonly redacted: readonly number[];
+};
+
+type ExportVerdict =
+  | ({ readonly ok: true; readonly hashes: readonly string[] } & Chain)
+  | ({ readonly ok: false; readonly why: string; readonly hashes?: never } & Partial<Chain>);
+
+/** The "previous hash" of a run's first entry. */
+const CHAIN_START = "0".repeat(64);
+
+/** Verifies an export without a store: the chain from the first entry to the head, and that the report matches it. */
+export function verifyExport(text: string, hash: HashEntry): ExportVerdict {
+  const file = parse(text);
+  if (typeof file === "string") return no(file);
+  const { runId, head, entries } = file;
+  const unfit = entries.filter((entry, index) => {
+    const previous = entries[index - 1]?.hash.slice(digest("").length) ?? CHAIN_START;
+    return entry.hash !== digest(hash(previous, runId, entry));
+  });
+  const broken = brokenEntry(file, unfit.find(({ redacted }) => redacted !== true)?.sequence);
+  if (broken !== undefined) return no(broken);
+  const chain = { runId, head, entries: entries.length, redacted: unfit.map(({ sequence }) => sequence) };
+  // SAFETY: anyone can mark an entry as redacted, and then change it and everything before it.
+  if (unfit.length > 0) {
+    const why = `NOT verified: entry ${chain.redacted.join(", ")} is marked as redacted, which cannot be told from an edit; verify the run in its store with \`sealwatch run verify RUN\``;
+    return { ok: false, why, ...chain };
+  }
+  const stray = strayReport(file);
+  return stray === undefined ? { ok: true, ...chain, hashes: entries.map((entry) => entry.hash) } : no(stray);
+}
+
+type Parsed = ReturnType<typeof ExportFile.parse>;
+
+function parse(text: string): Parsed | string {
+  let json: unknown;
+  try {
+    json = JSON.parse(text);
+  } catch {
+    return "it is no JSON";
+  }
+  const parsed = ExportFile.safeParse(json);
+  if (parsed.success) return parsed.data;
+  const [issue] = parsed.error.issues;
+  return `it is no exported run: ${issue?.path.join(".") ?? ""}: ${issue?.message ?? "unreadable"}`;
+}
+
+function brokenEntry({ entries, head, verification, hashRule }: Parsed, unfit: number | undefined): string | undefined {
+  for (const [index, { sequence }] of entries.entries()) {
+    if (sequence !== index + 1) return `entry ${index + 1} is missing: the one in its place calls itself ${sequence}`;
+    if (sequence === unfit) return `entry ${sequence} does not fit the chain: it was changed after it was written`;
+  }
+  if (entries.at(-1)?.hash !== head) return "the last entry is not the head: entries are missing at the end";
+  if (verification.entries !== entries.length || hashRule !== HASH_RULE) return "its header was changed";
+  if (verification.whole) return undefined;
+  return `the chain was broken at entry ${verification.firstBreak ?? "?"} already when it was exported`;
+}
+
+/** The report is not hashed, so it is derived from the entries again and compared. */
+function strayReport({ entries, report }: Parsed): string | undefined {
+  try {
+    const events = entries.map(({ text }) => JSON.parse(text) as RunEvent);
+    const moved = events.findIndex(({ at }, index) => new Date(at).toISOString() !== entries[index]?.at);
+    if (moved !== -1) return `the time of entry ${moved + 1} was changed`;
+    const run = replay(events);
+    if (run.status === "none") return "its entries begin no run";
+    // An earlier version knew fewer forms of secrets, and left the others in its report.
+    const same =
+      canonicalJson(recordRun(run, events) as unknown as Json) === canonicalJson(redactTexts(report as Json));
+    return same ? undefined : "its report does not follow from its entries: it was changed";
+  } catch (error) {
+    return `its entries cannot be read: ${toFailure(error).message}`;
+  }
+}
+
+function no(why: string): ExportVerdict {
+  return { ok: false, why };
+}
