@@ -1,7 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { declarations } from "../../src/app/core.ts";
-import { loadTests, readTestFile, type TestFileReading, type TestSuite } from "../../src/rehearsal/load-tests.ts";
+import { loadTests, type TestSuite } from "../../src/rehearsal/load-tests.ts";
+import { readTestFile, type TestFileReading } from "../../src/rehearsal/read-test-file.ts";
 import type { Rehearsal, Rehearsed } from "../../src/rehearsal/test-file.ts";
 import { loadCatalog, type CatalogEntry } from "../../src/runbook/catalog/load.ts";
 
