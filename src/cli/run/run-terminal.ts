@@ -3,8 +3,9 @@ import type { ConfigSettings } from "../../app/load-settings.ts";
 import { createLogger } from "../../app/logger.ts";
 import { probeStoreFile } from "../../app/open-store.ts";
 import { findResponder, openPeople } from "../../app/people.ts";
-import { systemClock, terminalUser } from "../../app/system.ts";
-import { createReloadableConfig } from "../../config/load.ts";
+import { terminalUser } from "../../app/system.ts";
+import { loadConfig } from "../../config/load.ts";
+import type { Config } from "../../config/schema.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";
 import { readSecret } from "../../lib/files/read-secret.ts";
 import { suggestion } from "../../lib/nearest.ts";
@@ -63,9 +64,8 @@ export async function withCore(
   const isAbsent =
     catalog === undefined && store.postgres === undefined && (await probeStoreFile(store)).state === "new";
   if (isAbsent) io.err(absentStore(store));
-  const reloadable = reloadableOf({ settings, env });
   const core = await openCore({
-    rereadConfig: async () => await reloadable.reload().then(reloadable.current),
+    rereadConfig: followConfig({ settings, env }),
     config: isAbsent ? { ...settings.config, store: { path: ":memory:" } } : settings.config,
     env,
     catalog: () => runbooks,
@@ -91,17 +91,25 @@ function absentStore({ path, isDefault = false }: StoreConfig): string {
  * It throws `FailureError` if the token is unreadable or invalid.
  */
 export function createIdentify({ settings, env, idTokenFile }: Identification): () => Promise<Actor> {
-  const config = reloadableOf({ settings, env });
-  const people = openPeople({ config: config.current, env, logger: createLogger("warn") });
+  const reread = followConfig({ settings, env });
+  let { config } = settings;
+  const people = openPeople({ config: () => config, env, logger: createLogger("warn") });
   return async () => {
-    await config.reload();
+    config = await reread();
     if (idTokenFile === undefined) return await people.byTerminal(terminalUser());
     return await people.byIdToken(await readSecret({ file: idTokenFile }, { env }));
   };
 }
 
-function reloadableOf({ settings: { file, config }, env }: Identification): ReturnType<typeof createReloadableConfig> {
-  return createReloadableConfig({ first: config, source: { file, env }, clock: systemClock });
+/** Keeps the last valid `access`. An error elsewhere, such as a secret that only the server has, hides no change. */
+function followConfig({ settings, env }: Identification): () => Promise<Config> {
+  let { config } = settings;
+  return async () => {
+    const loading = await loadConfig({ file: settings.file, env });
+    if (loading.ok) config = loading.config;
+    else if (loading.rest?.leftOut.every(({ part }) => part !== "access") === true) config = loading.rest.config;
+    return config;
+  };
 }
 
 type Refusal = Extract<RunAnswer, { ok: false }>;
