@@ -4,10 +4,10 @@ import type { Take } from "../config/sections/backup/take.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { createKeyedMutex } from "../lib/keyed-mutex.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
-import { openPlace } from "./backups.ts";
 import { createLiveList } from "./live-list.ts";
+import { createSnapshotJob } from "./snapshot-job.ts";
 import { createSnapshotSource } from "./snapshot-source.ts";
-import { systemChance, systemClock, systemTimers } from "./system.ts";
+import { systemChance, systemTimers } from "./system.ts";
 import type { Watching } from "./watching.ts";
 
 /** One agent for each destination with `take`. */
@@ -29,11 +29,8 @@ export function createSnapshotAgents(watching: Watching): SnapshotAgents {
   const { reloadable, clusters, store, watches, env, logger } = watching;
   const queue = createKeyedMutex();
   const open = ({ config, cluster, backup, take }: Entry): SnapshotAgent => {
-    const { storage } = openPlace(backup, { env }, logger);
-    if (storage === undefined)
-      throw new Error(`backup ${backup.name} has no storage: the configuration was not checked`);
     const watch = () => watches.all.find((each) => each.cluster === config.name && each.destination === backup.name);
-    return new SnapshotAgent({
+    const job = createSnapshotJob({
       source: createSnapshotSource({
         config,
         cluster: () => clusters.byName.get(config.name) ?? cluster,
@@ -41,17 +38,21 @@ export function createSnapshotAgents(watching: Watching): SnapshotAgents {
         env,
         logger,
       }),
-      destination: backup.name,
-      storage,
-      suffix: backup.suffix,
-      everyMs: take.every,
-      keep: take.keep,
+      backup,
+      take,
+      backups: () => (reloadable.config.current().clusters.find(({ name }) => name === config.name) ?? config).backups,
+      hasErrors: () => !reloadable.config.status().successful,
+      verifier: () => watch()?.verifier,
+      records: store.store.records,
+      env,
+      logger,
+    });
+    return new SnapshotAgent({
+      ...job,
       lock: store.store.timedLock,
       queue,
-      clock: systemClock,
       timers: systemTimers,
       chance: systemChance,
-      logger,
       afterTurn: () => watch()?.listNow?.(),
     });
   };

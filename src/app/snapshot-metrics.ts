@@ -7,7 +7,7 @@ const labels = ["vault_cluster", "destination"] as const;
 export const SNAPSHOT_FAMILIES = {
   success: {
     name: "sealwatch_snapshot_last_attempt_success",
-    help: "1 if this replica's last attempt left a verified snapshot with its metadata and pointer, 0 if it failed. Absent before its first attempt. After a failure it also becomes 1 when another replica has made up for it.",
+    help: "1 if this replica's last attempt left a snapshot with its metadata, 0 if it failed or the snapshot was read back corrupt. Absent before its first attempt. After a failure it also becomes 1 when another replica has made up for it.",
     type: "gauge",
     labels,
   },
@@ -43,7 +43,7 @@ export const SNAPSHOT_FAMILIES = {
   },
   retentionFailures: {
     name: "sealwatch_snapshot_retention_failures_total",
-    help: "Attempts after which an expired snapshot could not be removed. The new snapshot is good nevertheless.",
+    help: "Attempts after which an expired snapshot could not be removed, or none was removed because the new one was not read back.",
     type: "counter",
     labels,
   },

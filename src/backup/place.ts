@@ -50,6 +50,13 @@ export class NoSuchObject extends FailureError {
   }
 }
 
+/** The object is in a storage class from which it must be restored before it can be read. */
+export class Archived extends FailureError {
+  constructor(message: string) {
+    super({ reason: "denied", retryable: false, message });
+  }
+}
+
 /**
  * For a storage's `write`. The pieces end with an error once the signal is aborted, and an error of `content` is thrown
  * unchanged, whatever `write` or an SDK made of it.

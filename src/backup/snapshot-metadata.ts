@@ -16,6 +16,8 @@ const SnapshotMetadata = z.object({
   term: z.int().optional(),
   /** The cluster's name in the configuration. */
   cluster: z.string(),
+  /** The destination whose schedule took it. Missing up to version 1.0.0, and if the file was written after a crash. */
+  destination: z.string().optional(),
   // These are missing if the node did not say; all but the id also if the file was written after a crash.
   clusterId: z.string().optional(),
   node: z.string().optional(),

@@ -1,13 +1,11 @@
 import { mayBeUnfinished } from "../lib/backups.ts";
 import { formatBytes } from "../lib/bytes.ts";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
-import { formatDuration } from "../lib/duration.ts";
-import { FailureError, toFailure } from "../lib/failure.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
 import type { BackupListing, BackupObject } from "./listing.ts";
 import type { BackupStorage } from "./place.ts";
-import { NotWhole, readSnapshot } from "./read-snapshot.ts";
 import { applyVerifications, type Verification, type VerifiedListing } from "./verified-listing.ts";
+import { verifyObject } from "./verify-object.ts";
 
 /** Reads the newest backup of one destination to its end, each object once, and remembers the results. */
 export type Verifier = {
@@ -18,9 +16,20 @@ export type Verifier = {
   readonly verify: (listing: BackupListing) => Promise<void>;
   /** The listing with what is known by now. Reads nothing. */
   readonly judge: (listing: BackupListing) => VerifiedListing;
+  /** What is known of one object by now. */
+  readonly known: (object: BackupObject) => Verification;
+  /** Reads one object now, from the same budget, unless its result is known. Never rejects. */
+  readonly read: (object: BackupObject, options: ReadOptions) => Promise<Verification>;
   readonly usage: () => VerifierUsage;
   /** Aborts the current read and starts no other. */
   readonly stop: () => void;
+};
+
+type ReadOptions = {
+  readonly signal: AbortSignal;
+  readonly onPiece: () => void;
+  /** So much of today's budget must be left afterwards. */
+  readonly reserveBytes: number;
 };
 
 type VerifierUsage = {
@@ -48,36 +57,14 @@ const PENDING: Verification = { result: "pending" };
 const REMEMBERED = 64;
 
 export function createVerifier(options: VerifierOptions): Verifier {
-  const { budgetBytes, clock } = options;
   const stopping = new AbortController();
-  const budget = createBudget(budgetBytes, clock);
-  const known = new Map<string, Verification>();
-  let judgedAt: Timestamp | undefined;
-  // A hung system call cannot be interrupted. Until it returns, no other object gets its turn.
-  let hung: Verification | undefined;
+  const { known, read, usage, attempt } = createReader(options, stopping.signal);
   let wanted: BackupListing | undefined;
   let underWay: Promise<void> | undefined;
-
-  const verificationOf = (object: BackupObject): Verification => known.get(keyOf(object)) ?? hung ?? PENDING;
-  const attempt = async (object: BackupObject, listing: BackupListing): Promise<Verification> => {
-    const before = verificationOf(object);
-    const excuse = excuseOfEnds(object, listing, clock.now()) ?? budget.refusal(object.sizeBytes);
-    // If failed reads have used up the budget, their cause is the news.
-    if (excuse !== undefined) return excuse.result === "budget" && before.result === "unreadable" ? before : excuse;
-    const onStall = (why: string): void => void (hung = { result: "unreadable", why });
-    const found = await readObject(object, { ...options, stop: stopping.signal, spend: budget.spend, onStall });
-    hung = undefined;
-    if (isFinal(found)) judgedAt = clock.now();
-    return found;
-  };
   const verifyListing = async (listing: BackupListing): Promise<void> => {
     for (const object of listing.recent) {
-      const before = verificationOf(object);
-      const found = isFinal(before) ? before : await attempt(object, listing);
-      if (stopping.signal.aborted) return;
-      if (found.result !== before.result) logResult(options, object, found);
-      remember(known, keyOf(object), found);
-      if (found.result !== "damaged") return;
+      const { result } = await attempt(object, excuseOfEnds(object, listing, options.clock.now()));
+      if (stopping.signal.aborted || result !== "damaged") return;
     }
   };
   const work = async (): Promise<void> => {
@@ -93,12 +80,59 @@ export function createVerifier(options: VerifierOptions): Verifier {
       wanted = listing;
       await (underWay ??= work());
     },
-    judge: (listing) => applyVerifications(listing, verificationOf),
-    usage: () => ({ budgetBytes, readBytes: budget.total(), judgedAt }),
+    judge: (listing) => applyVerifications(listing, known),
+    known,
+    read,
+    usage,
     stop: () => {
       wanted = undefined;
       stopping.abort();
     },
+  };
+}
+
+type Reader = Pick<Verifier, "known" | "read" | "usage"> & {
+  /** With an `excuse`, that is the result, and nothing is read. */
+  readonly attempt: (object: BackupObject, excuse: Verification | undefined) => Promise<Verification>;
+};
+
+/** The results and the budget, which the listings and the snapshot agent share. */
+function createReader(options: VerifierOptions, stop: AbortSignal): Reader {
+  const { budgetBytes, clock } = options;
+  const budget = createBudget(budgetBytes, clock);
+  const results = new Map<string, Verification>();
+  let judgedAt: Timestamp | undefined;
+  // A hung system call cannot be interrupted. Until it returns, no other object gets its turn.
+  let hung: Verification | undefined;
+  const known = (object: BackupObject): Verification => results.get(keyOf(object)) ?? hung ?? PENDING;
+  const attempt = async (object: BackupObject, given?: Verification, asked?: ReadOptions): Promise<Verification> => {
+    const { signal = stop, reserveBytes = 0, onPiece } = asked ?? {};
+    const before = known(object);
+    const excuse = given ?? budget.refusal(object.sizeBytes, reserveBytes);
+    // If failed reads have used up the budget, their cause is the news.
+    const stands = isFinal(before) || (excuse?.result === "budget" && before.result === "unreadable");
+    const readNow = async (): Promise<Verification> => {
+      const spend = (bytes: number): void => {
+        budget.spend(bytes);
+        onPiece?.();
+      };
+      const onStall = (why: string): void => void (hung = { result: "unreadable", why });
+      const result = await verifyObject(object, { ...options, stop: signal, spend, onStall });
+      hung = undefined;
+      if (isFinal(result)) judgedAt = clock.now();
+      return result;
+    };
+    const found = stands ? before : (excuse ?? (await readNow()));
+    if (signal.aborted) return found;
+    if (found.result !== before.result) logResult(options, object, found);
+    remember(results, keyOf(object), found);
+    return found;
+  };
+  return {
+    known,
+    attempt,
+    read: async (object, asked) => await attempt(object, undefined, asked),
+    usage: () => ({ budgetBytes, readBytes: budget.total(), judgedAt }),
   };
 }
 
@@ -149,70 +183,13 @@ function createBudget(perDay: number, clock: Clock) {
     },
     total: (): number => total,
     /** Undefined if so many bytes may still be read today. */
-    refusal: (bytes: number): Verification | undefined => {
-      const left = Math.max(0, perDay - current().spent);
+    refusal: (bytes: number, reserveBytes: number): Verification | undefined => {
+      const left = Math.max(0, perDay - current().spent - reserveBytes);
       if (bytes <= left) return undefined;
       const limit = bytes > perDay ? "the budget" : `the ${formatBytes(left)} left of the budget`;
       return { result: "budget", why: `its ${formatBytes(bytes)} exceed ${limit} of ${formatBytes(perDay)} a day` };
     },
   };
-}
-
-/** A large object may take hours, so only a pause counts as a failure. */
-const STALL_MS = 120_000;
-
-type Reading = Pick<VerifierOptions, "storage" | "clock" | "timers"> & {
-  readonly stop: AbortSignal;
-  readonly spend: (bytes: number) => void;
-  readonly onStall: (why: string) => void;
-};
-
-async function readObject(object: BackupObject, reading: Reading): Promise<Verification> {
-  const { storage, clock, timers, stop, spend, onStall } = reading;
-  const cannot = (why: string): string => `cannot read ${object.name} in ${storage.where}: ${why}`;
-  const stalled = cannot(`no byte came for ${formatDuration(STALL_MS)}`);
-  const stalling = new AbortController();
-  const signal = AbortSignal.any([stop, stalling.signal]);
-  const awaitPiece = () =>
-    timers.after(STALL_MS, () => {
-      onStall(stalled);
-      stalling.abort();
-    });
-  let cancel = awaitPiece();
-  const disarm = (): void => cancel();
-  stop.addEventListener("abort", disarm, { once: true });
-  // An object that is being replaced, or a download that ends early, says nothing about the backup.
-  const asListed = async function* (): AsyncGenerator<Uint8Array> {
-    let bytes = 0;
-    for await (const piece of storage.read(object.name, { signal })) {
-      signal.throwIfAborted();
-      cancel();
-      cancel = awaitPiece();
-      spend(piece.length);
-      bytes += piece.length;
-      if (bytes > object.sizeBytes) break;
-      yield piece;
-    }
-    if (bytes === object.sizeBytes) return;
-    const message = cannot("it does not have the size that was listed, so it may just be being replaced");
-    throw new FailureError({ reason: "invalid-answer", retryable: true, message });
-  };
-  try {
-    const { index, seal } = await readSnapshot(asListed(), { signal });
-    return { result: "verified", at: clock.now(), index, ...(seal && { seal }) };
-  } catch (error) {
-    if (error instanceof NotWhole) return judgeFinding(error);
-    return { result: "unreadable", why: stalling.signal.aborted ? stalled : toFailure(error).message };
-  } finally {
-    // Also ends the download of an object that was found damaged half-way.
-    stalling.abort();
-    stop.removeEventListener("abort", disarm);
-    cancel();
-  }
-}
-
-function judgeFinding({ finding, message }: NotWhole): Verification {
-  return finding === "foreign" ? { result: "foreign" } : { result: "damaged", finding, why: message };
 }
 
 function logResult(options: VerifierOptions, { name }: BackupObject, found: Verification): void {

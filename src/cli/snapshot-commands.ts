@@ -3,12 +3,14 @@ import { configOption, jsonOption, type Cli, type WithConfig } from "./options.t
 import { withSettings } from "./settings.ts";
 import type { FetchFlags } from "./subcommands/snapshot-fetch.ts";
 import type { InspectFlags } from "./subcommands/snapshot-inspect.ts";
+import type { RetentionFlags } from "./subcommands/snapshot-retention.ts";
 
 export function addSnapshotCommands(program: Command, cli: Cli): void {
   const snapshot = program.command("snapshot").description("work with raft snapshots");
   addSave(snapshot, cli);
   addInspect(snapshot, cli);
   addFetch(snapshot, cli);
+  addRetention(snapshot, cli);
 }
 
 function addSave(snapshot: Command, cli: Cli): void {
@@ -63,5 +65,20 @@ function addFetch(snapshot: Command, cli: Cli): void {
       cli.done(
         await withSettings(loading, config, async (settings) => await snapshotFetch(cli, settings, file, flags)),
       );
+    });
+}
+
+function addRetention(snapshot: Command, cli: Cli): void {
+  snapshot
+    .command("retention")
+    .description("preview what take.keep would remove after the next snapshot, and why the rest stays; removes nothing")
+    .option("--cluster <name>", "the cluster, if there are several")
+    .option("--from <destination>", "only this destination of clusters[].backups")
+    .addOption(configOption(cli.env))
+    .addOption(jsonOption())
+    .action(async ({ config, ...flags }: RetentionFlags & WithConfig) => {
+      const { snapshotRetention } = await import("./subcommands/snapshot-retention.ts");
+      const loading = { ...cli, needsSecrets: false };
+      cli.done(await withSettings(loading, config, async (settings) => await snapshotRetention(cli, settings, flags)));
     });
 }

@@ -1,6 +1,7 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
 import { configError, type ConfigProblem } from "./check-config.ts";
 import type { Backup } from "./sections/backup/backup.ts";
+import { verifyBudget } from "./sections/backup/verify.ts";
 import type { ClusterConfig } from "./sections/cluster.ts";
 
 type Entry = { readonly cluster: string; readonly backup: Backup; readonly path: DocumentPath };
@@ -14,7 +15,7 @@ export function checkPlaces({
   const entries = clusters.flatMap(({ name: cluster, backups }, index) =>
     backups.map((backup, at): Entry => ({ cluster, backup, path: ["clusters", index, "backups", at] })),
   );
-  return entries.flatMap((entry) => [...checkNeeds(entry), ...checkOverlap(entry, entries)]);
+  return entries.flatMap((entry) => [...checkNeeds(entry), ...checkOverlap(entry, entries), ...checkReadBack(entry)]);
 }
 
 function checkNeeds({ backup: { prefix, directory, s3 }, path }: Entry): readonly ConfigProblem[] {
@@ -38,6 +39,14 @@ function checkNeeds({ backup: { prefix, directory, s3 }, path }: Entry): readonl
     ...need(["s3", "externalId"], s3.externalId, s3.roleArn !== undefined, "`externalId` needs `roleArn`"),
     ...need(["s3", "kmsKeyId"], s3.kmsKeyId, s3.encryption === "sse-kms", "`kmsKeyId` needs `encryption: sse-kms`"),
   ];
+}
+
+function checkReadBack({ backup, path }: Entry): readonly ConfigProblem[] {
+  if (backup.take?.keep === undefined || backup.directory !== undefined || verifyBudget(backup) !== undefined)
+    return [];
+  const message =
+    "this removes nothing, because only snapshots that were read back intact count; remove `verify: false` and `opaque`, or expire them with a lifecycle rule";
+  return [{ path: [...path, "take", "keep"], rule: "no-read-back", severity: "warning", message }];
 }
 
 /** The prefix `prod` also covers `prod2/`, whose fresh backups would hide that those of `prod` have stopped. */

@@ -3,9 +3,10 @@ import { formatDuration } from "../../lib/duration.ts";
 import { FailureError, toFailure, type FailureReason } from "../../lib/failure.ts";
 import type { KeyedMutex } from "../../lib/keyed-mutex.ts";
 import { holdLock, type KeptLock, type TimedLock } from "../../lib/timed-lock.ts";
+import { factsOf, periodOf, type Job } from "./job.ts";
 import { createStallGuard, STALL_MS, type StallGuard } from "./stall-guard.ts";
 import type { TakenSnapshot } from "./take-snapshot.ts";
-import { factsOf, periodOf, takeTurn, type Job } from "./turn.ts";
+import { takeTurn } from "./turn.ts";
 
 /** What this process has done for one destination. */
 export type AgentState = {

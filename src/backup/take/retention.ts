@@ -1,29 +1,54 @@
-import type { Keep } from "../../config/sections/backup/take.ts";
-import type { Timestamp } from "../../lib/clock.ts";
+import { metadataKey } from "../snapshot-metadata.ts";
+import { factsOf, periodOf, whyOf, type Turn } from "./job.ts";
+import { DAY_MS } from "./keep-rules.ts";
+import type { Ledger } from "./ledger.ts";
+import { planRetention, type Verdict } from "./retention-plan.ts";
+import { NO_OWNER, readOwner, type Held, type Survey } from "./survey.ts";
 
-type Dated = { readonly takenAt: Timestamp };
+type Retaining = Survey & { readonly fresh: Held; readonly ledger: Ledger; readonly onRemoved: () => void };
 
-type Rules = { readonly keep: Keep; readonly everyMs: number };
-
-const DAY_MS = 86_400_000;
+/** Limits how long one turn begins reads of older snapshots, because the cluster's other destinations wait for it. */
+const CATCH_UP_MS = 120_000;
 
 /**
- * The snapshots that neither rule keeps, oldest first, now that `fresh` is in place.
- *
- * No clock is asked. A snapshot ages by the gaps between those that follow it, and a gap counts for at most a day, or
- * one period if that is longer. So neither a clock that jumps ahead nor a long outage lets the whole history expire at
- * once. What is dated after `fresh` comes from a wrong clock: it stays, and takes no place among the `last`.
+ * Removes what has expired, now that `fresh` was read back intact. Returns why some could not be removed: one refusal,
+ * such as that of a locked object, does not stop the others.
  */
-export function expiredSnapshots<T extends Dated>(held: readonly T[], fresh: Dated, rules: Rules): readonly T[] {
-  const { last = 0, days = 0 } = rules.keep;
-  const longestGapMs = Math.max(DAY_MS, rules.everyMs);
-  const older = held.filter(({ takenAt }) => takenAt < fresh.takenAt).toSorted((a, b) => b.takenAt - a.takenAt);
-  let ageMs = 0;
-  return older
-    .filter(({ takenAt }, index) => {
-      ageMs += Math.min(longestGapMs, (older[index - 1] ?? fresh).takenAt - takenAt);
-      const newer = index + 1;
-      return newer >= last && ageMs > days * DAY_MS;
-    })
-    .toReversed();
+export async function applyRetention(turn: Turn, retaining: Retaining): Promise<readonly string[]> {
+  const { storage, destination, signal } = turn;
+  const { fresh, ledger, gone, onRemoved } = retaining;
+  const refusals: string[] = [];
+  const note = (error: unknown): undefined => void refusals.push(whyOf(turn, error));
+  const snapshots = retaining.snapshots.filter((held) => held !== fresh);
+  const planning = { fresh, snapshots, ownerOf: ledger.ownerOf, isIntact: createCatchUp(turn, retaining) };
+  const verdicts = (await planRetention(turn, planning).catch(note)) ?? [];
+  for (const verdict of verdicts.toReversed())
+    if (verdict.reasons.length === 0) await remove(turn, verdict, onRemoved).catch(note);
+  for (const key of gone) {
+    const owner = await readOwner(turn, key).catch(note);
+    if (owner === destination || owner === NO_OWNER) await storage.remove(metadataKey(key), { signal }).catch(note);
+  }
+  return refusals;
+}
+
+/** Reads older snapshots back, with what is left of the budget beside today's further ones. */
+function createCatchUp({ clock, everyMs }: Turn, { fresh, ledger }: Retaining): (held: Held) => Promise<boolean> {
+  const now = clock.now();
+  const endOfDay = (periodOf(now, DAY_MS) + 1) * DAY_MS - 1;
+  const reserveBytes = (periodOf(endOfDay, everyMs) - periodOf(now, everyMs)) * fresh.sizeBytes;
+  return async (held) => {
+    const hasTime = Math.abs(clock.now() - now) < CATCH_UP_MS;
+    return (hasTime ? await ledger.readBack(held, { reserveBytes }) : ledger.known(held)).is === "intact";
+  };
+}
+
+/** The metadata goes last: if a crash leaves it behind, the next retention removes it. */
+async function remove(turn: Turn, { held: { name }, owner }: Verdict, onRemoved: () => void): Promise<void> {
+  const { storage, signal, logger } = turn;
+  // The plan may rest on a remembered owner.
+  if ((await readOwner(turn, name)) !== owner) return;
+  await storage.remove(name, { signal });
+  onRemoved();
+  logger.info("removed an expired snapshot", { ...factsOf(turn), snapshot: name });
+  await storage.remove(metadataKey(name), { signal });
 }

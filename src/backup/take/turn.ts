@@ -1,27 +1,14 @@
-import type { Keep } from "../../config/sections/backup/take.ts";
-import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
-import type { Logger } from "../../lib/logger.ts";
-import { SMALLEST_BYTES } from "../listing.ts";
-import type { BackupStorage } from "../place.ts";
 import { NotWhole, readSnapshot } from "../read-snapshot.ts";
-import { metadataKey, metadataOf, readMetadata, writeMetadata } from "../snapshot-metadata.ts";
-import { pointerName, scheduledAt, scheduledName, type Series } from "./names.ts";
-import { expiredSnapshots } from "./retention.ts";
+import { metadataOf, writeMetadata, type SnapshotOrigin } from "../snapshot-metadata.ts";
+import { beginTurn, factsOf, periodOf, whyOf, type Job, type Turn } from "./job.ts";
+import { openLedger, type Ledger } from "./ledger.ts";
+import { pointerName, scheduledAt, scheduledName } from "./names.ts";
+import { movePointer } from "./pointer.ts";
+import { applyRetention } from "./retention.ts";
 import type { Pace } from "./stall-guard.ts";
-import { takeSnapshot, type SnapshotSource, type TakenSnapshot } from "./take-snapshot.ts";
-
-/** One destination with `take`. */
-export type Job = {
-  readonly source: SnapshotSource;
-  readonly destination: string;
-  readonly storage: BackupStorage;
-  readonly suffix: string;
-  readonly everyMs: number;
-  readonly keep: Keep | undefined;
-  readonly clock: Clock;
-  readonly logger: Logger;
-};
+import { NO_OWNER, snapshotKey, survey, type Held, type Survey } from "./survey.ts";
+import { takeSnapshot, type TakenSnapshot } from "./take-snapshot.ts";
 
 type TurnOptions = Pace & {
   /** False without the lock: what looks left over may then be another replica's work. */
@@ -31,64 +18,62 @@ type TurnOptions = Pace & {
   readonly onRetentionFailed: () => void;
 };
 
-type Turn = Job & TurnOptions & { readonly series: Series };
+type Work = Turn & TurnOptions & { readonly ledger: Ledger };
 
-/** A scheduled snapshot of this cluster. */
-type Held = { readonly key: string; readonly takenAt: Timestamp; readonly bytes: number };
+/** Limits the older snapshots that one turn reads for their metadata. A crash leaves one without. */
+const MOST_DESCRIBED = 2;
 
-/** Periods are counted from the Unix epoch, so that all replicas agree on them and the times do not drift. */
-export function periodOf(time: Timestamp, everyMs: number): number {
-  return Math.floor(time / everyMs);
-}
+/** Limits the snapshots of one period, so that storage that corrupts each of them is not filled too. */
+const MOST_CORRUPT = 3;
 
 /**
  * Sees to it that the current period has its snapshot, with metadata and pointer. What is left to do follows from the
  * place alone, so a turn may be repeated at any time, and completes one that was killed. Throws `FailureError`.
  */
 export async function takeTurn(job: Job, options: TurnOptions): Promise<void> {
-  const { source, suffix, everyMs, clock, logger } = job;
-  options.waitFor(`the nodes of ${source.cluster}`);
-  const series = { cluster: source.cluster, clusterId: await source.clusterId(options), suffix };
-  const turn = { ...job, ...options, series };
-  const { snapshots, described } = await survey(turn);
+  const begun = await beginTurn(job, options);
+  const turn = { ...begun, ...options, ledger: await openLedger(begun) };
+  let found = await survey(turn);
   if (turn.mayRemove) await removeUnfinished(turn);
-
-  const period = periodOf(clock.now(), everyMs);
-  const isCurrent = ({ takenAt, bytes }: Held) => periodOf(takenAt, everyMs) === period && bytes >= SMALLEST_BYTES;
-  for (const held of snapshots.filter(isCurrent))
-    if (described.has(held.key) || (await describeIfWhole(turn, held))) return await point(turn, held);
-
-  const fresh = await takeFresh(turn);
-  for (const held of snapshots.filter(({ key }) => !described.has(key)).slice(0, MOST_DESCRIBED))
-    await describeIfWhole(turn, held).catch((error: unknown) =>
-      logger.warn("cannot write the missing metadata of a snapshot", { ...factsOf(turn), why: whyOf(turn, error) }),
-    );
-  if (turn.mayRemove && turn.keep !== undefined) await applyRetention(turn, turn.keep, fresh, { snapshots, described });
-}
-
-/** Limits the older snapshots that one turn reads to their end. A crash leaves one without metadata. */
-const MOST_DESCRIBED = 2;
-
-/** `snapshots` has the newest first. `described` has the keys whose metadata exists, even if the snapshot is gone. */
-type Survey = { readonly snapshots: readonly Held[]; readonly described: ReadonlySet<string> };
-
-async function survey({ storage, series, signal, waitFor }: Turn): Promise<Survey> {
-  const snapshots: Held[] = [];
-  const described = new Set<string>();
-  waitFor(storage.where);
-  for await (const page of storage.pages({ signal, from: storage.keyOf(`${series.cluster}-`) })) {
-    waitFor(storage.where);
-    for (const { name: key, sizeBytes: bytes } of page) {
-      const takenAt = scheduledAt(key, series, storage.keyOf);
-      if (takenAt !== undefined) snapshots.push({ key, takenAt, bytes });
-      else if (scheduledAt(snapshotKey(key), series, storage.keyOf) !== undefined) described.add(snapshotKey(key));
-    }
+  try {
+    if (await completePeriod(turn, found)) return;
+    const key = await takeFresh(turn, found);
+    for (const held of found.snapshots.filter(({ metadata }) => metadata === undefined).slice(0, MOST_DESCRIBED))
+      await describeIfWhole(turn, held).catch((error: unknown) =>
+        job.logger.warn("cannot write the missing metadata of a snapshot", {
+          ...factsOf(job),
+          why: whyOf(turn, error),
+        }),
+      );
+    found = await survey(turn);
+    await settle(turn, key, found);
+  } finally {
+    if (turn.mayRemove && !turn.signal.aborted) await turn.ledger.save(found.snapshots);
   }
-  return { snapshots: snapshots.toSorted((left, right) => right.takenAt - left.takenAt), described };
 }
 
-function snapshotKey(key: string): string {
-  return key.replace(/[.]json$/u, "");
+/** False if this destination still has to take the period's snapshot. */
+async function completePeriod(turn: Work, { snapshots }: Survey): Promise<boolean> {
+  const { destination, everyMs, clock, ledger } = turn;
+  const period = periodOf(clock.now(), everyMs);
+  let corrupt = 0;
+  let isNewest = true;
+  for (const held of snapshots.filter(({ takenAt }) => periodOf(takenAt, everyMs) === period)) {
+    if (held.metadata === undefined && !(await describeIfWhole(turn, held))) continue;
+    // Metadata that cannot be read must neither prevent the snapshots nor multiply them.
+    const owner = (await ledger.ownerOf(held).catch(() => undefined)) ?? NO_OWNER;
+    if (owner !== destination && owner !== NO_OWNER) {
+      isNewest = false;
+      continue;
+    }
+    const condition = await ledger.readBack(held, { isNew: true });
+    if (condition.is !== "corrupt") {
+      if (isNewest) await movePointer(turn, held);
+      return true;
+    }
+    if (++corrupt >= MOST_CORRUPT) throw notStored(turn, held.name, condition.why);
+  }
+  return false;
 }
 
 /** Comes before the snapshot, which may need the room. */
@@ -103,29 +88,63 @@ async function removeUnfinished(turn: Turn): Promise<void> {
   }
 }
 
-async function takeFresh(turn: Turn): Promise<Held> {
-  const { storage, series, signal, waitFor, onTaken } = turn;
-  const taken = await takeSnapshot(
-    { ...turn, nameOf: ({ clusterId, takenAt }) => scheduledName({ ...series, clusterId }, takenAt) },
-    turn,
-  );
-  const { key, metadata } = taken;
-  const fresh = { key, takenAt: Date.parse(metadata.takenAt), bytes: metadata.bytes };
+/** Returns the new snapshot's key. */
+async function takeFresh(turn: Work, { snapshots, gone }: Survey): Promise<string> {
+  const { storage, series, destination, signal, waitFor, onTaken } = turn;
+  const used = new Set([...snapshots.map(({ name }) => name), ...gone]);
+  // Another destination in this folder may have taken its snapshot in the same second.
+  const nameOf = (origin: SnapshotOrigin): string => {
+    const name = scheduledName({ ...series, clusterId: origin.clusterId }, origin.takenAt);
+    return used.has(storage.keyOf(name)) ? nameOf({ ...origin, takenAt: origin.takenAt + 1000 }) : name;
+  };
+  const taken = await takeSnapshot({ ...turn, nameOf }, turn);
   try {
     waitFor(storage.where);
-    await writeMetadata(storage, key, metadata, { signal });
-    await point(turn, fresh);
+    await writeMetadata(storage, taken.key, { ...taken.metadata, destination }, { signal });
   } catch (error) {
-    const failure = toFailure(error);
-    throw new FailureError({ ...failure, message: `${key} is whole and in place, but sealwatch ${failure.message}` });
+    throw unfinished(taken.key, error);
   } finally {
     onTaken(taken);
   }
-  return fresh;
+  return taken.key;
 }
 
-/** Writes the metadata that a crash left out. The node and its version are no longer known. */
-async function describeIfWhole(turn: Turn, { key, takenAt }: Held): Promise<boolean> {
+/** SAFETY (P16): nothing is removed unless the new snapshot has just been read back intact. */
+async function settle(turn: Work, key: string, found: Survey): Promise<void> {
+  const { ledger, keep, mayRemove, logger } = turn;
+  const fresh = found.snapshots.find(({ name }) => name === key);
+  if (fresh === undefined) {
+    // Another job may move new files away at once, or the cluster has only just told its id.
+    return logger.warn("the new snapshot is not listed, so none is removed", { ...factsOf(turn), snapshot: key });
+  }
+  const condition = await ledger.readBack(fresh, { isNew: true });
+  if (condition.is === "corrupt") throw notStored(turn, key, condition.why);
+  const failure = await movePointer(turn, fresh).catch((error: unknown) => unfinished(key, error));
+  if (mayRemove && keep !== undefined) {
+    const refusals =
+      condition.is === "intact"
+        ? await applyRetention(turn, { ...found, fresh, ledger, onRemoved: turn.onRemoved })
+        : [`${key} was not read back: ${condition.why}`];
+    if (refusals.length > 0) {
+      turn.onRetentionFailed();
+      logger.warn("cannot remove expired snapshots", { ...factsOf(turn), count: refusals.length, why: refusals[0] });
+    }
+  }
+  if (failure !== undefined) throw failure;
+}
+
+function notStored({ storage }: Turn, key: string, why: string): FailureError {
+  const message = `cannot store ${key} in ${storage.where}: it was written intact and read back corrupt (${why}); check that storage`;
+  return new FailureError({ reason: "invalid-answer", retryable: true, message });
+}
+
+function unfinished(key: string, error: unknown): FailureError {
+  const failure = toFailure(error);
+  return new FailureError({ ...failure, message: `${key} is whole and in place, but sealwatch ${failure.message}` });
+}
+
+/** Writes the metadata that a crash left out. The destination, the node and its version are no longer known. */
+async function describeIfWhole(turn: Turn, { name: key, takenAt }: Held): Promise<boolean> {
   const { storage, series, signal, waitFor, logger } = turn;
   const keep = async (): Promise<void> => waitFor(storage.where);
   try {
@@ -140,69 +159,4 @@ async function describeIfWhole(turn: Turn, { key, takenAt }: Held): Promise<bool
     logger.warn("a scheduled snapshot is not whole", { ...factsOf(turn), snapshot: key, why: error.message });
     return false;
   }
-}
-
-/** A pointer may be a copy, which takes its time: a second is allowed for each MiB. */
-const COPY_BYTES_PER_MS = 1024;
-
-/** Skipped if the pointer is current, because a bucket would copy the whole snapshot at each restart. */
-async function point(turn: Turn, { key, bytes }: Held): Promise<void> {
-  const { storage, series, signal, waitFor } = turn;
-  const pointer = storage.keyOf(pointerName(series));
-  waitFor(storage.where);
-  const [ours, pointed] = await Promise.all([key, pointer].map(async (each) => await readEnd(turn, each, bytes)));
-  if (ours !== undefined && ours === pointed) return;
-  waitFor(storage.where, bytes / COPY_BYTES_PER_MS);
-  await storage.point(pointer, key, { signal });
-}
-
-/** A gzip ends with the checksum of its content. One more byte is asked for, to notice a longer file. */
-const END_BYTES = 64;
-
-async function readEnd({ storage, signal }: Turn, key: string, bytes: number): Promise<string | undefined> {
-  const range = { start: Math.max(0, bytes - END_BYTES), length: END_BYTES + 1 };
-  const pieces = await Array.fromAsync(storage.read(key, { signal, range })).catch(() => undefined);
-  return pieces && Buffer.concat(pieces).toString("hex");
-}
-
-/** One refusal, such as that of a locked object, does not stop the other removals. */
-async function applyRetention(turn: Turn, keep: Keep, fresh: Held, { snapshots, described }: Survey): Promise<void> {
-  const { storage, everyMs, signal, waitFor, logger } = turn;
-  const good = snapshots.filter(({ key, bytes }) => described.has(key) && bytes >= SMALLEST_BYTES);
-  const present = new Set(snapshots.map(({ key }) => key));
-  const refusals: string[] = [];
-  const note = (error: unknown): void => void refusals.push(whyOf(turn, error));
-  for (const { key } of expiredSnapshots(good, fresh, { keep, everyMs })) await remove(turn, key).catch(note);
-  for (const key of described.difference(present)) {
-    waitFor(storage.where);
-    await storage.remove(metadataKey(key), { signal }).catch(note);
-  }
-  if (refusals.length === 0) return;
-  turn.onRetentionFailed();
-  logger.warn("cannot remove expired snapshots", { ...factsOf(turn), count: refusals.length, why: refusals[0] });
-}
-
-/** The metadata goes last: if a crash leaves it behind, the next retention removes it. */
-async function remove(turn: Turn, key: string): Promise<void> {
-  const { storage, series, signal, waitFor, logger } = turn;
-  waitFor(storage.where);
-  const { cluster, clusterId } = (await readMetadata(storage, key, { signal })) ?? {};
-  if (cluster !== series.cluster || clusterId === undefined || clusterId !== series.clusterId) {
-    const message = `cannot remove ${key} in ${storage.where}: its metadata does not have this cluster's id; remove it yourself if it is not needed`;
-    throw new FailureError({ reason: "refused", retryable: false, message });
-  }
-  await storage.remove(key, { signal });
-  turn.onRemoved();
-  logger.info("removed an expired snapshot", { ...factsOf(turn), snapshot: key });
-  await storage.remove(metadataKey(key), { signal });
-}
-
-/** For a failure that the turn outlives. An abort is not one. */
-function whyOf({ signal }: Turn, error: unknown): string {
-  signal.throwIfAborted();
-  return toFailure(error).message;
-}
-
-export function factsOf({ source, destination }: Job) {
-  return { vault_cluster: source.cluster, destination };
 }

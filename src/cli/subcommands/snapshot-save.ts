@@ -1,7 +1,5 @@
 import path from "node:path";
 import { openPlace } from "../../app/backups.ts";
-import { loginDependencies, openClusters } from "../../app/clusters.ts";
-import { createTerminalDiagnosis } from "../../app/diagnose.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { createSnapshotSource } from "../../app/snapshot-source.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
@@ -23,6 +21,7 @@ import { EXIT, reportFailure, type Io } from "../io.ts";
 import type { Cli } from "../options.ts";
 import { createProgressLine } from "../progress-line.ts";
 import type { Env } from "../settings.ts";
+import { withCluster } from "../snapshot/with-cluster.ts";
 
 export type SaveFlags = {
   readonly file: string | undefined;
@@ -44,26 +43,18 @@ export async function snapshotSave(cli: Cli, settings: ConfigSettings, flags: Sa
   if (typeof config === "string") return refuse(io, config);
   const target = chooseTarget(config, flags, env);
   if (typeof target === "string") return refuse(io, target);
-  const { identityMemory, recalled } = createTerminalDiagnosis(
-    { store: settings.config.store, clusters: [config] },
-    env,
-  );
   const logger = silentLogger;
-  const clusters = openClusters([config], { env, identityMemory, login: loginDependencies(env, logger), logger });
   try {
-    await Promise.all([recalled, clusters.discover()]);
-    for (const cluster of clusters.all) {
+    await withCluster({ config, store: settings.config.store, env }, async (cluster) => {
       const source = createSnapshotSource({ config, login: target.login, cluster: () => cluster, env, logger });
       report(io, target.storage, await save(cli, source, target), flags.json);
-    }
+    });
     return EXIT.fine;
   } catch (error) {
     reportFailure(io, error);
     const { reason, message } = toFailure(error);
     if (flags.json) io.out(JSON.stringify({ saved: false, reason, message }, undefined, 2));
     return EXIT.failed;
-  } finally {
-    await clusters.close();
   }
 }
 

@@ -8,7 +8,7 @@ import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { createManualTime, T0 } from "../../runs/runner/manual-time.ts";
 import { wholeSnapshot } from "../make-snapshot.ts";
-import { createBucket, createLog, createSource, DAY, failure, HOUR } from "./job.ts";
+import { createBucket, createLog, createSource, DAY, failure, HOUR, jobIn } from "./job.ts";
 
 const MINUTE = 60_000;
 
@@ -33,9 +33,7 @@ function world() {
   const start = (more: Partial<AgentOptions> = {}): SnapshotAgent => {
     const job = {
       source,
-      destination: "s3",
-      storage: bucket.storage,
-      suffix: ".snap",
+      ...jobIn(bucket.storage),
       everyMs: DAY,
       keep: { last: 1 },
     };

@@ -1,5 +1,7 @@
+import { systemTimers } from "../../../src/app/system.ts";
 import { NoSuchObject, type BackupStorage } from "../../../src/backup/place.ts";
 import type { SnapshotSource } from "../../../src/backup/take/take-snapshot.ts";
+import { createVerifier } from "../../../src/backup/verifier.ts";
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import { silentLogger, type LogFacts, type Logger } from "../../../src/lib/logger.ts";
 import { inPieces, wholeSnapshot } from "../make-snapshot.ts";
@@ -14,11 +16,17 @@ export function failure(reason: FailureReason, message: string): FailureError {
 
 type Operation = "list" | "read" | "write" | "point" | "remove" | "clear";
 
-/** A bucket in memory. `before` may throw or wait, to play a fault. */
+/** A bucket in memory. `before` may throw or wait, to play a fault. `stored` changes a new snapshot. */
 export function createBucket() {
   const objects = new Map<string, Buffer>();
+  const times = new Map<Buffer, number>();
+  /** New content has a new time. A buffer that is changed in place keeps its time, as with bit rot. */
+  const timeOf = (content: Buffer) => times.set(content, times.get(content) ?? times.size).get(content) ?? 0;
   const changes: string[] = [];
-  const faults: { before?: ((operation: Operation, key: string) => Promise<void> | void) | undefined } = {};
+  const faults: {
+    stored?: ((content: Buffer) => Buffer) | undefined;
+    before?: ((operation: Operation, key: string) => Promise<void> | void) | undefined;
+  } = {};
   const change = async (operation: Operation, key: string, signal: AbortSignal): Promise<void> => {
     await faults.before?.(operation, key);
     signal.throwIfAborted();
@@ -34,7 +42,7 @@ export function createBucket() {
     keyOf: (name) => `vault/${name}`,
     pages: async function* () {
       await faults.before?.("list", "");
-      yield [...objects].map(([name, { length }]) => ({ name, sizeBytes: length, modifiedMs: 0 }));
+      yield [...objects].map(([name, content]) => ({ name, sizeBytes: content.length, modifiedMs: timeOf(content) }));
     },
     read: async function* (key, { range }) {
       await faults.before?.("read", key);
@@ -44,7 +52,7 @@ export function createBucket() {
       const whole = Buffer.concat(await Array.fromAsync(content));
       if (objects.has(key)) throw failure("refused", `${key} is there`);
       await change("write", key, signal);
-      objects.set(key, whole);
+      objects.set(key, key.endsWith(".snap") ? (faults.stored?.(whole) ?? whole) : whole);
     },
     point: async (key, target, { signal }) => {
       await change("point", key, signal);
@@ -82,4 +90,18 @@ export function createLog(): { readonly logger: Logger; readonly lines: string[]
   const lines: string[] = [];
   const note = (message: string, facts?: LogFacts) => void lines.push(`${message}: ${String(facts?.["why"])}`);
   return { lines, logger: { ...silentLogger, warn: note, error: note } };
+}
+
+/** The parts of a job that is alone in its bucket. Each turn gets a new verifier, as after a restart. */
+export function jobIn(storage: BackupStorage, budgetBytes = 1e9) {
+  let remembered: string | undefined;
+  const place = { cluster: "prod", destination: "s3", storage };
+  return {
+    ...place,
+    suffix: ".snap",
+    hasPointer: true,
+    siblings: async () => [],
+    readBack: () => createVerifier({ ...place, budgetBytes, clock: { now: () => 0 }, timers: systemTimers }),
+    memory: { load: async () => remembered, save: async (text: string) => void (remembered = text) },
+  };
 }

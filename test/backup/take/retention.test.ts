@@ -1,48 +1,208 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { expiredSnapshots } from "../../../src/backup/take/retention.ts";
-import type { Keep } from "../../../src/config/sections/backup/take.ts";
-import { DAY } from "./job.ts";
+import type { Job, Rules } from "../../../src/backup/take/job.ts";
+import { previewRetention } from "../../../src/backup/take/preview.ts";
+import { takeTurn } from "../../../src/backup/take/turn.ts";
+import { createBucket, createLog, createSource, DAY, failure, HOUR, jobIn } from "./job.ts";
 
-const dated = (day: number) => ({ takenAt: day * DAY });
+const START = Date.parse("2026-03-01T00:00:00Z");
+const POINTER = "vault/prod-latest.snap";
+const HOURLY = { destination: "hourly", everyMs: HOUR, keep: { last: 3 } };
+const DAILY = { destination: "daily", everyMs: DAY, keep: { last: 10 } };
 
-/** The days whose snapshots expire when that of day `fresh` is in place. */
-const expired = (days: readonly number[], fresh: number, keep: Keep, everyMs = DAY) =>
-  expiredSnapshots(days.map(dated), dated(fresh), { keep, everyMs }).map(({ takenAt }) => takenAt / DAY);
+const DAMAGE = {
+  overwritten: (content: Buffer) => Buffer.from(content).fill(7, 900, 964),
+  halved: (content: Buffer) => content.subarray(0, content.length / 2),
+  zeroed: (content: Buffer) => Buffer.alloc(content.length),
+};
 
-describe("retention", () => {
-  it("counts the new snapshot among the last", () => {
-    expect(expired([1, 2, 3, 4], 5, { last: 3 })).toEqual([1, 2]);
-    expect(expired([1, 2, 3, 4], 5, { last: 1 })).toEqual([1, 2, 3, 4]);
+/** Destinations that share one bucket. A turn gives its error, or undefined. */
+function world(...destinations: Rules[]) {
+  const [bucket, { source, node }, { logger, lines }] = [createBucket(), createSource(), createLog()];
+  const parts = new Map(destinations.map(({ destination }) => [destination, jobIn(bucket.storage)]));
+  const siblings = async () => destinations.map((each) => ({ ...each, isHere: true }));
+  const pace = { signal: new AbortController().signal, waitFor: () => {} };
+  const jobOf = (rules: Rules & Partial<Job>, at: number) => ({
+    ...(parts.get(rules.destination) ?? jobIn(bucket.storage)),
+    source,
+    logger,
+    siblings,
+    clock: { now: () => START + at },
+    ...rules,
+  });
+  const notes = { onTaken: () => {}, onRemoved: () => {}, onRetentionFailed: () => {} };
+  const turn = async (rules: Rules & Partial<Job>, at: number, signal = pace.signal) =>
+    await takeTurn(jobOf(rules, at), { ...pace, ...notes, signal, mayRemove: true }).catch(String);
+  const snapshots = () => [...bucket.objects.keys()].filter((key) => key.endsWith(".snap") && key !== POINTER);
+  return {
+    ...bucket,
+    node,
+    lines,
+    turn,
+    snapshots,
+    preview: async (rules: Rules, at: number) => await previewRetention(jobOf(rules, at), pace),
+    /** Snapshots as version 1.0.0 took them, without an owner. */
+    inherit: async (times: readonly number[]) => {
+      for (const at of times) await turn({ destination: "old", everyMs: HOUR, keep: undefined }, at);
+      for (const [key, content] of bucket.objects)
+        if (key.endsWith(".json"))
+          bucket.objects.set(key, Buffer.from(content.toString().replace(/,\s*"destination": "old"/u, "")));
+      return snapshots();
+    },
+  };
+}
+
+const before = (count: number, stepMs: number) => Array.from({ length: count }, (_, index) => (index - count) * stepMs);
+
+describe("retention (P16)", () => {
+  it.each(Object.entries(DAMAGE))(
+    "keeps the intact snapshots and the pointer while each new one is %s",
+    async (_how, damage) => {
+      const { turn, inherit, faults, snapshots, objects, node } = world(HOURLY);
+      const intact = await inherit(before(3, HOUR));
+      faults.stored = damage;
+
+      for (let at = 0; at < 4 * HOUR; at += HOUR / 6) expect(await turn(HOURLY, at)).toContain("read back corrupt");
+
+      expect([snapshots().slice(0, 3), node.asked]).toEqual([intact, 3 + 4 * 3]);
+      expect(objects.get(POINTER)).toBe(objects.get(intact[2] ?? ""));
+      faults.stored = undefined;
+      await turn(HOURLY, 4 * HOUR);
+      expect(snapshots().slice(0, 2)).toEqual(intact.slice(1));
+      for (const hour of [5, 6]) await turn(HOURLY, hour * HOUR);
+      expect(snapshots()).toHaveLength(3);
+    },
+  );
+
+  it("notices on a disk a snapshot that was intact only in the cache", async () => {
+    const { turn, inherit, snapshots, objects, storage } = world(HOURLY);
+    const intact = await inherit(before(2, HOUR));
+    for (const hour of [0, 1, 2, 3]) {
+      await turn({ ...HOURLY, readBack: () => ({ ...jobIn(storage).readBack(), readsTwice: true }) }, hour * HOUR);
+      objects.get(POINTER)?.fill(7, 900, 964);
+    }
+    expect(snapshots().slice(0, 2)).toEqual(intact);
   });
 
-  it("keeps a snapshot that is exactly as old as the days", () => {
-    expect(expired([1, 2, 3, 4], 5, { days: 2 })).toEqual([1, 2]);
-    expect(expired([0, 7, 14], 21, { days: 14 }, 7 * DAY)).toEqual([0]);
+  it.each([{ last: 10 }, { days: 90 }, { daily: 10 }, undefined])(
+    "leaves older files to a daily rule of %j",
+    async (keep) => {
+      const { turn, inherit, snapshots } = world(HOURLY, { ...DAILY, keep });
+      const inherited = await inherit([...before(10, DAY), ...before(3, HOUR)]);
+      for (const hour of [0, 1, 2, 3, 4]) await turn(HOURLY, hour * HOUR);
+      expect(snapshots().slice(0, 9)).toEqual(inherited.slice(0, 9));
+      expect(snapshots().filter((key) => !inherited.includes(key))).toHaveLength(3);
+    },
+  );
+
+  it("takes a snapshot for each destination in the same second, and drops older files once both rules do", async () => {
+    const { turn, inherit, snapshots } = world(HOURLY, DAILY);
+    await inherit(before(4, DAY));
+    for (let day = 0; day < 11; day++)
+      for (const each of [HOURLY, DAILY]) expect(await turn(each, day * DAY)).toBeUndefined();
+    expect(snapshots()).toHaveLength(3 + 10);
   });
 
-  it("lets a clock that jumps ahead, or a long outage, cost one day of the history", () => {
-    expect(expired([1, 2, 3, 4], 400, { days: 3 })).toEqual([1]);
-    expect(expired([2, 3, 4, 400], 401, { days: 3 })).toEqual([2]);
+  it("keeps older files in a folder that an unknown destination writes to, and what is dated in the future", async () => {
+    const { turn, inherit, snapshots } = world(HOURLY);
+    await inherit(before(5, DAY));
+    await turn({ ...DAILY, keep: undefined }, 0);
+    for (const at of [400 * DAY, HOUR, 2 * HOUR, 3 * HOUR, 4 * HOUR]) await turn(HOURLY, at);
+    expect(snapshots()).toHaveLength(5 + 1 + 1 + 3);
   });
 
-  it("neither removes nor counts what is dated in the future", () => {
-    expect(expired([3, 4, 400, 401], 5, { last: 2 })).toEqual([3]);
+  it.each([
+    ["verification is off", undefined],
+    ["exceed the budget", 100],
+  ])("takes snapshots, removes none and says: %s", async (why, budget) => {
+    const { turn, snapshots, storage, lines } = world(HOURLY);
+    const readBack = budget === undefined ? () => undefined : jobIn(storage, budget).readBack;
+    for (const hour of [0, 1, 2, 3, 4]) expect(await turn({ ...HOURLY, readBack }, hour * HOUR)).toBeUndefined();
+    expect([snapshots().length, lines.at(-1)]).toEqual([5, expect.stringContaining(why)]);
   });
 
-  it("removes only what both rules give up, and never a newer snapshot before an older", () => {
-    const history = fc.uniqueArray(fc.integer({ min: 0, max: 800 }).map((quarters) => quarters / 4));
-    const count = fc.integer({ min: 1, max: 12 });
-    fc.assert(
-      fc.property(history, count, count, (days, last, most) => {
-        const gone = expired(days, 150, { last, days: most });
-        const [byLast, byDays] = [expired(days, 150, { last }), expired(days, 150, { days: most })];
-        const older = days.filter((day) => day < 150).toSorted((left, right) => left - right);
-        expect(gone).toEqual(byLast.filter((day) => byDays.includes(day)));
-        expect(gone).toEqual(older.slice(0, gone.length));
-        expect(older.length - byLast.length).toBe(Math.min(older.length, last - 1));
-        expect(byDays.filter((day) => 150 - day <= most)).toEqual([]);
+  it("downloads each snapshot once, also across restarts", async () => {
+    const { turn, faults } = world(HOURLY);
+    const reads: string[] = [];
+    faults.before = (operation, key) => void (operation === "read" && key.endsWith(".snap") && reads.push(key));
+    for (let at = 0; at < 5 * HOUR; at += HOUR / 2) await turn({ ...HOURLY, hasPointer: false }, at);
+    expect(reads).toHaveLength(5);
+  });
+
+  it.each([true, false])("goes on where nothing can be overwritten, with `latest: %s`", async (hasPointer) => {
+    const { turn, faults, objects, snapshots, lines } = world(HOURLY);
+    faults.before = (operation, key) => {
+      if (operation === "point" && objects.has(key)) throw failure("refused", "it is immutable");
+    };
+    for (const hour of [0, 1, 2, 3, 4]) expect(await turn({ ...HOURLY, hasPointer }, hour * HOUR)).toBeUndefined();
+    expect(snapshots()).toHaveLength(3);
+    expect([objects.has(POINTER), lines.join().includes("take.latest")]).toEqual([hasPointer, hasPointer]);
+  });
+
+  it("previews exactly what the next turn removes, and changes nothing", async () => {
+    const rules = { ...HOURLY, keep: { last: 2, daily: 3 } };
+    const { turn, inherit, preview, snapshots, changes } = world(rules);
+    const inherited = await inherit(before(16, 6 * HOUR));
+    changes.length = 0;
+    const removed = (await preview(rules, 0)).filter(({ action }) => action === "remove").map(({ name }) => name);
+    expect([changes, removed.length]).toEqual([[], 14]);
+    await turn(rules, 0);
+    expect(inherited.filter((key) => !snapshots().includes(key))).toEqual(removed.toReversed());
+  });
+
+  it("holds through corruption, shared folders, clock jumps and crashes", async () => {
+    const count = fc.integer({ min: 1, max: 3 });
+    const keeps = fc
+      .record({ last: count, days: count, hourly: count, daily: count, weekly: count }, { requiredKeys: [] })
+      .filter((keep) => Object.keys(keep).length > 0);
+    const step = fc.record({
+      isDaily: fc.boolean(),
+      laterMs: fc.constantFrom(0, HOUR, HOUR, DAY, DAY, 3 * DAY, 400 * DAY, -30 * DAY),
+      damage: fc.constantFrom(undefined, undefined, undefined, undefined, ...Object.values(DAMAGE)),
+      rots: fc.option(fc.nat(12), { freq: 2 }),
+      crashAt: fc.option(fc.nat(25), { freq: 2 }),
+    });
+    let removals = 0;
+    await fc.assert(
+      fc.asyncProperty(keeps, keeps, fc.array(step, { minLength: 15, maxLength: 30 }), async (first, second, steps) => {
+        const both = [
+          { ...HOURLY, keep: first },
+          { ...DAILY, keep: second },
+        ] as const;
+        const { turn, inherit, faults, objects, snapshots } = world(...both);
+        await inherit(before(4, DAY));
+        const corrupt = new Set<Buffer | undefined>();
+        const spoiled = (content: Buffer) => (corrupt.add(content), content);
+        const ownerOf = (key: string) => /"destination": "(\w+)"/u.exec(String(objects.get(`${key}.json`)))?.[1];
+        const intactFor = ({ destination }: Rules) =>
+          snapshots().filter((key) => !corrupt.has(objects.get(key)) && (ownerOf(key) ?? destination) === destination);
+        const days = (keys: readonly string[]) => new Set(keys.map((key) => /\d{8}/u.exec(key)?.[0])).size;
+        let now = 0;
+        for (const { isDaily, laterMs, damage, rots, crashAt } of steps) {
+          const [own, other] = isDaily ? [both[1], both[0]] : both;
+          const rotten = snapshots()[rots ?? -1];
+          if (rotten !== undefined) objects.set(rotten, spoiled(DAMAGE.zeroed(objects.get(rotten) ?? Buffer.alloc(0))));
+          const [all, intact, crash] = [snapshots(), both.map(intactFor), new AbortController()];
+          const foreign = all.filter((key) => ownerOf(key) === other.destination);
+          let calls = 0;
+          faults.before = () => void (calls++ === crashAt && crash.abort());
+          faults.stored = damage && ((content) => spoiled(damage(content)));
+
+          await turn(own, (now += laterMs), crash.signal);
+
+          const removed = all.filter((key) => !objects.has(key));
+          removals += removed.length;
+          expect(removed.filter((key) => foreign.includes(key))).toEqual([]);
+          if (intactFor(own).every((key) => all.includes(key))) expect(removed).toEqual([]);
+          for (const [index, rules] of both.entries()) {
+            const [had = [], has, { last = 1, daily = 1 }] = [intact[index], intactFor(rules), rules.keep];
+            expect(has.length).toBeGreaterThanOrEqual(Math.min(had.length, last));
+            expect(days(has)).toBeGreaterThanOrEqual(Math.min(days(had), daily));
+          }
+        }
       }),
+      { numRuns: 40 },
     );
+    expect(removals).toBeGreaterThan(40);
   });
 });

@@ -4,7 +4,7 @@ import { readMetadata } from "../../../src/backup/snapshot-metadata.ts";
 import { takeTurn } from "../../../src/backup/take/turn.ts";
 import type { Keep } from "../../../src/config/sections/backup/take.ts";
 import { inPieces, wholeSnapshot } from "../make-snapshot.ts";
-import { createBucket, createLog, createSource, DAY, failure, HOUR, ID } from "./job.ts";
+import { createBucket, createLog, createSource, DAY, failure, HOUR, ID, jobIn } from "./job.ts";
 
 const START = Date.parse("2026-03-01T06:10:00Z");
 const FIRST = "vault/prod-20260301T061000Z-1f0c9a7e.snap";
@@ -20,9 +20,7 @@ function world(keep?: Keep) {
   const turnAt = async (sinceStart: number, options: { mayRemove?: boolean; signal?: AbortSignal } = {}) => {
     const job = {
       source,
-      destination: "s3",
-      storage: bucket.storage,
-      suffix: ".snap",
+      ...jobIn(bucket.storage),
       everyMs: 6 * HOUR,
       keep,
       logger,
@@ -78,7 +76,7 @@ describe("a turn of the snapshot agent", () => {
   ])("says so if it cannot %s %s, and completes that the next time without a new snapshot", async (operation, key) => {
     const { turnAt, faults, node, objects, storage } = world();
     faults.before = (...asked) => {
-      if (asked.join() === `${operation},${key}`) throw failure("denied", "cannot write it");
+      if (asked.join() === `${operation},${key}`) throw failure("server-error", "cannot write it");
     };
     await expect(turnAt(0)).rejects.toThrow(`${FIRST} is whole and in place, but sealwatch cannot write it`);
     faults.before = undefined;

@@ -26,7 +26,7 @@ describe("`take`", () => {
   });
 
   it.each([
-    ["a `keep` without a rule", { token: TOKEN, keep: {} }, /give `last`, `days` or both/u],
+    ["a `keep` without a rule", { token: TOKEN, keep: {} }, /give a rule such as `last`/u],
     ["keeping none", { token: TOKEN, keep: { last: 0 } }, /"last"/u],
     ["a misspelt rule", { token: TOKEN, keep: { last: 2, day: 90 } }, /did you mean "days"/u],
     ["two logins", { token: TOKEN, auth: AUTH }, /keep `token` or `auth`/u],

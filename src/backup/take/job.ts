@@ -1,0 +1,51 @@
+import type { Keep } from "../../config/sections/backup/take.ts";
+import type { Clock, Timestamp } from "../../lib/clock.ts";
+import { toFailure } from "../../lib/failure.ts";
+import type { LogFacts, Logger } from "../../lib/logger.ts";
+import type { BackupStorage } from "../place.ts";
+import type { Verifier } from "../verifier.ts";
+import type { Series } from "./names.ts";
+import type { Pace } from "./stall-guard.ts";
+import type { SnapshotSource } from "./take-snapshot.ts";
+
+export type Rules = { readonly destination: string; readonly everyMs: number; readonly keep: Keep | undefined };
+
+/** One destination with `take`. */
+export type Job = Rules & {
+  readonly source: SnapshotSource;
+  readonly storage: BackupStorage;
+  readonly suffix: string;
+  readonly hasPointer: boolean;
+  /** The cluster's other destinations with `take`, and whether each is known to write to the same folder. */
+  readonly siblings: () => Promise<readonly (Rules & { readonly isHere: boolean })[]>;
+  /** Undefined if snapshots are not read back. With `readsTwice`, the first read may come from a cache. */
+  readonly readBack: () => (Pick<Verifier, "known" | "read"> & { readonly readsTwice?: boolean }) | undefined;
+  /** What earlier turns found out, as text. It only saves reads, and may be lost. */
+  readonly memory: { readonly load: () => Promise<string | undefined>; readonly save: (text: string) => Promise<void> };
+  readonly clock: Clock;
+  readonly logger: Logger;
+};
+
+/** A job at work, for the cluster id of this moment. */
+export type Turn = Job & Pace & { readonly series: Series };
+
+export async function beginTurn(job: Job, pace: Pace): Promise<Turn> {
+  const { source, suffix } = job;
+  pace.waitFor(`the nodes of ${source.cluster}`);
+  return { ...job, ...pace, series: { cluster: source.cluster, clusterId: await source.clusterId(pace), suffix } };
+}
+
+/** Periods are counted from the Unix epoch, so that all replicas agree on them and the times do not drift. */
+export function periodOf(time: Timestamp, everyMs: number): number {
+  return Math.floor(time / everyMs);
+}
+
+/** For a failure that the turn outlives. An abort is not one. */
+export function whyOf({ signal }: Turn, error: unknown): string {
+  signal.throwIfAborted();
+  return toFailure(error).message;
+}
+
+export function factsOf({ source, destination }: Job): LogFacts {
+  return { vault_cluster: source.cluster, destination };
+}

@@ -1,0 +1,39 @@
+import { toFailure } from "../../lib/failure.ts";
+import { factsOf, type Turn } from "./job.ts";
+import { pointerName } from "./names.ts";
+import type { Held } from "./survey.ts";
+
+/** A pointer may be a copy, which takes its time: a second is allowed for each MiB. */
+const COPY_BYTES_PER_MS = 1024;
+
+/**
+ * Skipped if the pointer is current, because a bucket would copy the whole snapshot at each restart. A refusal is only
+ * a warning: immutable storage gives one every time.
+ */
+export async function movePointer(turn: Turn, { name, sizeBytes }: Held): Promise<void> {
+  const { storage, series, signal, waitFor, logger } = turn;
+  if (!turn.hasPointer) return;
+  const pointer = storage.keyOf(pointerName(series));
+  waitFor(storage.where);
+  const [ours, pointed] = await Promise.all([name, pointer].map(async (each) => await readEnd(turn, each, sizeBytes)));
+  if (ours !== undefined && ours === pointed) return;
+  waitFor(storage.where, sizeBytes / COPY_BYTES_PER_MS);
+  try {
+    await storage.point(pointer, name, { signal });
+  } catch (error) {
+    const { reason, message: why } = toFailure(error);
+    if (reason !== "refused" && reason !== "denied") throw error;
+    const warning =
+      "the pointer is not the newest snapshot; on immutable storage, set take.latest to false and delete it";
+    logger.warn(warning, { ...factsOf(turn), pointer, why });
+  }
+}
+
+/** A gzip ends with the checksum of its content. One more byte is asked for, to notice a longer file. */
+const END_BYTES = 64;
+
+async function readEnd({ storage, signal }: Turn, key: string, bytes: number): Promise<string | undefined> {
+  const range = { start: Math.max(0, bytes - END_BYTES), length: END_BYTES + 1 };
+  const pieces = await Array.fromAsync(storage.read(key, { signal, range })).catch(() => undefined);
+  return pieces && Buffer.concat(pieces).toString("hex");
+}

@@ -1,0 +1,24 @@
+import { loginDependencies, openClusters } from "../../app/clusters.ts";
+import { createTerminalDiagnosis } from "../../app/diagnose.ts";
+import type { ClusterConfig } from "../../config/sections/cluster.ts";
+import type { StoreConfig } from "../../config/sections/store.ts";
+import { silentLogger as logger } from "../../lib/logger.ts";
+import type { VaultCluster } from "../../vault/cluster.ts";
+import type { Env } from "../settings.ts";
+
+type Options = { readonly config: ClusterConfig; readonly store: StoreConfig; readonly env: Env };
+
+/** Opens one cluster with its nodes discovered, and with the id that the server's store remembers. */
+export async function withCluster(
+  { config, store, env }: Options,
+  use: (cluster: VaultCluster) => Promise<void>,
+): Promise<void> {
+  const { identityMemory, recalled } = createTerminalDiagnosis({ store, clusters: [config] }, env);
+  const clusters = openClusters([config], { env, identityMemory, login: loginDependencies(env, logger), logger });
+  try {
+    await Promise.all([recalled, clusters.discover()]);
+    for (const cluster of clusters.all) await use(cluster);
+  } finally {
+    await clusters.close();
+  }
+}
