@@ -31,11 +31,20 @@ const CHAIN_START = "0".repeat(64);
 export function verifyExport(text: string, hash: HashEntry): ExportVerdict {
   const file = parse(text);
   if (typeof file === "string") return no(file);
-  const { runId, head, entries } = file;
-  const unfit = entries.filter((entry, index) => {
-    const previous = entries[index - 1]?.hash.slice(digest("").length) ?? CHAIN_START;
-    return entry.hash !== digest(hash(previous, runId, entry));
+  const { runId, head } = file;
+  const fits = (entry: Entry, index: number): boolean => {
+    const previous = file.entries[index - 1]?.hash.slice(digest("").length) ?? CHAIN_START;
+    return entry.hash === digest(hash(previous, runId, entry));
+  };
+  const checksums = checksumsIn(file);
+  const entries = file.entries.map((entry, index) => {
+    if (entry.redacted !== true) return entry;
+    const originals = checksums
+      .values()
+      .map((sum) => ({ ...entry, text: entry.text.replaceAll(HIDDEN, `SHA-256 ${sum}`) }));
+    return originals.find((original) => fits(original, index)) ?? entry;
   });
+  const unfit = entries.filter((entry, index) => !fits(entry, index));
   const broken = brokenEntry(file, unfit.find(({ redacted }) => redacted !== true)?.sequence);
   if (broken !== undefined) return no(broken);
   const chain = { runId, head, entries: entries.length, redacted: unfit.map(({ sequence }) => sequence) };
@@ -44,11 +53,26 @@ export function verifyExport(text: string, hash: HashEntry): ExportVerdict {
     const why = `NOT verified: entry ${chain.redacted.join(", ")} is marked as redacted, which cannot be told from an edit; verify the run in its store with \`sealwatch run verify RUN\``;
     return { ok: false, why, ...chain };
   }
-  const stray = strayReport(file);
+  const stray = strayReport(
+    { ...file, entries },
+    entries.some((entry, index) => entry.text !== file.entries[index]?.text),
+  );
   return stray === undefined ? { ok: true, ...chain, hashes: entries.map((entry) => entry.hash) } : no(stray);
 }
 
 type Parsed = ReturnType<typeof ExportFile.parse>;
+type Entry = Parsed["entries"][number];
+
+/** Version 0.1.0 took a snapshot's checksum in a sentence for a key share. The step's result still has it. */
+const HIDDEN = "SHA-256 <redacted key share>";
+
+/** Limits the hashes that are tried for one entry. A run takes a snapshot or two. */
+const MOST_CHECKSUMS = 20;
+
+function checksumsIn({ entries }: Parsed): readonly string[] {
+  const sums = entries.flatMap(({ text }) => text.match(/(?<="sha256":")[0-9a-f]{64}/gu) ?? []);
+  return [...new Set(sums)].slice(0, MOST_CHECKSUMS);
+}
 
 function parse(text: string): Parsed | string {
   let json: unknown;
@@ -75,16 +99,17 @@ function brokenEntry({ entries, head, verification, hashRule }: Parsed, unfit: n
 }
 
 /** The report is not hashed, so it is derived from the entries again and compared. */
-function strayReport({ entries, report }: Parsed): string | undefined {
+function strayReport({ entries, report }: Parsed, hidesChecksums: boolean): string | undefined {
   try {
     const events = entries.map(({ text }) => JSON.parse(text) as RunEvent);
     const moved = events.findIndex(({ at }, index) => new Date(at).toISOString() !== entries[index]?.at);
     if (moved !== -1) return `the time of entry ${moved + 1} was changed`;
     const run = replay(events);
     if (run.status === "none") return "its entries begin no run";
+    const derived = canonicalJson(recordRun(run, events) as unknown as Json);
+    const expected = hidesChecksums ? derived.replaceAll(/SHA-256 [0-9a-f]{64}/gu, HIDDEN) : derived;
     // An earlier version knew fewer forms of secrets, and left the others in its report.
-    const same =
-      canonicalJson(recordRun(run, events) as unknown as Json) === canonicalJson(redactTexts(report as Json));
+    const same = expected === canonicalJson(redactTexts(report as Json));
     return same ? undefined : "its report does not follow from its entries: it was changed";
   } catch (error) {
     return `its entries cannot be read: ${toFailure(error).message}`;
