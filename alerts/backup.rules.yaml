@@ -119,7 +119,7 @@ groups:
             `verify: false`.
             {{- else }}
             sealwatch may not or could not read it, and tries again by itself.
-            Next: {{ $inspect }} names the cause; in a bucket, reading needs a right of its own (s3:GetObject). If
+            Next: {{ $inspect }} names the cause; it may be archived, or reading needs a right (s3:GetObject). If
             this is intended, set `opaque: true` for the destination.
             {{- end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/restore-drill?cluster={{ $labels.vault_cluster | urlquery }}&destination={{ $labels.destination | urlquery }}"

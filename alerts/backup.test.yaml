@@ -470,8 +470,8 @@ tests:
                 sealwatch cannot tell whether the newest backup of prod at nfs is a whole snapshot.
               description: >-
                 It counts as a backup without being verified. sealwatch may not or could not read it, and tries again by
-                itself. Next: `sealwatch snapshot inspect --from nfs` names the cause; in a bucket, reading needs a
-                right of its own (s3:GetObject). If this is intended, set `opaque: true` for the destination.
+                itself. Next: `sealwatch snapshot inspect --from nfs` names the cause; it may be archived, or reading
+                needs a right (s3:GetObject). If this is intended, set `opaque: true` for the destination.
               runbook_url: "https://sealwatch.example.org/runbooks/restore-drill?cluster=prod&destination=nfs"
 
   - name: "fires: the newest backup is no gzipped tar"

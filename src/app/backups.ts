@@ -79,14 +79,15 @@ export function createBackupWatches(
 
 /** For one entry of `clusters[].backups`. Loads no SDK and opens no connection yet. */
 export function openPlace(backup: Backup, environment: PlaceEnvironment, logger: Logger = silentLogger): BackupPlace {
-  const { name, suffix, directory, s3 } = backup;
-  if (directory !== undefined) return createDirectoryPlace({ name, directory, prefix: backup.prefix, suffix });
+  const { name, suffix, opaque, directory, s3 } = backup;
+  if (directory !== undefined) return createDirectoryPlace({ name, directory, prefix: backup.prefix, suffix, opaque });
   if (s3 !== undefined) {
     const readCredentials = credentialsOf(s3, environment);
     return createS3Place({
       ...s3,
       name,
       suffix,
+      opaque,
       readCredentials,
       proxies: environment.env,
       clock: systemClock,
@@ -94,9 +95,9 @@ export function openPlace(backup: Backup, environment: PlaceEnvironment, logger:
     });
   }
   if (backup.gcs !== undefined)
-    return createBucketPlace({ name, suffix, clock: systemClock, storage: openGcs(backup.gcs, environment) });
+    return createBucketPlace({ name, suffix, opaque, clock: systemClock, storage: openGcs(backup.gcs, environment) });
   if (backup.azure !== undefined)
-    return createBucketPlace({ name, suffix, storage: openAzure(backup.azure, environment) });
+    return createBucketPlace({ name, suffix, opaque, storage: openAzure(backup.azure, environment) });
   const reporting = openReportingPlace(backup, environment);
   if (reporting !== undefined) return reporting;
   throw new Error(`backup ${name} has no place: the configuration was not checked`);

@@ -1,23 +1,26 @@
-import type { BackupObject, Doubt, Findings, Flaw } from "./listing.ts";
+import { constants, gunzipSync } from "node:zlib";
+import { SMALLEST_BYTES, type BackupObject, type Doubt, type Findings, type Flaw } from "./listing.ts";
+import { Archived } from "./place.ts";
 
 export type Ends = { readonly first: Uint8Array; readonly last: Uint8Array };
 
-/** Undefined if reading is not permitted. Throws on a temporary failure. */
+/** Undefined if reading is not permitted. Throws `Archived`, and on a temporary failure. */
 type ReadEnds = (object: BackupObject) => Promise<Ends | undefined>;
 
-export const FIRST_BYTES = 16;
+/** Enough to unpack the name of the first file in a gzipped tar. */
+export const FIRST_BYTES = SMALLEST_BYTES;
 export const LAST_BYTES = 4;
 
 export type ContentCheck = (objects: readonly BackupObject[], readEnds: ReadEnds) => Promise<Findings>;
 
 /** What the first and last bytes reveal. `other` is encrypted, or compressed by another program. */
-type Form = "whole" | "cut-off" | "error" | "text" | "other" | "denied";
+type Form = "whole" | "cut-off" | "error" | "text" | "other" | "denied" | "archived";
 
 /** A denied object is tried again in every twelfth listing: the right may come later, but each denial is audited. */
 const RETRY_EVERY = 12;
 
-/** Caches what it has read, so that each object is read once. */
-export function createContentCheck(suffix: string): ContentCheck {
+/** Caches what it has read, so that each object is read once. Of opaque backups, only an error page has a flaw. */
+export function createContentCheck(suffix: string, isOpaque = false): ContentCheck {
   let known: ReadonlyMap<string, Form | undefined> = new Map();
   let listings = 0;
   return async (objects, readEnds) => {
@@ -27,11 +30,16 @@ export function createContentCheck(suffix: string): ContentCheck {
     for (const object of objects) {
       const key = `${object.name}\n${object.modifiedMs}\n${object.sizeBytes}`;
       const cached = known.get(key);
-      const isDue = cached === undefined || (cached === "denied" && listings % RETRY_EVERY === 0);
+      const isDue =
+        cached === undefined || ((cached === "denied" || cached === "archived") && listings % RETRY_EVERY === 0);
       forms.set(key, isDue ? await readForm(object, readEnds) : cached);
     }
     known = forms;
-    return findingsOf(objects, [...forms.values()], suffix);
+    return findingsOf(
+      objects,
+      [...forms.values()].map((form) => (isOpaque && (form === "cut-off" || form === "text") ? "other" : form)),
+      suffix,
+    );
   };
 }
 
@@ -44,6 +52,7 @@ function findingsOf(objects: readonly BackupObject[], forms: readonly (Form | un
     const flaw = flawOf(form, forms.includes("whole") || (form === "text" && suffix === ""));
     if (flaw !== undefined) flaws.set(name, flaw);
     else if (form === undefined || form === "denied") doubts.set(name, "unreadable");
+    else if (form === "archived") doubts.set(name, form);
     else if (form !== "whole") doubts.set(name, "unknown-format");
   }
   return { flaws, doubts };
@@ -53,8 +62,8 @@ function findingsOf(objects: readonly BackupObject[], forms: readonly (Form | un
 async function readForm(object: BackupObject, readEnds: ReadEnds): Promise<Form | undefined> {
   try {
     return formOf(await readEnds(object));
-  } catch {
-    return undefined;
+  } catch (error) {
+    return error instanceof Archived ? "archived" : undefined;
   }
 }
 
@@ -75,12 +84,23 @@ function formOf(ends: Ends | undefined): Form {
   if (ends === undefined) return "denied";
   const { first, last } = ends;
   if (first[0] === 0x1f && first[1] === 0x8b) {
+    if (holdsOtherFormat(first)) return "other";
     const length = last.reduceRight((sum, byte) => sum * 256 + byte, 0);
     return length % TAR_BLOCK === 0 ? "whole" : "cut-off";
   }
-  const text = new TextDecoder("latin1").decode(first);
+  const text = new TextDecoder("latin1").decode(first.subarray(0, 16));
   // What `curl -o` saves when the server or a proxy refuses the request.
   if (/^\s*(?:\{"errors"|<)/u.test(text)) return "error";
   const isArmored = /^(?:-----BEGIN|age-encryption|Salted__)/u.test(text);
   return !isArmored && /^[\t\n\r\u0020-\u007E]+$/u.test(text) ? "text" : "other";
+}
+
+/** Such as a database dump, whose length says nothing. False if its beginning cannot be unpacked. */
+function holdsOtherFormat(gzip: Uint8Array): boolean {
+  try {
+    const start = gunzipSync(gzip, { finishFlush: constants.Z_SYNC_FLUSH }).toString("latin1", 0, 100);
+    return start.length === 100 && !start.includes("meta.json");
+  } catch {
+    return false;
+  }
 }

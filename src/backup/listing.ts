@@ -21,7 +21,7 @@ export type Damage = { readonly finding: Exclude<SnapshotFinding, "foreign">; re
  * Why an object counts as a backup by its name and size alone. `unknown-format` is encrypted, packed by another
  * program, or damaged. `budget` is too large for what verification may still read today.
  */
-export type Doubt = "unreadable" | "unknown-format" | "budget";
+export type Doubt = "unreadable" | "archived" | "unknown-format" | "budget";
 
 /** What the content check found, by name. An object in neither map begins and ends like a snapshot. */
 export type Findings = { readonly flaws: ReadonlyMap<string, Flaw>; readonly doubts: ReadonlyMap<string, Doubt> };

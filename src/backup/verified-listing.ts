@@ -35,7 +35,8 @@ export function applyVerifications(
   const brokenSince = [...(listing.brokenSince ?? []), ...newer.flatMap(toBroken)];
   const { doubt: doubtOfEnds, ...rest } = withOnly(listing, recent);
   const result = newest?.verification.result ?? "pending";
-  const doubt = result === "pending" && newer.length === 0 ? doubtOfEnds : DOUBTS[result];
+  const doubt =
+    (result === "pending" || doubtOfEnds === "archived") && newer.length === 0 ? doubtOfEnds : DOUBTS[result];
   return {
     ...rest,
     ...(brokenSince.length === 0 ? {} : { brokenSince }),

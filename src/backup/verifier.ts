@@ -161,6 +161,7 @@ function excuseOfEnds(
   now: Timestamp,
 ): Verification | undefined {
   if (object.name !== newest?.name) return undefined;
+  if (doubt === "archived") return { result: "unreadable", why: "it is archived" };
   if (doubt === "unreadable") return { result: "unreadable", why: "sealwatch cannot read it" };
   return doubt === "unknown-format" && mayBeUnfinished(object, now) ? PENDING : undefined;
 }

@@ -35,6 +35,7 @@ export function tellVerification(
     return `verified, ${tellRisk(committedIndex, index)}${seal === undefined ? "" : `, needs ${tellSeal(seal)}`}`;
   }
   if (verification !== undefined && "why" in verification) return `unverified: ${verification.why}`;
+  if (doubt === "archived") return "unverified: it is archived";
   if (doubt === "unreadable") return "unverified: sealwatch cannot read it";
   if (doubt !== undefined) return "unverified: it does not look like a snapshot";
   return verification === undefined ? undefined : "not verified yet";

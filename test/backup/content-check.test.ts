@@ -11,8 +11,8 @@ const ENCRYPTED = Buffer.from("age-encryption.org/v1\n-> X25519 …");
 const PACKED_AGAIN = gzipSync(SNAPSHOT);
 
 /** Says which of these contents have a flaw or are in doubt, and how many were read. */
-async function flawsOf(contents: readonly Buffer[], { looks = 1, mayRead = true } = {}) {
-  const check = createContentCheck(".snap");
+async function flawsOf(contents: readonly Buffer[], { looks = 1, mayRead = true, isOpaque = false } = {}) {
+  const check = createContentCheck(".snap", isOpaque);
   const objects = contents.map(({ length }, index): BackupObject => ({
     name: String(index),
     modifiedMs: 1,
@@ -53,6 +53,21 @@ describe("what is in a backup", () => {
     },
   ])("is known by its ends: $name", async ({ contents, flaws }) => {
     expect((await flawsOf(contents)).flaws).toEqual(flaws);
+  });
+
+  it.each([true, false])(
+    "is no truncated snapshot for being a dump beside one of 512 bytes (opaque: %s)",
+    async (isOpaque) => {
+      const dumps = [4001, 4096].map((bytes) => gzipSync("-- PostgreSQL database dump".padEnd(bytes)));
+      const { flaws } = await flawsOf([...dumps, PACKED_AGAIN, SNAPSHOT], { isOpaque });
+      expect(flaws).toEqual(["unknown-format", "unknown-format", "unknown-format", undefined]);
+    },
+  );
+
+  it("is not guessed at if it is opaque, unless it is an error page", async () => {
+    const signed = Buffer.concat([SNAPSHOT, Buffer.from("signature")]);
+    const { flaws } = await flawsOf([signed, Buffer.from("-- a plain dump"), REFUSED, SNAPSHOT], { isOpaque: true });
+    expect(flaws).toEqual(["unknown-format", "unknown-format", "no-snapshot", undefined]);
   });
 
   it("is read once, and only in every twelfth listing where we may only list", async () => {

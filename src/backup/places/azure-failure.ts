@@ -15,7 +15,12 @@ const BAD_CREDENTIALS: Verdict = [
   "the server does not accept the credentials",
   "configure a valid key, a SAS token that has not expired or an identity of the account's tenant, and check the clock",
 ];
-const ARCHIVED: Verdict = ["denied", "the blob is in the archive tier", "rehydrate it first, which takes hours"];
+const ARCHIVED: Verdict = [
+  "denied",
+  "the blob is in the archive tier",
+  "rehydrate it first, which takes hours",
+  "archived",
+];
 const HELD: Verdict = ["refused", "an immutability policy or a legal hold protects the blob", "wait until that ends"];
 const KEY_ADVICE = "check azure.encryptionScope, and that its key in Key Vault is enabled and open to the account";
 
@@ -35,7 +40,12 @@ const BY_WORD: Readonly<Record<string, Verdict>> = {
   AuthorizationSourceIPMismatch: ["denied", "the SAS token is for another IP address", "make one for this address"],
   AccountIsDisabled: ["denied", "the account is disabled", "enable it or its subscription"],
   BlobArchived: ARCHIVED,
-  BlobBeingRehydrated: ["denied", "the blob is still on its way from the archive tier", "wait, which may take hours"],
+  BlobBeingRehydrated: [
+    "denied",
+    "the blob is still on its way from the archive tier",
+    "wait, which may take hours",
+    "archived",
+  ],
   BlobImmutableDueToPolicy: HELD,
   BlobImmutableDueToLegalHold: HELD,
   LeaseIdMissing: ["refused", "another program holds a lease on the blob", "wait for it, or break the lease"],

@@ -2,13 +2,14 @@ import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { createContentCheck, FIRST_BYTES, LAST_BYTES, type ContentCheck, type Ends } from "../content-check.ts";
 import { kindOfName, type BackupListing, type BackupObject, type NameKind } from "../listing.ts";
-import type { BackupStorage, StoringPlace } from "../place.ts";
+import { Archived, type BackupStorage, type StoringPlace } from "../place.ts";
 import { createIgnoredTally, createTally, type IgnoredTally, type Tally } from "../tally.ts";
 
 type BucketOptions = {
   readonly name: string;
   /** Key ending of a finished backup. */
   readonly suffix: string;
+  readonly opaque?: boolean | undefined;
   readonly storage: BackupStorage;
   /** Allows incremental listings, so give it only if the storage obeys `from`. */
   readonly clock?: Clock | undefined;
@@ -33,8 +34,8 @@ const OVERDUE_GAPS = 1.5;
  * Lists the backups in a storage that has only objects: no folders and no links. If a full listing had many pages and
  * its keys sorted by time, the next ones read only the last keys again and add what the earlier ones counted.
  */
-export function createBucketPlace({ name, suffix, storage, clock }: BucketOptions): StoringPlace {
-  const bucket = { storage, suffix, prefix: storage.keyOf(""), check: createContentCheck(suffix) };
+export function createBucketPlace({ name, suffix, opaque, storage, clock }: BucketOptions): StoringPlace {
+  const bucket = { storage, suffix, prefix: storage.keyOf(""), check: createContentCheck(suffix, opaque) };
   let last: { readonly head: Head; readonly at: Timestamp } | undefined;
   return {
     name,
@@ -157,7 +158,6 @@ async function conclude({ storage, check, signal }: Walk, { tally, ignored }: Su
   return { ...tally.listing(findings), ...ignored.listing() };
 }
 
-/** An archived object is `denied` or `refused`, depending on the provider. */
 const UNREADABLE: ReadonlySet<FailureReason> = new Set(["denied", "refused"]);
 
 async function readEnds(
@@ -176,7 +176,7 @@ async function readEnds(
   try {
     return { first: await read(0, FIRST_BYTES), last: await read(sizeBytes - LAST_BYTES, LAST_BYTES) };
   } catch (error) {
-    if (error instanceof FailureError && UNREADABLE.has(error.reason)) return undefined;
+    if (error instanceof FailureError && !(error instanceof Archived) && UNREADABLE.has(error.reason)) return undefined;
     throw error;
   }
 }

@@ -1,8 +1,8 @@
 import { errorCode, FailureError, type FailureReason } from "../../lib/failure.ts";
 import { explainHandshake } from "../../lib/handshake.ts";
-import { NoSuchObject } from "../place.ts";
+import { Archived, NoSuchObject } from "../place.ts";
 
-export type Verdict = readonly [reason: FailureReason, why: string, advice: string];
+export type Verdict = readonly [reason: FailureReason, why: string, advice: string, mark?: "archived"];
 
 export const NO_SUCH_OBJECT: Verdict = ["not-found", "there is no such object", "check its name"];
 export const NAME_TAKEN: Verdict = ["refused", "there is an object of this name", "choose another name"];
@@ -68,8 +68,9 @@ export function cloudFailure(error: unknown, attempt: Attempt): FailureError {
     return new FailureError({ reason, retryable, message: `cannot ${attempt.what}: ${own.message}` });
   }
   const verdict = verdictOn(error, attempt);
-  const [reason, why, advice] = verdict;
+  const [reason, why, advice, mark] = verdict;
   const message = `cannot ${attempt.what}: ${why}; ${advice}`;
+  if (mark === "archived") return new Archived(message);
   if (verdict === NO_SUCH_OBJECT) return new NoSuchObject(message);
   return new FailureError({ reason, message, retryable: TRANSIENT.has(reason) });
 }

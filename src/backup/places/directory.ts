@@ -15,11 +15,12 @@ type DirectoryOptions = {
   readonly prefix?: string | undefined;
   /** File name ending of a finished backup. */
   readonly suffix: string;
+  readonly opaque?: boolean | undefined;
 };
 
 /** One directory, without its subdirectories. Symbolic links do not count as backups. */
-export function createDirectoryPlace({ name, directory, prefix = "", suffix }: DirectoryOptions): StoringPlace {
-  const check = createContentCheck(suffix);
+export function createDirectoryPlace({ name, directory, prefix = "", suffix, opaque }: DirectoryOptions): StoringPlace {
+  const check = createContentCheck(suffix, opaque);
   return {
     name,
     storage: createDirectoryStorage(directory, prefix),

@@ -1,5 +1,7 @@
 import { FailureError } from "../../lib/failure.ts";
 import { explainHandshake } from "../../lib/handshake.ts";
+import { proxyFor, type ProxyVariables } from "../../lib/wire/proxy.ts";
+import { Archived } from "../place.ts";
 import { NETWORK, NO_SUCH_OBJECT, TRANSIENT, type Verdict } from "./cloud-failure.ts";
 
 /** The server answered, but the answer cannot be used. */
@@ -24,6 +26,12 @@ const BY_NAME: Readonly<Record<string, Verdict>> = {
   NoSuchBucket: ["not-found", "there is no such bucket", "correct s3.bucket or s3.endpoint"],
   NoSuchKey: NO_SUCH_OBJECT,
   NotFound: NO_SUCH_OBJECT,
+  InvalidObjectState: [
+    "denied",
+    "the object is archived",
+    "restore it with `aws s3api restore-object`, which may take hours",
+    "archived",
+  ],
   InvalidBucketName: ["not-found", "no bucket can have this name", "correct s3.bucket"],
   AccessDenied: ["denied", "these credentials may not {do}", "allow them {rights} on the bucket"],
   InvalidAccessKeyId: ["denied", "the server does not know this access key id", KEYS],
@@ -58,7 +66,13 @@ const HANDSHAKE_ADVICE = {
   ifNotTls: "check http or https in s3.endpoint",
 };
 
-type Bucket = { readonly bucket: string; readonly prefix: string; readonly endpoint?: string | undefined };
+type Bucket = {
+  readonly bucket: string;
+  readonly prefix: string;
+  readonly region?: string | undefined;
+  readonly endpoint?: string | undefined;
+  readonly proxies?: ProxyVariables | undefined;
+};
 
 /** The operation in words, and the permissions that it needs. */
 export type S3Task = { readonly task: string; readonly does: string; readonly needs: string };
@@ -72,14 +86,29 @@ const LISTING: S3Task = { task: "list backups", does: "list it", needs: "s3:List
 export function s3Failure(error: unknown, signal: AbortSignal, bucket: Bucket, task = LISTING): FailureError {
   if (error instanceof FailureError) return error;
   // An abort in the middle of an answer looks like a broken connection.
-  const [reason, why, advice] = signal.aborted ? STOPPED : verdictOn(error);
+  const [reason, why, advice, mark] = signal.aborted ? STOPPED : verdictOn(error);
   const words = { ...(task === LISTING ? OF_LISTING : OF_OBJECTS), do: task.does, rights: task.needs };
   const said = Object.entries(words).reduce(
     (text, [word, value]) => text.replace(`{${word}}`, value),
     `${why}; ${advice}`,
   );
-  const message = `cannot ${task.task} in ${placeOf(bucket)}: ${said}`;
+  const hint = reason === "unreachable" || reason === "timeout" ? proxyHint(bucket) : "";
+  const message = `cannot ${task.task} in ${placeOf(bucket)}: ${said}${hint}`;
+  if (mark === "archived") return new Archived(message);
   return new FailureError({ reason, message, retryable: TRANSIENT.has(reason) });
+}
+
+/** A proxy that hangs, or opens a tunnel to nowhere, looks like a fault of the server. */
+function proxyHint({ region, endpoint = `https://s3.${region}.amazonaws.com`, proxies = {} }: Bucket): string {
+  try {
+    const { protocol, hostname, port } = new URL(endpoint);
+    const isTls = protocol === "https:";
+    const proxy = proxyFor({ isTls, hostname, port: Number(port || (isTls ? 443 : 80)) }, proxies);
+    return proxy ? `; it is reached through the proxy ${proxy.host}, unless you name it in NO_PROXY` : "";
+  } catch {
+    // An unusable variable has its own error.
+    return "";
+  }
 }
 
 const OF_LISTING = { answer: "a listing", relief: "raise `refresh`", access: KEYS };

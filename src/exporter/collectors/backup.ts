@@ -145,7 +145,7 @@ const IGNORED = gauge(
 
 const UNVERIFIED = gauge(
   "sealwatch_backup_last_object_unverified",
-  "1 if the newest finished backup cannot be verified, by reason: unreadable (sealwatch may not or could not read it), unknown-format (encrypted, packed by another program, or damaged), budget (larger than what `verify.budget` leaves today). All 0 if it is verified; also, if it begins and ends like a snapshot, while it is being read and with `verify: false`. No sample without a backup, nor for a destination that is `opaque`.",
+  "1 if the newest finished backup cannot be verified, by reason: unreadable (it is archived, or sealwatch may not or could not read it), unknown-format (encrypted, packed by another program, or damaged), budget (larger than what `verify.budget` leaves today). All 0 if it is verified; also, if it begins and ends like a snapshot, while it is being read and with `verify: false`. No sample without a backup, nor for a destination that is `opaque`.",
   [...LABELS, "reason"],
 );
 
@@ -221,7 +221,8 @@ function unverifiedFamily(watches: readonly BackupWatch[]): Family {
   const samples = watches.flatMap(({ destination, isOpaque, state }) => {
     const { listing } = state();
     if (isOpaque === true || listing?.newest === undefined) return [];
-    return DOUBTS.map((reason) => ({ labels: { destination, reason }, value: Number(listing.doubt === reason) }));
+    const doubt = listing.doubt === "archived" ? "unreadable" : listing.doubt;
+    return DOUBTS.map((reason) => ({ labels: { destination, reason }, value: Number(doubt === reason) }));
   });
   return withSamples(UNVERIFIED, samples);
 }
