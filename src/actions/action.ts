@@ -17,6 +17,8 @@ export type ActionContext = {
   readonly services: ActionServices;
   /** Set by `pastSlowAudit`: each request with a token gets a minute. */
   readonly isAuditSlow?: boolean;
+  /** For `perform`: the preconditions as they were approved. See `requireApproved`. */
+  readonly approved?: readonly Precondition[] | undefined;
   /** For `perform`: tells people how far a long call is. It is throttled, so it may be called for every piece. */
   readonly progress?: (text: string) => void;
 };

@@ -1,9 +1,7 @@
-import type { ClusterConfig } from "../config/sections/cluster.ts";
+import { whyForeign, type WithKubernetes } from "../config/check-stateful-sets.ts";
 import { openWorkload } from "../kubernetes/open-workload.ts";
 import type { Workload } from "../kubernetes/workload.ts";
 import type { KubernetesLogin } from "../lib/kubernetes.ts";
-
-type WithKubernetes = Pick<ClusterConfig, "name" | "kubernetes"> & Partial<Pick<ClusterConfig, "nodes">>;
 
 /** `config.clusters` is read for each question, because a reload may change them. */
 export function createWorkloads(
@@ -16,7 +14,8 @@ export function createWorkloads(
     if (cluster?.kubernetes === undefined) return undefined;
     const { kubeconfigFile, ...settings } = cluster.kubernetes;
     const pods = new Map(cluster.nodes?.flatMap((node) => (node.pod === undefined ? [] : [[node.name, node.pod]])));
-    const workload = opened.get(cluster) ?? openWorkload({ ...settings, pods }, { kubeconfigFile, env });
+    const doubt = whyForeign(cluster, config.clusters);
+    const workload = opened.get(cluster) ?? openWorkload({ ...settings, pods, doubt }, { kubeconfigFile, env });
     opened.set(cluster, workload);
     return workload;
   };

@@ -11,6 +11,7 @@ import { checkChoices, checkNames, checkSlack, type ConfigProblem } from "./chec
 import { checkPlaces } from "./check-places.ts";
 import { checkFiles } from "./check-files.ts";
 import { checkRestoreDrills } from "./check-restore-drill.ts";
+import { checkStatefulSets } from "./check-stateful-sets.ts";
 import { DEFAULT_CONFIG_FILE } from "./default-file.ts";
 import { configFromEnvironment, withEnvironment, type Filled } from "./environment.ts";
 import { placeStore, resolvePaths } from "./paths.ts";
@@ -110,6 +111,7 @@ async function judge(filled: Filled, { env, readers, alsoJudge }: Source, file: 
     ...placed.problems,
     ...checkNames(config),
     ...checkPlaces(config),
+    ...checkStatefulSets(config.clusters),
     ...checkChoices(config),
     ...checkCalls(config),
     ...checkClouds(config),

@@ -37,6 +37,8 @@ export type Workload = {
 export type WorkloadSettings = WorkloadPlace & {
   readonly dataVolume: string;
   readonly readOnly: boolean;
+  /** Why the StatefulSet may be another cluster's. It is then not changed. */
+  readonly doubt?: string | undefined;
   /** The pods of the nodes that are not named like their pod, by node. */
   readonly pods: ReadonlyMap<string, string>;
 };

@@ -4,14 +4,16 @@ import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { margin, quorum } from "../../lib/raft.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { orUnknown, refusedCall } from "../shared/calls.ts";
-import { memberNamed } from "../shared/kubernetes/loss.ts";
+import { memberIn } from "../shared/kubernetes/loss.ts";
 import {
   dataClaimNameOf,
   KUBERNETES_LIMITS,
   readBeforeCall,
   readPermittedFact,
+  resolvePod,
   statefulSetText,
   workloadOf,
+  type PodTarget,
 } from "../shared/kubernetes/workload.ts";
 import { readActive, readActivePreconditions } from "../shared/preconditions.ts";
 import { countVoters, RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
@@ -37,21 +39,25 @@ export const kubernetesDeleteVolume = defineAction({
     proof: `The claim of ${node} is gone, or is marked to go when its pod ends.`,
   }),
   preconditions: async (context, { node, uid }) => {
-    const name = dataClaimNameOf(context, node);
+    const target = resolvePod(context, node);
+    const name = target.claim;
     const [claim, raft, permitted] = await Promise.all([
       readClaim(context, name),
-      readActivePreconditions(context, async (active) => raftFacts(context, await readRaftView(context, active), node)),
+      readActivePreconditions(context, async (active) =>
+        raftFacts(context, await readRaftView(context, active), target),
+      ),
       readPermittedFact(context, PERMISSIONS.deleteClaim),
     ]);
     return [claimFact(name, uid, claim), ...raft, permitted];
   },
   perform: async (context, { node, uid }) => {
-    const name = dataClaimNameOf(context, node);
+    const target = resolvePod(context, node);
+    const name = target.claim;
     const [claim, view] = await readBeforeCall(context, async () => {
       const found = await readClaim(context, name);
       return [found, await readRaftView(context, await readActive(context))] as const;
     });
-    const broken = [claimFact(name, uid, claim), ...raftFacts(context, view, node)].find(({ ok }) => !ok);
+    const broken = [claimFact(name, uid, claim), ...raftFacts(context, view, target)].find(({ ok }) => !ok);
     if (claim === undefined || broken !== undefined)
       throw refusedCall(`cannot delete the volume claim ${name}: ${broken?.text}; look at the node again`);
     await workloadOf(context).change({ kind: "delete-claim", claim }, context);
@@ -59,7 +65,7 @@ export const kubernetesDeleteVolume = defineAction({
   },
   probe: async (context, { node, uid }) => {
     const name = dataClaimNameOf(context, node);
-    return await orUnknown(context, async () => judgeClaim(name, uid, await readClaim(context, name)));
+    return await orUnknown(context, async () => judgeClaim(name, uid, await workloadOf(context).claims(context)));
   },
   verifyWithinMs: 10_000,
 });
@@ -76,10 +82,11 @@ function claimFact(name: string, uid: string, claim: Claim | undefined): Precond
   return fact(true, `the claim ${name} is the one that this run looked at`);
 }
 
-function raftFacts(context: ActionContext, view: RaftView, node: string): readonly Precondition[] {
+function raftFacts(context: ActionContext, view: RaftView, target: PodTarget): readonly Precondition[] {
+  const { node } = target;
   if (!view.hasRaft)
     return [{ name: "member", ok: false, value: null, text: "the cluster has no raft: this may be the only copy" }];
-  const isMember = memberNamed(context, view, node) !== undefined;
+  const isMember = memberIn(context, view, target) !== undefined;
   const counts = countVoters(view);
   return [
     {
@@ -97,8 +104,9 @@ function raftFacts(context: ActionContext, view: RaftView, node: string): readon
   ];
 }
 
-function judgeClaim(name: string, uid: string, claim: Claim | undefined): Probe {
-  if (claim?.uid !== uid) return { verdict: "done", evidence: `the claim ${name} with this uid is gone` };
+function judgeClaim(name: string, uid: string, claims: readonly Claim[]): Probe {
+  const claim = claims.find((each) => each.uid === uid);
+  if (claim === undefined) return { verdict: "done", evidence: `the claim ${name} with this uid is gone` };
   if (claim.isTerminating) return { verdict: "done", evidence: `the claim ${name} goes when its pod ends` };
   return { verdict: "not-done", evidence: `the claim ${name} is still there, and is not being deleted` };
 }

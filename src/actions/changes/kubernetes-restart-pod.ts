@@ -14,6 +14,7 @@ import {
   podNameOf,
   readBeforeCall,
   readPermittedFact,
+  resolvePod,
   statefulSetText,
   workloadOf,
 } from "../shared/kubernetes/workload.ts";
@@ -64,11 +65,12 @@ export const kubernetesRestartPod = defineAction({
 async function readFacts(context: ActionContext, input: Input): Promise<readonly Precondition[]> {
   const { node, uid, leader: mayLead, unsealed: mayBeUnsealed } = input;
   const workload = workloadOf(context);
-  const name = podNameOf(context, node);
+  const target = resolvePod(context, node);
+  const name = target.pod;
   const [set, pod] = await Promise.all([workload.statefulSet(context), workload.pod(name, context)]);
   if (pod?.uid !== uid) return [{ name: "pod", ok: false, value: pod?.uid ?? null, text: replaced(name, pod) }];
   const [loss, budgets, permitted] = await Promise.all([
-    readLossFacts(context, { node, isPodReady: pod.isReady, mayLead, mayBeUnsealed }),
+    readLossFacts(context, { ...target, isPodReady: pod.isReady, mayLead, mayBeUnsealed }),
     workload.budgets(pod.labels, context),
     readPermittedFact(context, PERMISSIONS.evictPod),
   ]);

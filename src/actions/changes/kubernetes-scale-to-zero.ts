@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { SelfHealerState, StatefulSet, Workload } from "../../kubernetes/workload.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
+import { requireApproved } from "../shared/approved.ts";
 import { orUnknown, refusedCall } from "../shared/calls.ts";
 import { healerNames, READ_HEALERS, readHealers } from "../shared/kubernetes/self-healing.ts";
 import {
@@ -44,6 +45,7 @@ export const kubernetesScaleToZero = defineAction({
   perform: async (context) => {
     const workload = workloadOf(context);
     const statefulSet = await readBeforeCall(context, async () => await workload.statefulSet(context));
+    requireApproved(context, { fact: "replicas", field: "uid" }, statefulSet.uid, statefulSetText(context));
     // The call carries this reading's resourceVersion, so the retention policy cannot change in between.
     const { ok, text } = volumesFact(workload, statefulSet);
     if (!ok) throw refusedCall(`cannot scale ${statefulSet.name} to 0: ${text}`);

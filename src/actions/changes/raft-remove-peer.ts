@@ -6,6 +6,7 @@ import { mergePolicy } from "../../lib/vault-policy.ts";
 import { peerRemoval, type RaftServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
+import { approvedValue, requireApproved } from "../shared/approved.ts";
 import { nodeRead, orUnknown } from "../shared/calls.ts";
 import { describeRefusing, readNodeState, type NodeState } from "../shared/nodes.ts";
 import {
@@ -64,12 +65,16 @@ export const raftRemovePeer = defineAction({
     const member = findMemberNamed(context, listing, name);
     if (member === undefined) throw notAMember(name, listing.active);
     if (member.leader || listing.active.name === name) throw isTheLeader(name);
+    requireApproved(context, RAFT_ID, member.nodeId, `the raft member of ${name}`);
     await listing.active.change(peerRemoval(member.nodeId), { signal: context.signal });
     return { removed_id: member.nodeId };
   },
-  probe: async (context, { node }) => await orUnknown(context, async () => await lookAtMembers(context, node)),
+  probe: async (context, { node }, { facts }) =>
+    await orUnknown(context, async () => await lookAtMembers(context, node, approvedValue(facts, RAFT_ID))),
   verifyWithinMs: 10_000,
 });
+
+const RAFT_ID = { fact: "member", field: "id" };
 
 type Removal = { readonly node: string; readonly running?: boolean | undefined };
 
@@ -114,9 +119,13 @@ async function readListing(
   return { active, servers };
 }
 
-async function lookAtMembers(context: ActionContext, name: string): Promise<Probe> {
+/** By the approved id, because a node that was renamed since would not be found, and seem removed. */
+async function lookAtMembers(context: ActionContext, name: string, id: unknown): Promise<Probe> {
   const listing = await readListing(context);
-  const member = findMemberNamed(context, listing, name);
+  const member =
+    typeof id === "string"
+      ? listing.servers.find(({ nodeId }) => nodeId === id)
+      : findMemberNamed(context, listing, name);
   const where = `raft's configuration on ${listing.active.name}`;
   if (member !== undefined) return { verdict: "not-done", evidence: `${where} still lists "${member.nodeId}"` };
   return { verdict: "done", evidence: `${where} does not list ${name}: ${describe(listing.servers)}` };

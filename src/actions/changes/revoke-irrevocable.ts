@@ -4,6 +4,7 @@ import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { leaseRevocation, type IrrevocableLease } from "../../vault/endpoints/leases.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";
+import { requireApproved } from "../shared/approved.ts";
 import { changeCall, orUnknown, refusedCall } from "../shared/calls.ts";
 import {
   describeErrors,
@@ -49,6 +50,7 @@ export const revokeIrrevocable = defineAction({
   perform: async (context, { mount: wanted }) => {
     const active = await readActive(context);
     const mount = await readMount(context, active, wanted);
+    requireApproved(context, { fact: "irrevocable" }, mount.accessor, `the mount ${mount.name}`);
     const leases = await listIrrevocable(context, active, mount);
     const { revoked, refusals } = await revokeEach(context, active, leases);
     if (refusals.length === 0 && revoked >= mount.irrevocable) return { revoked };

@@ -5,6 +5,7 @@ import { ownOrigin, tokenByAccessor, type FoundToken } from "../../vault/endpoin
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";
 import type { ListedToken, RevocationList } from "../services.ts";
+import { requireApproved } from "../shared/approved.ts";
 import { pastSlowAudit } from "../shared/audit.ts";
 import { ifThere, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
@@ -51,9 +52,9 @@ const action = defineAction({
     const { length: listed } = list.items;
     return { listed, answered: listed - failures.length, failed: failures.length };
   },
-  probe: async (context, { list: name }, { at }) =>
+  probe: async (context, { list: name }, { at, facts }) =>
     await orUnknown(context, async () => {
-      const { items } = await requireList(context, name);
+      const { items } = await requireList({ ...context, approved: facts }, name);
       const active = await readActive(context);
       const living = await readLiving(context, active, items);
       if (living.length === 0)
@@ -173,11 +174,13 @@ function isUnclear({ reason }: FailureError): boolean {
   return !CLEAR.includes(reason);
 }
 
-/** The approved list was checked just before the call, but its file may have been deleted since. */
+/** The approved list was checked just before the call, but its file may have been deleted or replaced since. */
 async function requireList(context: ActionContext, name: string): Promise<RevocationList> {
   const list = await findRevocationList(context, name);
-  if (list !== undefined) return list;
-  throw refusedCall(`cannot revoke the list ${name}: it does not exist any more; create it again`);
+  if (list === undefined)
+    throw refusedCall(`cannot revoke the list ${name}: it does not exist any more; create it again`);
+  requireApproved(context, { fact: "list", field: "digest" }, list.digest, `the list ${name}`);
+  return list;
 }
 
 function named(items: readonly ListedToken[]): string {

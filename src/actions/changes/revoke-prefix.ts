@@ -5,6 +5,7 @@ import { irrevocableLeaseIds, leaseById, prefixRevocation } from "../../vault/en
 import { ownOrigin } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
+import { requireApproved } from "../shared/approved.ts";
 import { pastSlowAudit } from "../shared/audit.ts";
 import { changeCall, ifThere, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import {
@@ -68,6 +69,7 @@ const action = defineAction({
     const scope = await readPrefixScope(context, active, prefix);
     if (scope.mount === undefined)
       throw refusedCall(`cannot revoke below ${prefix}: ${scope.why}; correct the step's \`with\``);
+    requireApproved(context, { fact: "scope", field: "mount" }, scope.mount, `the mount of ${prefix}`);
     await active.change(prefixRevocation(canonicalPrefix(prefix)), changeCall(context));
     return { prefix: canonicalPrefix(prefix) };
   },

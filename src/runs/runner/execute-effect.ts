@@ -103,7 +103,7 @@ async function perform(effect: Extract<Effect, { type: "perform" }>, deps: Effec
   if (!session.ok)
     return { outcome: { ok: false, failure: { ...session.failure, reason: "refused" } }, credential: undefined };
   const cluster = guardCluster(session.value.cluster, mayLeave);
-  const answer = await answerOf(action, { ...context, cluster }, call);
+  const answer = await answerOf(action, { ...context, cluster, approved: effect.plan.preconditions }, call);
   // A failure to revoke the token must not lose the call's answer.
   const ended = await outcomeOf(async () => await session.value.end());
   if (!ended.ok) return { ...answer, credential: `the token of this call was not revoked: ${ended.failure.message}` };

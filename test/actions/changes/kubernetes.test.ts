@@ -132,6 +132,36 @@ describe("kubernetes.delete-volume", () => {
   });
 });
 
+describe.each([
+  ["delete-volume", CLAIM.uid, "member"],
+  ["restart-pod", POD.uid, "leads"],
+])("kubernetes.%s, given the name of the leader's pod,", (name, uid, fact) => {
+  const led = () => createFakeCluster(["standby", "standby", "active"]);
+  const input = { node: "server-2", uid };
+
+  it("judges it as that node", async () => {
+    expect(await ask(name, input).broken(led())).toEqual([fact]);
+    expect(await ask(name, input).facts(led())).toEqual(await ask(name, { node: "vault-2", uid }).facts(led()));
+  });
+
+  it.each([
+    ["no node has a pod", {}],
+    ["the leader has none", { "vault-0": "server-0", "vault-1": "server-1" }],
+    ["two nodes have that one", { "vault-0": "server-0", "vault-1": "server-2", "vault-2": "server-2" }],
+    ["the pods are swapped", { "vault-0": "server-0", "vault-1": "server-2", "vault-2": "server-1" }],
+  ])("refuses it if in the configuration %s", async (_how, pods) => {
+    const fake = changed(led(), (held) => void (held.node("vault-2").host = "server-2.internal"));
+    const action = ask(name, input, { settings: { pods: new Map(Object.entries(pods)) } });
+    await expect(action.facts(fake)).rejects.toThrow("cannot tell whose pod server-2 is");
+  });
+
+  it("changes no StatefulSet that may be another cluster's", async () => {
+    const action = ask(name, input, { settings: { doubt: "it may be that of staging" } });
+    expect(await action.broken(withoutTarget())).toEqual(["permitted"]);
+    await expect(action.perform(withoutTarget())).rejects.toThrow("it may be that of staging");
+  });
+});
+
 describe("kubernetes.scale-to-zero", () => {
   const alone = { settings: { selfHealing: [] } };
 

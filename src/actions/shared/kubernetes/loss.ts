@@ -1,17 +1,31 @@
 import { quorum } from "../../../lib/raft.ts";
 import type { ActionContext, Precondition } from "../../action.ts";
+import { refusedCall } from "../calls.ts";
 import { readNodeState, type NodeState } from "../nodes.ts";
 import { readActiveIfLed, remedyPrecondition } from "../preconditions.ts";
 import { countVoters, findMemberNamed, readRaftView, type RaftMember, type RaftView } from "../raft.ts";
+import { ordinalOf, workloadOf, type PodTarget } from "./workload.ts";
 
-/** Finds a node among raft's members, also while discovery does not know it. Throws `refused` if that is unclear. */
-export function memberNamed(context: ActionContext, view: RaftView, node: string): RaftMember | undefined {
+/**
+ * Finds the raft member that runs in a pod, also while discovery does not know it. SAFETY: undefined only if no member
+ * can be in that pod. Throws `refused` if that is unclear.
+ */
+export function memberIn(context: ActionContext, view: RaftView, { node, pod }: PodTarget): RaftMember | undefined {
+  const { pods, statefulSet } = workloadOf(context).settings;
   const servers = view.members.map((member) => ({ ...member, nodeId: member.id }));
-  return findMemberNamed(context, { active: view.active, servers }, node);
+  const member = findMemberNamed(context, { active: view.active, servers }, node);
+  const isKnown = member !== undefined || context.cluster.nodes.some(({ name }) => name === node);
+  const rival = servers.find((each) => {
+    const hasPod = ordinalOf(pods.get(each.name) ?? each.name, statefulSet) !== undefined;
+    return each !== member && (each.address.split(/[.:]/u)[0] === pod || (!isKnown && (!hasPod || each.id === pod)));
+  });
+  if (rival === undefined) return member;
+  throw refusedCall(
+    `cannot tell whose pod ${pod} is: it may be that of the raft member ${rival.name}; list that node with its \`pod\``,
+  );
 }
 
-type Loss = {
-  readonly node: string;
+type Loss = PodTarget & {
   readonly isPodReady: boolean;
   readonly mayLead: boolean;
   readonly mayBeUnsealed: boolean;
@@ -38,7 +52,7 @@ export async function readLossFacts(context: ActionContext, loss: Loss): Promise
     return [lossFact(false, "unsealed", `${node} is unsealed by now, and this step restarts no unsealed node`)];
   const active = await readActiveIfLed(context);
   const view = active && (await readRaftView(context, active));
-  const member = view?.hasRaft === true ? memberNamed(context, view, node) : undefined;
+  const member = view?.hasRaft === true ? memberIn(context, view, loss) : undefined;
   if (view?.hasRaft === true && member === undefined)
     return [lossFact(true, "idle", `raft does not list ${node}: the cluster loses no vote`)];
   const diagnosis = await remedyPrecondition(context, "restart", node);

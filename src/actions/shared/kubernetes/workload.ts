@@ -29,6 +29,23 @@ export function podNameOf(context: ActionContext, node: string): string {
   return pods.get(node) ?? node;
 }
 
+/** What an action on a pod is about. A pod that is no known node's has its own name as `node`. */
+export type PodTarget = { readonly node: string; readonly pod: string; readonly claim: string };
+
+/** SAFETY: the guard asks raft about `node`, and the call goes to `pod`. Throws `refused` if the name is ambiguous. */
+export function resolvePod(context: ActionContext, name: string): PodTarget {
+  const { pods, statefulSet } = workloadOf(context).settings;
+  const pod = podNameOf(context, name);
+  const nodes = context.cluster.nodes.map((node) => node.name);
+  const meant = nodes.filter((node) => (pods.get(node) ?? node) === pod);
+  if (meant.length > 1)
+    throw refusedCall(`cannot tell whose pod ${pod} is: ${meant.join(" and ")} both have it; correct nodes[].pod`);
+  const unplaced = nodes.find((node) => ordinalOf(pods.get(node) ?? node, statefulSet) === undefined);
+  if (meant.length === 0 && unplaced !== undefined)
+    throw refusedCall(`cannot tell whose pod ${pod} is: it may be that of ${unplaced}; give that node its \`pod\``);
+  return { node: meant[0] ?? pod, pod, claim: dataClaimNameOf(context, name) };
+}
+
 export function nodeNameOf({ settings }: Workload, pod: Pick<Pod, "name">): string {
   return [...settings.pods].find(([, name]) => name === pod.name)?.[0] ?? pod.name;
 }
@@ -64,6 +81,8 @@ export async function readPermittedFact(context: ActionContext, call: Kubernetes
   const workload = workloadOf(context);
   const name = "permitted";
   if (workload.settings.readOnly) return { name, ok: false, value: "read-only", text: READ_ONLY };
+  const { doubt } = workload.settings;
+  if (doubt !== undefined) return { name, ok: false, value: "foreign", text: doubt };
   const grants = grantsFor([call], workload.settings);
   const answers = await Promise.all(grants.map(async (grant) => await workload.may(grant, context)));
   const missing = grants.filter((_, index) => answers[index] !== true).map(describeGrant);
@@ -76,6 +95,7 @@ export async function readPermittedFact(context: ActionContext, call: Kubernetes
 export async function readBeforeCall<T>(context: ActionContext, read: (workload: Workload) => Promise<T>): Promise<T> {
   const workload = workloadOf(context);
   if (workload.settings.readOnly) throw refusedCall(`cannot make the call: ${READ_ONLY}; make the change by hand`);
+  if (workload.settings.doubt !== undefined) throw refusedCall(`cannot make the call: ${workload.settings.doubt}`);
   try {
     return await read(workload);
   } catch (error) {
