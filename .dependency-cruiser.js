@@ -45,7 +45,7 @@ export const parts = {
   "lib/kubernetes": edge([], ["@kubernetes/client-node"]),
   "lib/package": edge([]),
   "lib/wire": edge(["lib/files"], ["undici"]),
-  runbook: pure(["lib/document", "runbook/expression"], ["zod"]),
+  runbook: pure(["lib/document", "runbook/expression"], ["re2js", "zod"]),
   "runbook/expression": pure([], ["@marcbachmann/cel-js", "zod"]),
   "runbook/catalog": edge(["lib/document", "lib/files", "lib/package", "runbook"]),
   "runbook/upgrade": pure(["lib/document", "runbook", "runbook/expression"], ["@marcbachmann/cel-js", "yaml"]),
@@ -84,7 +84,7 @@ export const parts = {
   "runs/charts": pure(["runbook", "runbook/expression", "runs/engine"], ["zod"]),
   "runs/export": edge(["runbook", "runs/engine", "runs/charts"], ["zod"]),
   "runs/metrics": edge(["exporter"], ["prom-client"]),
-  alerting: edge(["lib/files", "lib/package", "lib/wire"], ["express", "yaml", "zod"]),
+  alerting: edge(["lib/files", "lib/package", "lib/wire"], ["express", "re2js", "yaml", "zod"]),
   slack: pure(
     ["lib/wire", "runbook", "runbook/expression", "people/access", "runs/engine", "runs/charts"],
     ["@slack/bolt", "zod"],

@@ -1,4 +1,4 @@
-import { createContext, Script, type Context } from "node:vm";
+import { RE2JS } from "re2js";
 import type { Timestamp } from "../lib/clock.ts";
 
 /** A condition on one label, as `amtool` writes it. A missing label counts as empty. */
@@ -22,36 +22,23 @@ export type Silence = {
 /** Whether a matcher accepts a label's value. */
 export type Accepts = (matcher: Matcher, value: string) => boolean;
 
-/** Go's regular expressions take linear time and JavaScript's do not, so a harmless silence could stop the process. */
-const REGEX_MS = 250;
-const MAX_REMEMBERED = 10_000;
+const MAX_REMEMBERED = 1000;
 
-/** A regular expression that JavaScript cannot read, or not in time, accepts nothing. */
+/** RE2 has the syntax of Alertmanager's regular expressions. One that it cannot read accepts nothing. */
 export function createAccepts(): Accepts {
-  const results = new Map<string, boolean>();
-  const unusable = new Set<string>();
-  const script = new Script("pattern.test(value)");
-  let context: Context | undefined;
-  const test = (source: string, value: string): boolean | undefined => {
-    const key = JSON.stringify([source, value]);
-    if (results.has(key) || unusable.has(source)) return results.get(key);
-    if (results.size >= MAX_REMEMBERED) results.clear();
-    try {
-      context = Object.assign(context ?? createContext(), { pattern: anchored(source), value });
-      results.set(key, script.runInContext(context, { timeout: REGEX_MS }) === true);
-    } catch {
-      unusable.add(source);
-    }
-    return results.get(key);
-  };
+  const compiled = new Map<string, RE2JS | undefined>();
   return ({ operator, value: wanted }, value) => {
     if (operator === "=" || operator === "!=") return (wanted === value) === (operator === "=");
-    return test(wanted, value) === (operator === "=~");
+    if (compiled.size >= MAX_REMEMBERED) compiled.clear();
+    if (!compiled.has(wanted)) compiled.set(wanted, compile(wanted));
+    return compiled.get(wanted)?.matches(value) === (operator === "=~");
   };
 }
 
-/** Without the flag `u`, which refuses escapes that Go allows, such as `\-`. */
-function anchored(source: string): RegExp {
-  const ignoresCase = source.startsWith("(?i)");
-  return new RegExp(`^(?:${ignoresCase ? source.slice("(?i)".length) : source})$`, ignoresCase ? "i" : "");
+function compile(source: string): RE2JS | undefined {
+  try {
+    return RE2JS.compile(source);
+  } catch {
+    return undefined;
+  }
 }

@@ -1,7 +1,7 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
 import { ANSWER, placeholdersIn } from "../lib/placeholders.ts";
 import { RESERVED_NAMES } from "../runbook/expression/types.ts";
-import { patternRisk } from "../runbook/rules/pattern-risk.ts";
+import { compilePattern } from "../runbook/pattern.ts";
 import type { Call, CallOutput, CallProof } from "./sections/calls.ts";
 
 /** A place within one call, and what is wrong there. */
@@ -91,10 +91,6 @@ export function isSecretName(name: string): boolean {
 }
 
 export function patternMistake(pattern: string): string | undefined {
-  try {
-    const risk = patternRisk(new RegExp(pattern, "u").source);
-    return risk === undefined ? undefined : `matching this pattern could take too long: ${risk}`;
-  } catch {
-    return "this is not a regular expression";
-  }
+  const compiled = compilePattern(pattern, "part");
+  return typeof compiled === "string" ? compiled : undefined;
 }

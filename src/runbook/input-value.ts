@@ -1,6 +1,7 @@
 import { formatDuration, parseDuration } from "../lib/duration.ts";
 import type { Json } from "../lib/json.ts";
 import { suggestion } from "../lib/nearest.ts";
+import { compilePattern } from "./pattern.ts";
 import type { Answer, Input } from "./schema.ts";
 
 /** The type and limits of an input or an answer. */
@@ -79,9 +80,14 @@ function readName(spec: Spec<"string" | "enum" | "node" | "cluster">, value: str
   if (value.length > MAX_TEXT) return no(`is longer than ${MAX_TEXT} characters`);
   if (spec.type === "enum" && !spec.options.includes(value))
     return no(`must be one of ${spec.options.join(", ")}${near(value, spec.options)}`);
-  if (spec.type === "string" && spec.pattern !== undefined && !new RegExp(`^(?:${spec.pattern})$`, "u").test(value))
+  if (spec.type === "string" && spec.pattern !== undefined && !fitsPattern(spec.pattern, value))
     return no(`does not fit the pattern ${spec.pattern}`);
   return spec.type !== "string" && value === "" ? no("must not be empty") : { ok: true, value };
+}
+
+function fitsPattern(pattern: string, value: string): boolean {
+  const compiled = compilePattern(pattern, "whole");
+  return typeof compiled !== "string" && compiled.find(value) !== undefined;
 }
 
 function near(value: string, options: readonly string[]): string {

@@ -117,7 +117,8 @@ describe("a matcher", () => {
     ["=~", String.raw`(?i)VAULT\-\d`, "vault-1", true],
     ["!~", "prod.*", "production", false],
     ["!~", "prod.*", "stage", true],
-    ["!~", "(?P<go>only)", "stage", false],
+    ["!~", "(?P<go>only)", "stage", true],
+["!~", "(open", "stage", false],
     ["=~", "(a+)+b", "a".repeat(60), false],
   ])("%s%s on %s is %s", (operator, pattern, value, wanted) => {
     expect(createAccepts()({ name: "label", operator, value: pattern }, value)).toBe(wanted);

@@ -3,6 +3,7 @@ import type { Call, CallOutput } from "../../config/sections/calls.ts";
 import { valueAt } from "../../lib/document/schema-at.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { redact } from "../../lib/secret.ts";
+import { compilePattern, MAX_MATCHED } from "../../runbook/pattern.ts";
 import type { Values } from "../action.ts";
 
 /** What Vault, a service or a program answered. It may hold secrets: only `pick` reads it. */
@@ -19,8 +20,6 @@ export function replyOf(text: string): Reply {
 /** A run stores every output, and people read it. */
 const MAX_TEXT = 1000;
 const MAX_ITEMS = 1000;
-/** A pattern sees only the start of a line, which bounds the time for matching. */
-const MAX_LINE = 500;
 
 const TYPES = {
   string: z.string(),
@@ -45,13 +44,9 @@ export function pick({ json, pattern }: Pick<CallOutput, "json" | "pattern">, re
 
 /** The text is redacted first: a match may be a part of a secret, which redaction would not recognise. */
 function matchesOf(pattern: string, { text }: Reply): readonly string[] {
-  const form = new RegExp(pattern, "u");
-  return redact(text)
-    .split(/\r?\n/u)
-    .flatMap((line) => {
-      const match = form.exec(line.slice(0, MAX_LINE));
-      return match === null ? [] : [match[1] ?? match[0]];
-    });
+  const compiled = compilePattern(pattern, "part");
+  if (typeof compiled === "string") throw new Error(`${compiled}: the configuration was not checked`);
+  return redact(text).split(/\r?\n/u).flatMap((line) => compiled.find(line.slice(0, MAX_MATCHED)) ?? []);
 }
 
 /** Throws `invalid-answer`, whose message never quotes the answer. */

@@ -2,9 +2,9 @@ import type { DocumentPath } from "../../lib/document/positions.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { StepCompilation } from "../compile-step.ts";
 import { inputDefault, readInputValue, type ValueSpec } from "../input-value.ts";
+import { compilePattern } from "../pattern.ts";
 import type { Runbook } from "../schema.ts";
 import { sentencesOf } from "../text.ts";
-import { patternRisk } from "./pattern-risk.ts";
 import type { Rule } from "./rule.ts";
 
 export const missingInputCluster: Rule = {
@@ -66,7 +66,7 @@ export const inputRange: Rule = {
 export const invalidPattern: Rule = {
   name: "invalid-pattern",
   summary:
-    "The pattern of an input or an answer is not a regular expression, could take too long to match, or does not match its own default.",
+    "The pattern of an input or an answer is not a regular expression, looks around or refers back, or does not match its own default.",
   *check({ runbook, compilations }) {
     for (const { spec, path } of valueSpecs(runbook, compilations)) {
       const message = patternProblem(spec);
@@ -77,20 +77,11 @@ export const invalidPattern: Rule = {
 
 function patternProblem(spec: ValueSpec): string | undefined {
   if (spec.type !== "string" || spec.pattern === undefined) return undefined;
-  if (!isPattern(spec.pattern)) return "this is not a regular expression";
-  const risk = patternRisk(spec.pattern);
-  if (risk !== undefined) return `matching this pattern could take too long: ${risk}`;
+  const compiled = compilePattern(spec.pattern, "whole");
+  if (typeof compiled === "string") return compiled;
   return spec.default === undefined || readInputValue(spec, spec.default).ok
     ? undefined
     : "the default does not match the pattern";
-}
-
-function isPattern(text: string): boolean {
-  try {
-    return new RegExp(`^(?:${text})$`, "u") instanceof RegExp;
-  } catch {
-    return false;
-  }
 }
 
 /** An input or an answer, with its place in the file. */

@@ -57,9 +57,9 @@ export const inputs: readonly InvalidRunbook[] = [
     findings: ['9:22: unknown key "options"; known: default, description, label, pattern, type (unknown-key)'],
   },
   {
-    name: "invalid-input-pattern-loops",
+    name: "invalid-input-pattern-looks-ahead",
     findings: [
-      '9:31: matching this pattern could take too long: "(a+)" can repeat the same text in many ways (invalid-pattern)',
+      "9:31: a pattern cannot look ahead or behind, or refer back to a group (invalid-pattern)",
     ],
   },
   { name: "invalid-input-range", findings: ['9:24: no value is possible: "min" is 5, and "max" is 3 (input-range)'] },
