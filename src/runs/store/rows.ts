@@ -161,6 +161,12 @@ export function readSentMessage(row: unknown): SentMessage {
   return { ...message, ts: message.ts === NOT_POSTED ? undefined : message.ts };
 }
 
+const RecordRow = z.object({ key: z.string(), value: z.string() });
+
+export function readRecords(rows: readonly unknown[]): ReadonlyMap<string, string> {
+  return new Map(rows.map((row) => RecordRow.parse(row)).map(({ key, value }) => [key, value]));
+}
+
 /** How long the inbox remembers a delivery. */
 export const REMEMBER_MS = 3_600_000;
 
@@ -171,3 +177,8 @@ export const FORGET_AT_ONCE = 100;
 export function inboxKey(id: string): string {
   return createHash("sha256").update(Buffer.from(id, "utf16le")).digest("hex");
 }
+
+export type Row = Readonly<Record<string, string | number | boolean | null>>;
+
+/** Rows on their way between the two databases. */
+export type RowPage = { readonly table: string; readonly rows: readonly Row[] };

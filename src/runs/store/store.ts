@@ -2,7 +2,17 @@ import type { DiagnosisStore } from "../../diagnosis/stored-memory.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { TimedLock } from "../../lib/timed-lock.ts";
 import type { ClusterIdentity, IdentityMemory } from "../../vault/cluster.ts";
-import type { AlertStore, ClusterLocks, Holders, Inbox, MessageStore, Outbox, RunStore } from "../runner/ports.ts";
+import type {
+  AlertStore,
+  ClusterLocks,
+  Holders,
+  Inbox,
+  MessageStore,
+  Outbox,
+  RecordStore,
+  RunStore,
+} from "../runner/ports.ts";
+import type { Pruning } from "./pruning.ts";
 
 /** Everything that outlives the process. */
 export type Store = {
@@ -10,6 +20,8 @@ export type Store = {
   readonly locks: ClusterLocks;
   readonly alerts: AlertStore;
   readonly messages: MessageStore;
+  readonly records: RecordStore;
+  readonly pruning: Pruning;
   readonly outbox: Outbox;
   readonly inbox: Inbox;
   readonly holders: Holders;
@@ -19,6 +31,9 @@ export type Store = {
   /** The store must not be used afterwards. */
   readonly close: () => Promise<void> | void;
 };
+
+/** The record of a restored store whose approvals and sessions are yet to be voided. */
+export const RESTORED = { key: "restore:state", value: "pending" } as const;
 
 /** What the store knows about clusters, for commands that only read. */
 export type SeenClusters = {
