@@ -27,5 +27,7 @@ for (const output of [process.stdout, process.stderr])
     if (error.code !== "EPIPE") throw error;
   });
 const code = await main(process.argv.slice(2), { signal: interrupted.signal });
+// Writes to a pipe are queued, and `process.exit` would drop what the reader has not taken yet.
+for (const output of [process.stdout, process.stderr]) await new Promise((resolve) => void output.write("", resolve));
 // Exit explicitly: socket-mode leaves a 30 s timer behind if a socket breaks while it closes.
 process.exit(code);
