@@ -104,7 +104,8 @@ async function answer(scraper: Scraper, asked: ProbeRequest, { request, response
 export function scrapeTimeoutMs(header: string | undefined, { defaultMs, offsetMs }: ScrapeTimeouts): number {
   const headerMs = Number(header) * 1000;
   if (!Number.isFinite(headerMs) || headerMs <= 0) return defaultMs;
-  return Math.min(MAX_SCRAPE_MS, Math.max(headerMs / 2, headerMs - offsetMs));
+  // `AbortSignal.timeout` throws for a fraction, and 16.1 * 1000 has one.
+  return Math.round(Math.min(MAX_SCRAPE_MS, Math.max(headerMs / 2, headerMs - offsetMs)));
 }
 
 async function sendMetrics(
