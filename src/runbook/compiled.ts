@@ -1,6 +1,7 @@
 import type { Json } from "../lib/json.ts";
 import type { Expression } from "./expression/compile-expression.ts";
 import { evaluateCondition, type ExpressionValues } from "./expression/evaluate.ts";
+import { renderPromql } from "./expression/promql.ts";
 import { renderValue, type Template } from "./expression/template.ts";
 import type { Chains, CompiledCauses, CompiledText } from "./render-text.ts";
 import type { Answer, Gate, Runbook } from "./schema.ts";
@@ -93,10 +94,19 @@ export type CompiledStep =
 /** What the engine runs: every step by its definition path, including those of included runbooks. */
 export type CompiledRunbook = { readonly runbook: Runbook; readonly steps: ReadonlyMap<string, CompiledStep> };
 
-/** Throws `FailureError` reason `invalid-answer` if a value is absent. */
-export function renderWith(compiled: CompiledWith, values: ExpressionValues): { readonly [key: string]: Json } {
+/** The checks whose input `query` is PromQL. */
+const QUERIES: ReadonlySet<string> = new Set(["prometheus.query", "prometheus.query-range"]);
+
+/** The inputs of `call`. Throws `FailureError` reason `invalid-answer` if a value is absent. */
+export function renderWith(
+  compiled: CompiledWith,
+  values: ExpressionValues,
+  call = "",
+): { readonly [key: string]: Json } {
+  const render = (key: string, template: Template): Json =>
+    key === "query" && QUERIES.has(call) ? renderPromql(template, values) : renderValue(template, values);
   return Object.fromEntries(
-    Object.entries(compiled).map(([key, part]) => [key, typeof part === "object" ? renderValue(part, values) : part]),
+    Object.entries(compiled).map(([key, part]) => [key, typeof part === "object" ? render(key, part) : part]),
   );
 }
 

@@ -39,7 +39,8 @@ function programOf(step: CompiledStep): StepProgram {
   return {
     when: (scope) => when === undefined || evaluateCondition(when, valuesOf(scope)),
     title: (scope) => (title === undefined ? step.id.replaceAll("_", " ") : renderText(title, valuesOf(scope))),
-    input: (scope) => ("with" in step ? renderWith(step.with, valuesOf(scope)) : {}),
+    input: (scope) =>
+      "with" in step ? renderWith(step.with, valuesOf(scope), "call" in step ? step.call : undefined) : {},
     condition: conditionOf(step),
     text: textOf(step),
     commands: (scope) => (step.kind === "manual" ? writeCommands(step.commands, valuesOf(scope)) : []),
@@ -124,7 +125,7 @@ function readBy({ text }: Expression, result: Values): Values {
 
 function watchOf(watch: CompiledWatch): NonNullable<StepProgram["watch"]> {
   return {
-    input: (scope) => renderWith(watch.with, valuesOf(scope)),
+    input: (scope) => renderWith(watch.with, valuesOf(scope), watch.call),
     until: (scope) => evaluateCondition(watch.until, valuesOf(scope)),
   };
 }
