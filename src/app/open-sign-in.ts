@@ -3,6 +3,7 @@ import type { SignIn as SignInConfig } from "../config/sections/sign-in.ts";
 import type { SecretSource } from "../config/sections/values.ts";
 import { FailureError } from "../lib/failure.ts";
 import { readSecret } from "../lib/files/read-secret.ts";
+import type { Logger } from "../lib/logger.ts";
 import { createOidcClient, type OidcClient } from "../people/identity/oidc-client.ts";
 import { createSessions, type SessionMemory } from "../people/identity/sessions.ts";
 import type { Store } from "../runs/store/store.ts";
@@ -22,7 +23,13 @@ export function openSignIn(served: Served, config: SignInConfig, publicUrl: stri
   const { sessionKey, sessionLength: lengthMs, oidc, proxy, anonymous } = config;
   const access = (): Access => reloadable.config.current().access;
   const people = openPeople({ config: reloadable.config.current, env, logger });
-  const reading = (source: SecretSource) => async () => await readSecret(source, { env });
+  const reading = (source: SecretSource) => async () =>
+    await readSecret(source, { env }).catch(hiding("a secret cannot be read", logger));
+  const hideCaFile = (error: unknown): never => {
+    const caFile = access().oidc?.caFile;
+    if (caFile === undefined || !String(error).includes(caFile)) throw error;
+    return hiding("the provider's CA file cannot be used", logger)(error);
+  };
   const provider = (): OidcClient =>
     createOidcClient({
       oidc: issuerOf(access()),
@@ -37,15 +44,15 @@ export function openSignIn(served: Served, config: SignInConfig, publicUrl: stri
     sessions: createSessions({
       readKey: reading(sessionKey),
       lengthMs,
-      memory: memoryIn(store.store),
+      memory: memoryIn(store.store, logger),
       clock: systemClock,
     }),
     provider: oidc && {
-      begin: async (next) => await provider().begin(next),
-      finish: async (answer, pending) => await provider().finish(answer, pending),
+      begin: async (next) => await provider().begin(next).catch(hideCaFile),
+      finish: async (answer, pending) => await provider().finish(answer, pending).catch(hideCaFile),
     },
     proxy: proxy && trustProxy({ ...proxy, readSecret: proxy.secret && reading(proxy.secret), claims }),
-    verify: people.verify,
+    verify: async (token) => await people.verify(token).catch(hideCaFile),
     actorOf: people.byIdentity,
     findResponder: async (name) => await findResponder(people, name),
     onCall: async () => {
@@ -71,6 +78,21 @@ function issuerOf({ oidc }: Access): NonNullable<Access["oidc"]> {
   throw new FailureError({ reason: "refused", retryable: false, message });
 }
 
-function memoryIn({ records, inbox }: Pick<Store, "records" | "inbox">): SessionMemory {
-  return { ...records, first: async (key) => await inbox.first(key, systemClock.now()) };
+function memoryIn({ records, inbox }: Pick<Store, "records" | "inbox">, logger: Logger): SessionMemory {
+  const hide = hiding("the store is unavailable", logger);
+  return {
+    get: async (key) => await records.get(key).catch(hide),
+    put: async (key, text) => await records.put(key, text).catch(hide),
+    first: async (key) => await inbox.first(key, systemClock.now()).catch(hide),
+  };
+}
+
+/** These failures name files and hosts, and reach visitors who are not signed in. So only the log gets the details. */
+function hiding(why: string, logger: Logger): (error: unknown) => never {
+  return (error) => {
+    if (!(error instanceof FailureError)) throw error;
+    const { reason, retryable, message } = error;
+    logger.error("cannot check a sign-in", { why: message });
+    throw new FailureError({ reason, retryable, message: `cannot check the sign-in: ${why}; see sealwatch's log` });
+  };
 }

@@ -1,4 +1,4 @@
-import express, { type RequestHandler, type Router } from "express";
+import express, { type Request, type RequestHandler, type Router } from "express";
 import { registryFor } from "../actions/registry.ts";
 import { channelOf } from "../config/sections/slack.ts";
 import { tellCluster } from "../diagnosis/told-cluster.ts";
@@ -6,6 +6,7 @@ import { onceItWorks } from "../lib/once-it-works.ts";
 import { createClusterReader } from "../web/cluster-reader.ts";
 import { createWebRouter } from "../web/router.ts";
 import type { SignIn } from "../web/sign-in/sign-in.ts";
+import { mayReadDetails } from "../web/sign-in/visitor.ts";
 import type { ExportRun, Sources } from "../web/sources.ts";
 import { createLookAtCluster } from "./diagnose.ts";
 import { readFiringAlerts } from "./firing-alerts.ts";
@@ -18,8 +19,10 @@ import type { Watching } from "./watching.ts";
 
 type Served = Watching & { readonly runs: LateRuns };
 
+type OpenWeb = { readonly router: Router; readonly mayRead: (request: Request) => Promise<boolean> };
+
 /** The pages and, if people can sign in, the API and the assistants' door. `address` is where the server listens. */
-export async function openWeb(served: Served, address: string): Promise<Router> {
+export async function openWeb(served: Served, address: string): Promise<OpenWeb> {
   const { config, env, reloadable, store, runs, logger, parts, schedules } = served;
   const publicUrl = (config.externalUrl ?? address).replace(/\/+$/u, "");
   const signIn = config.signIn && (await import("./open-sign-in.ts")).openSignIn(served, config.signIn, publicUrl);
@@ -47,7 +50,7 @@ export async function openWeb(served: Served, address: string): Promise<Router> 
   router.use(
     createWebRouter({ ...sources, exportRun, signIn, slackUrl, leftOut: reloadable.leftOut, troubles, logger }),
   );
-  return router;
+  return { router, mayRead: async (request) => signIn === undefined || (await mayReadDetails(signIn, request)) };
 }
 
 const NO_SIGN_IN = "this sealwatch lets no person sign in; add `signIn` to its configuration";

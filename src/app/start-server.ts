@@ -30,16 +30,22 @@ export async function startServer(served: Served, healthListen: string | undefin
   const { config, reloadable, logger, exporter, reload, slackRouter, bot, parts } = served;
   const healthAddress = healthListen === undefined || healthListen === "" ? undefined : parseHealthListen(healthListen);
   const ready = createReadiness({ config, bot: () => bot.slack, clock: systemClock });
+  // Loaded on the first request, so that a pure exporter never loads the pages.
+  const web = onceItWorks(async () => await (await import("./open-web.ts")).openWeb(served, server.address));
   const lifecycle = createLifecycleRouter({
     ready,
-    parts: () => partLines(parts.status()),
+    parts: ({ withReasons }) =>
+      partLines(
+        withReasons ? parts.status() : parts.status().map(({ name, state, since }) => ({ name, state, since })),
+      ),
+    mayRead: async (request) => config.signIn === undefined || (await (await web()).mayRead(request)),
     reload: async () => ((await reload()) ? [] : reloadable.problems()),
   });
   const slack = config.slack?.mode === "http" ? [slackRouter.router] : [];
   const server: HttpServer = await startHttpServer({
     listen: config.listen,
     externalUrl: config.externalUrl,
-    routers: [lifecycle, ...exporter.routers, ...webhook(served), ...slack, pages(served, () => server.address)],
+    routers: [lifecycle, ...exporter.routers, ...webhook(served), ...slack, pages(web)],
     logger,
     ...(reloadable.web === undefined ? {} : { web: { access: reloadable.web, clock: systemClock } }),
   });
@@ -109,11 +115,9 @@ async function onGroup({ runs, bot, logger }: Served, group: AlertGroup): Promis
   }
 }
 
-/** The web pages are loaded on their first request, so that a pure exporter never loads them. */
-function pages(served: Served, address: () => string): Router {
-  const open = onceItWorks(async () => await (await import("./open-web.ts")).openWeb(served, address()));
+function pages(open: () => Promise<{ readonly router: Router }>): Router {
   const router = express.Router();
-  router.use((request, response, next) => void open().then((real) => real(request, response, next), next));
+  router.use((request, response, next) => void open().then((web) => web.router(request, response, next), next));
   return router;
 }
 

@@ -7,8 +7,8 @@ import { startNode } from "./child.ts";
 export const MAIN = join(packageRoot, "src", "main.ts");
 
 /** Starts the program and waits until it listens. */
-export async function startServe(file: string) {
-  const child = startNode([MAIN, "serve", "--config", file]);
+export async function startServe(file: string, env: Readonly<Record<string, string>> = {}) {
+  const child = startNode([MAIN, "serve", "--config", file], env);
   const address = await waitFor("the address", async () => {
     if (child.hasEnded()) throw new Error(child.output());
     return /sealwatch listens on (?<address>\S+)/u.exec(child.output())?.groups?.["address"];

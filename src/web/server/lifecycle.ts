@@ -12,32 +12,35 @@ export type Readiness = { readonly ready: true } | { readonly ready: false; read
 export type LifecycleOptions = {
   readonly ready: () => Readiness;
   /** One line for each part of the program; default: none. */
-  readonly parts?: () => readonly string[];
+  readonly parts?: (shown: { readonly withReasons: boolean }) => readonly string[];
+  /** Whether the caller may read reasons and problems, which name people, hosts and files; default: anyone may. */
+  readonly mayRead?: (request: Request) => Promise<boolean>;
   /** Reloads everything and returns one line for each problem. A part with a problem stays as it was. */
   readonly reload: () => Promise<readonly string[]>;
 };
 
 /** `/-/healthy`, `/-/ready` and `POST` or `PUT /-/reload`, as in Prometheus' own programs. */
-export function createLifecycleRouter({ reload, ...health }: LifecycleOptions): Router {
-  const router = createHealthRouter(health);
-  router.route("/-/reload").post(reloadWith(reload)).put(reloadWith(reload)).all(refuseMethod);
+export function createLifecycleRouter(options: LifecycleOptions): Router {
+  const router = createHealthRouter(options);
+  router.route("/-/reload").post(reloadWith(options)).put(reloadWith(options)).all(refuseMethod);
   return router;
 }
 
-function createHealthRouter({ ready, parts = () => [] }: Omit<LifecycleOptions, "reload">): Router {
+function createHealthRouter({ ready, parts = () => [], mayRead }: Omit<LifecycleOptions, "reload">): Router {
   const router = Router();
   router.get("/-/healthy", (_request, response) => sendText(response, 200, "healthy\n"));
-  router.get("/-/ready", (_request, response) => {
+  router.get("/-/ready", async (request, response) => {
     const readiness = ready();
     const first = readiness.ready ? "ready" : `not ready: ${readiness.why}`;
-    // The reason why a part is down can name hosts, users and files.
-    const more = response.locals["isAnonymous"] === true ? ["log in to see the state of each part"] : parts();
+    const withReasons = (await mayRead?.(request).catch(() => false)) ?? true;
+    const more =
+      response.locals["isAnonymous"] === true ? ["log in to see the state of each part"] : parts({ withReasons });
     sendText(response, readiness.ready ? 200 : 503, `${[first, ...more].join("\n")}\n`);
   });
   return router;
 }
 
-function reloadWith(reload: LifecycleOptions["reload"]): RequestHandler {
+function reloadWith({ reload, mayRead }: LifecycleOptions): RequestHandler {
   return async (request, response) => {
     if (isCrossSite(request)) {
       sendText(
@@ -48,8 +51,10 @@ function reloadWith(reload: LifecycleOptions["reload"]): RequestHandler {
       return;
     }
     const problems = await reload();
-    if (problems.length === 0) sendText(response, 200, "reloaded\n");
-    else sendText(response, 500, `not everything was reloaded; the last good set stays:\n${problems.join("\n")}\n`);
+    if (problems.length === 0) return sendText(response, 200, "reloaded\n");
+    const shown =
+      ((await mayRead?.(request)) ?? true) ? problems : ["sealwatch's log and `sealwatch config check` say why"];
+    sendText(response, 500, `not everything was reloaded; the last good set stays:\n${shown.join("\n")}\n`);
   };
 }
 

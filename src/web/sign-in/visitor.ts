@@ -26,19 +26,29 @@ export function visitorOf(response: Response): Visitor {
 /** A visitor whose sign-in is not valid is anonymous, and is told why. */
 export function identifyVisitor(signIn: SignIn): RequestHandler {
   return async (request, response, next) => {
-    let person: Visitor["person"];
-    let why: string | undefined;
-    try {
-      const session = await sessionOf(signIn, request);
-      person = session && { session, actor: await signIn.actorOf(session.identity) };
-    } catch (error) {
-      if (!(error instanceof FailureError)) throw error;
-      why = error.message;
-    }
-    const mayRead = signIn.anonymous === "everything" || covers(person?.actor.role, "viewer");
-    response.locals["visitor"] = { signIn, person, why, mayRead } satisfies Visitor;
+    response.locals["visitor"] = await visitorWith(signIn, sessionOf(signIn, request));
     next();
   };
+}
+
+/** For the endpoints that both browsers and scripts call: the token of `sealwatch login` counts too. */
+export async function mayReadDetails(signIn: SignIn, request: Request): Promise<boolean> {
+  if ((await visitorWith(signIn, sessionOf(signIn, request))).mayRead) return true;
+  const token = bearerOf(request);
+  return token !== undefined && (await visitorWith(signIn, signIn.sessions.read("terminal", token))).mayRead;
+}
+
+async function visitorWith(signIn: SignIn, reading: Promise<Session | undefined>): Promise<Visitor> {
+  let person: Visitor["person"];
+  let why: string | undefined;
+  try {
+    const session = await reading;
+    person = session && { session, actor: await signIn.actorOf(session.identity) };
+  } catch (error) {
+    if (!(error instanceof FailureError)) throw error;
+    why = error.message;
+  }
+  return { signIn, person, why, mayRead: signIn.anonymous === "everything" || covers(person?.actor.role, "viewer") };
 }
 
 async function sessionOf({ proxy, sessions, publicUrl }: SignIn, request: Request): Promise<Session | undefined> {
