@@ -33,12 +33,20 @@ function namesStep(name: string, step: string): boolean {
   );
 }
 
-/** An included runbook has its own tests, so its steps are compared only if the expected path names one of them. */
+/**
+ * An included runbook has its own tests, so its steps are compared only if the expected path names one of them. A step
+ * that a dry run cannot decide on is compared only if the path names it.
+ */
 function pathToCompare({ events }: Performance, { path = [] }: Expectation): readonly string[] {
   const leftOut = events
     .flatMap((event) => (event.type === "IncludeBegun" ? [`${event.step}.`] : []))
     .filter((inside) => !path.some((step) => step.startsWith(inside)));
-  return pathOf(events).filter((step) => !leftOut.some((inside) => step.startsWith(inside)));
+  const undecided = events
+    .flatMap((event) => (event.type === "StepPlanned" && event.mayBeSkipped === true ? [event.step] : []))
+    .filter((step) => !path.includes(step));
+  return pathOf(events).filter(
+    (step) => !undecided.includes(step) && !leftOut.some((inside) => step.startsWith(inside)),
+  );
 }
 
 function pathOf(events: readonly RunEvent[]): readonly string[] {

@@ -131,3 +131,21 @@ describe("a test without a path", () => {
     expect(found.flatMap(({ what, lines }) => [what, ...lines])).toEqual(differences);
   });
 });
+
+describe("a step that a dry run cannot decide on", () => {
+  it.each([
+    [["first", "maybe"], true],
+    [["first"], true],
+    [["maybe"], false],
+    [["maybe", "first"], false],
+  ])("fits the path %j: %s", async (path, fits) => {
+    const { test } = await handedOver();
+    const events: RunEvent[] = [
+      { type: "StepStarted", at: 0, step: "first", title: "" },
+      { type: "StepStarted", at: 0, step: "maybe", title: "" },
+      { type: "StepPlanned", at: 0, step: "maybe", text: "", plan: undefined, mayBeSkipped: true },
+    ];
+    const differences = judgePlay({ ...(await whole()), events }, { ...test.expect, path });
+    expect(differences.some(({ what }) => what === "path")).toBe(!fits);
+  });
+});
