@@ -1,5 +1,8 @@
 {{- include "sealwatch.requireWritableBackups" . -}}
 {{- $probePort := include "sealwatch.hasWebConfig" . | empty | ternary "http" "health" -}}
+{{- /* 0.1.0 has no port for the probes. */ -}}
+{{- if regexMatch "^v?0[.]1[.]0" (toString .Values.image.tag) }}{{ $probePort = "http" }}{{ end -}}
+{{- $addsRunbooks := and (include "sealwatch.mayLackDirectories" .) .Values.runbooks.extra -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -52,9 +55,26 @@ spec:
       {{- end }}
       securityContext:
         {{- include "sealwatch.podSecurityContext" . | nindent 8 }}
-      {{- with .Values.initContainers }}
+      {{- if or $addsRunbooks .Values.initContainers }}
       initContainers:
+        {{- with .Values.initContainers }}
         {{- toYaml . | nindent 8 }}
+        {{- end }}
+        {{- if $addsRunbooks }}
+        - name: add-runbooks
+          image: {{ include "sealwatch.image" . | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command: [node, -e, {{ .Files.Get "files/add-runbooks.cjs" | quote }}]
+          args: [/app, /etc/sealwatch/written, /etc/sealwatch/runbooks, /etc/sealwatch/config]
+          securityContext:
+            {{- include "sealwatch.containerSecurityContext" . | nindent 12 }}
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            - { name: config, mountPath: /etc/sealwatch/written, readOnly: true }
+            - { name: runbooks, mountPath: /etc/sealwatch/runbooks, readOnly: true }
+            - { name: config-with-runbooks, mountPath: /etc/sealwatch/config }
+        {{- end }}
       {{- end }}
       containers:
         - name: sealwatch
@@ -101,7 +121,7 @@ spec:
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
-            - { name: config, mountPath: /etc/sealwatch/config, readOnly: true }
+            - { name: {{ if $addsRunbooks }}config-with-runbooks{{ else }}config{{ end }}, mountPath: /etc/sealwatch/config, readOnly: true }
             - { name: runbooks, mountPath: /etc/sealwatch/runbooks, readOnly: true }
             {{- if not (include "sealwatch.sharedStore" .) }}
             - { name: store, mountPath: /var/lib/sealwatch }
@@ -123,6 +143,10 @@ spec:
         - name: config
           configMap:
             name: {{ include "sealwatch.fullname" . }}
+        {{- if $addsRunbooks }}
+        - name: config-with-runbooks
+          emptyDir: {}
+        {{- end }}
         - name: runbooks
           configMap:
             name: {{ include "sealwatch.fullname" . }}-runbooks
