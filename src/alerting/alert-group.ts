@@ -6,11 +6,16 @@ import type { AlertFact, AlertGroup } from "../runs/runner/ports.ts";
 /** Alertmanager sends Go's zero time for a time that is not set. */
 const GO_ZERO_YEAR = "0001-";
 
+/** A longer text is cut: no card shows that much, and a word of megabytes overflows the stack of a pattern. */
+const MOST_CHARACTERS = 1_000_000;
+
 /** Labels and annotations are untrusted and get stored, so anything that looks like a secret is redacted first. */
-const Clean = z.string().transform(redact);
+const Clean = z
+  .string()
+  .transform((text) => redact(text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}…` : text));
 const Texts = z.record(Clean, Clean);
 const Status = z.enum(["firing", "resolved"]);
-const Time = z.string().refine((text) => !Number.isNaN(Date.parse(text)), "is not a time");
+const Time = z.string().refine((text) => !Number.isNaN(Date.parse(text)), { error: "is not a time", abort: true });
 
 const Alert = z.object({
   status: Status,
@@ -18,17 +23,20 @@ const Alert = z.object({
   annotations: Texts.default({}),
   startsAt: Time,
   endsAt: Time.optional(),
-  fingerprint: z.string().min(1),
+  fingerprint: z.string().min(1, { abort: true }),
 });
+
+/** More than fit into the largest body as Alertmanager writes them. */
+const MOST_ALERTS = 50_000;
 
 /** Version 4 of https://prometheus.io/docs/alerting/latest/configuration/#webhook_config. */
 export const Payload = z.object({
   version: z.literal("4"),
-  groupKey: z.string().min(1).transform(redact),
+  groupKey: z.string().min(1).pipe(Clean),
   status: Status,
   /** How many alerts of the group are not in this payload (`max_alerts` of the receiver). */
   truncatedAlerts: z.int().min(0).default(0),
-  alerts: z.array(Alert).min(1),
+  alerts: z.array(Alert).min(1).max(MOST_ALERTS),
 });
 
 export type Payload = z.infer<typeof Payload>;
@@ -84,19 +92,22 @@ export function nextGroup(known: AlertGroup | undefined, told: AlertGroup, trunc
 function isLate(known: AlertGroup, told: AlertGroup): boolean {
   if (known.status !== "resolved" || told.status !== "firing") return false;
   if (told.receivedAt - known.receivedAt > LATE_WITHIN_MS) return false;
-  return firingOf(told.alerts).every((alert) => hasEnded(known, alert));
+  return haveEnded(known, firingOf(told.alerts));
 }
 
 /** True if the other Alertmanager of a pair reports the end too, perhaps with the other Prometheus' times. */
 function isSameEnd(known: AlertGroup, told: AlertGroup): boolean {
   if (known.status !== "resolved" || told.status !== "resolved") return false;
-  return told.alerts.every((alert) => hasEnded(known, alert));
+  return haveEnded(known, told.alerts);
 }
 
-/** True if a resolved group knows this outage: by its start, or because it began before the end that is known. */
-function hasEnded({ alerts }: AlertGroup, { fingerprint, startsAt }: AlertFact): boolean {
-  const ended = alerts.find((alert) => alert.fingerprint === fingerprint);
-  return ended !== undefined && (startsAt === ended.startsAt || startsAt < (ended.endsAt ?? ended.startsAt));
+/** True if a resolved group knows these outages: by their start, or because they began before the end that is known. */
+function haveEnded(known: AlertGroup, alerts: readonly AlertFact[]): boolean {
+  const ends = new Map(known.alerts.map((alert) => [alert.fingerprint, alert]));
+  return alerts.every(({ fingerprint, startsAt }) => {
+    const ended = ends.get(fingerprint);
+    return ended !== undefined && (startsAt === ended.startsAt || startsAt < (ended.endsAt ?? ended.startsAt));
+  });
 }
 
 /** True if the end of one outage arrives after the start of the next, which it must not resolve. */
@@ -139,7 +150,7 @@ function withTruncated(told: AlertGroup, before: readonly AlertFact[], truncated
   const kept = firingOf(before)
     .filter(({ fingerprint }) => !listed.has(fingerprint))
     .toSorted((left, right) => right.startsAt - left.startsAt)
-    .slice(0, truncated);
+    .slice(0, Math.min(truncated, MOST_ALERTS - told.alerts.length));
   const alerts = [...told.alerts, ...kept];
   const startsAt = Math.min(...alerts.map((alert) => alert.startsAt));
   return { ...told, alerts, startsAt, notShown: truncated - kept.length };

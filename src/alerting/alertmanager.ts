@@ -4,6 +4,7 @@ import { FailureError, type FailureReason } from "../lib/failure.ts";
 import { followTlsFiles, type TlsFiles } from "../lib/files/tls-files.ts";
 import { parseJson } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
+import { parseUntrusted } from "../lib/parse-untrusted.ts";
 import { redact, type Secret } from "../lib/secret.ts";
 import type { Dispatcher } from "../lib/wire/dispatcher.ts";
 import { CutOff, send, type WireRequest, type WireResponse } from "../lib/wire/send.ts";
@@ -127,7 +128,7 @@ async function attempt<T>(
       timeoutMs,
       maxBytes: MAX_BYTES,
     });
-    const parsed = response.statusCode === 200 ? answer.safeParse(parseJson(response.text)) : undefined;
+    const parsed = response.statusCode === 200 ? parseUntrusted(answer, parseJson(response.text)) : undefined;
     if (parsed?.success === true) return { value: parsed.data };
     // A proxy may echo the request, and `redact` cannot recognise an arbitrary secret.
     const text = secrets.reduce((rest, secret) => rest.replaceAll(secret, "<redacted>"), response.text);

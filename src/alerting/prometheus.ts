@@ -5,6 +5,7 @@ import { FailureError, type Failure, type FailureReason } from "../lib/failure.t
 import { followTlsFiles } from "../lib/files/tls-files.ts";
 import { parseJson } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
+import { parseUntrusted } from "../lib/parse-untrusted.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { Dispatcher } from "../lib/wire/dispatcher.ts";
 import { CutOff, send, type WireRequest, type WireResponse } from "../lib/wire/send.ts";
@@ -126,7 +127,7 @@ type PrometheusRefusal = { readonly type: string; readonly words: string };
 
 /** Parses a successful answer of `query` or `query_range`. Undefined for anything else, including a string result. */
 function parseSeries(text: string): readonly Series[] | undefined {
-  const parsed = Answer.safeParse(parseJson(text));
+  const parsed = parseUntrusted(Answer, parseJson(text));
   if (!parsed.success) return undefined;
   const { data } = parsed.data;
   if (data.resultType === "scalar") return toSeries({}, [data.result]);

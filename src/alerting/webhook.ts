@@ -1,7 +1,9 @@
 import express, { type ErrorRequestHandler, type RequestHandler, type Response, type Router } from "express";
 import { cacheAge, type Clock } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
+import { isJsonBomb, parseJson } from "../lib/json.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
+import { parseUntrusted } from "../lib/parse-untrusted.ts";
 import type { AlertGroup, AlertStore } from "../runs/runner/ports.ts";
 import { nextGroup, Payload, toAlertGroup } from "./alert-group.ts";
 import { challengesOf, refusalOf, type Credentials } from "./credentials.ts";
@@ -12,6 +14,7 @@ const MAX_BODY_BYTES = 8 * 1024 * 1024;
 const LOG_EVERY_MS = 60_000;
 
 const ONLY_ALERTMANAGER = "point only Alertmanager's webhook here";
+const NOT_JSON = `the body is not JSON; ${ONLY_ALERTMANAGER}`;
 const TOO_LARGE = "the body is above 8 MiB; make the groups smaller with more labels in the route's group_by";
 
 export type AlertmanagerOptions = Credentials & {
@@ -29,9 +32,9 @@ export type AlertmanagerOptions = Credentials & {
 /** `POST /alertmanager`. The group is stored before the answer is sent, so Alertmanager may safely forget it. */
 export function createAlertmanagerRouter(options: AlertmanagerOptions): Router {
   const router = express.Router();
-  const body = express.json({ limit: MAX_BODY_BYTES, type: () => true });
+  const body = express.text({ limit: MAX_BODY_BYTES, type: () => true });
   const parts = { ...options, refuse: createRefuse(options) };
-  router.post("/alertmanager", authenticate(parts), body, receive(parts), answerError(parts));
+  router.post("/alertmanager", authenticate(parts), body, parseBody(parts), receive(parts), answerError(parts));
   return router;
 }
 
@@ -72,10 +75,19 @@ function authenticate(parts: Parts): RequestHandler {
   };
 }
 
+function parseBody({ refuse }: Parts): RequestHandler {
+  return (request, response, next) => {
+    const text = typeof request.body === "string" ? request.body : "";
+    request.body = parseJson(text);
+    if (request.body !== undefined) next();
+    else refuse(response, 400, isJsonBomb(text) ? `the body has too many values; ${ONLY_ALERTMANAGER}` : NOT_JSON);
+  };
+}
+
 function receive({ store, clock, onGroup, refuse, logger = silentLogger }: Parts): RequestHandler {
   return async (request, response) => {
     const receivedAt = clock.now();
-    const parsed = Payload.safeParse(request.body);
+    const parsed = parseUntrusted(Payload, request.body);
     if (!parsed.success) {
       const [issue] = parsed.error.issues;
       const where = issue === undefined || issue.path.length === 0 ? "the body" : `"${issue.path.join(".")}"`;
@@ -118,7 +130,7 @@ function answerError({ refuse, logger = silentLogger }: Parts): ErrorRequestHand
     }
     const status = bodyErrorStatus(error);
     if (status === 413) refuse(response, 413, TOO_LARGE);
-    else if (status !== undefined) refuse(response, 400, `the body is not JSON; ${ONLY_ALERTMANAGER}`);
+    else if (status !== undefined) refuse(response, 400, NOT_JSON);
     else {
       const { reason, message } = toFailure(error);
       logger.error("alert group was not stored", { reason, why: message });

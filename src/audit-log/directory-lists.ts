@@ -3,6 +3,8 @@ import { link, mkdir, open, readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { decodeText, EncodingError } from "../lib/decode-text.ts";
 import { FailureError, type FailureReason } from "../lib/failure.ts";
+import { parseJson } from "../lib/json.ts";
+import { parseUntrusted } from "../lib/parse-untrusted.ts";
 import { REVOCATION_LIST_NAME } from "../lib/revocation-list.ts";
 import { RevocationList } from "./revocation-list.ts";
 
@@ -111,7 +113,7 @@ async function readBounded({ file }: Place, signal: AbortSignal): Promise<Buffer
 class NoList extends Error {}
 
 function parseList({ cluster, name }: Place, bytes: Buffer): RevocationList {
-  const parsed = RevocationList.safeParse(jsonOf(bytes));
+  const parsed = parseUntrusted(RevocationList, jsonOf(bytes));
   if (!parsed.success) throw new NoList(wrongWith(parsed.error.issues[0]));
   if (parsed.data.cluster !== cluster) throw new NoList(`it belongs to the cluster ${parsed.data.cluster}`);
   if (parsed.data.name !== name) throw new NoList(`it was made as ${parsed.data.name}`);
@@ -120,11 +122,11 @@ function parseList({ cluster, name }: Place, bytes: Buffer): RevocationList {
 
 function jsonOf(bytes: Buffer): unknown {
   try {
-    return JSON.parse(decodeText(bytes));
+    const json = parseJson(decodeText(bytes));
+    if (json === undefined) throw new NoList("it is not JSON");
+    return json;
   } catch (error) {
-    if (error instanceof EncodingError) throw new NoList(`line ${error.line} ${error.message}`);
-    // The parser's message would quote the content, which may be an accessor.
-    throw new NoList("it is not JSON");
+    throw error instanceof EncodingError ? new NoList(`line ${error.line} ${error.message}`) : error;
   }
 }
 

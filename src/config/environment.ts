@@ -1,9 +1,11 @@
 import { resolve } from "node:path";
 import { apiBaseOf, sameServer } from "../lib/address.ts";
+import type { TlsFiles } from "../lib/files/tls-files.ts";
 import type { ConfigProblem } from "./check-config.ts";
 import { Config } from "./schema.ts";
 import type { ClusterConfig } from "./sections/cluster.ts";
 import { NodeAddress } from "./sections/values.ts";
+import { hasUserinfo, USERINFO_IGNORED, withoutUserinfo } from "./userinfo.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -51,7 +53,7 @@ export type Filled = {
 /**
  * If the file has exactly one cluster, fills its gaps from the environment; the token only if neither `token` nor
  * `auth` is set. With several clusters nothing is filled in, because the variables could mean any of them. Variables
- * that belong to another server are NEVER used: VAULT_TOKEN must only go to VAULT_ADDR.
+ * that belong to another server are not used, except for its CA: VAULT_TOKEN must ONLY go to VAULT_ADDR.
  */
 export function withEnvironment(config: Config, env: Environment, unmet: Severity = "warning"): Filled {
   const all = variablesOf(env);
@@ -62,7 +64,7 @@ export function withEnvironment(config: Config, env: Environment, unmet: Severit
   const source = cluster.nodes.length === 0 && cluster.discovery === undefined ? all.ADDR : undefined;
   const wrong = source === undefined ? undefined : wrongAddress(source);
   if (wrong !== undefined) return { config, problems: [problem(wrong, "error")] };
-  const nodes = source === undefined ? cluster.nodes : [nodeAt(source.value.trim())];
+  const nodes = source === undefined ? cluster.nodes : [nodeAt(NodeAddress.parse(source.value))];
   const own = variablesOf(env, nodes);
   const given = clusterOf(own);
   const filled: ClusterConfig = {
@@ -70,13 +72,27 @@ export function withEnvironment(config: Config, env: Environment, unmet: Severit
     nodes,
     namespace: cluster.namespace ?? given.namespace,
     token: cluster.token ?? (cluster.auth === undefined ? given.token : undefined),
-    tls: { ...withoutUndefined(given.tls), ...withoutUndefined(cluster.tls) },
+    tls: withExtraCa({ ...withoutUndefined(given.tls), ...withoutUndefined(cluster.tls) }, all),
   };
   const problems = [
     ...refused(own, filled).map((message) => problem(message, unmet)),
-    ...[...unread(own, filled), ...ofOtherServers(all, own, filled)].map((message) => problem(message)),
+    ...[...droppedUserinfo(source), ...unread(own, filled), ...ofOtherServers(all, own, filled)].map((message) =>
+      problem(message),
+    ),
   ];
-  return { config: { ...config, clusters: [filled] }, problems, ...(source && { address: source.value }) };
+  return {
+    config: { ...config, clusters: [filled] },
+    problems,
+    ...(source && { address: withoutUserinfo(source.value) }),
+  };
+}
+
+/**
+ * VAULT_ADDR often names the load balancer of the listed nodes, and VAULT_CACERT their CA. It may also name another
+ * cluster, so the system's CAs stay trusted.
+ */
+function withExtraCa(tls: ClusterConfig["tls"], { CACERT }: Variables): ClusterConfig["tls"] & TlsFiles {
+  return tls.caFile !== undefined || CACERT === undefined ? tls : { ...tls, extraCaFile: resolve(CACERT.value) };
 }
 
 /** The variables that are set. With `nodes`, those that belong to another server are left out. */
@@ -111,6 +127,10 @@ function wrongAddress({ variable, value }: Setting): string | undefined {
   return issue.code === "custom"
     ? `${variable} is refused: ${issue.message}`
     : `${variable} must be an address like https://vault-0.example:8200`;
+}
+
+function droppedUserinfo(address: Setting | undefined): readonly string[] {
+  return address !== undefined && hasUserinfo(address.value) ? [`${address.variable} ${USERINFO_IGNORED}`] : [];
 }
 
 function nodeAt(address: string): ClusterConfig["nodes"][number] {
@@ -160,7 +180,6 @@ function ofOtherServers(all: Variables, own: Variables, cluster: ClusterConfig):
   const keys: readonly (readonly [Name, string, unknown])[] = [
     ["TOKEN", "token", token ?? auth],
     ["NAMESPACE", "namespace", namespace],
-    ["CACERT", "tls.caFile", tls.caFile],
     ["CACERT_BYTES", "tls.caFile", tls.caFile],
     ["CAPATH", "tls.caFile", tls.caFile],
     ["CLIENT_CERT", "tls.certFile", tls.certFile],

@@ -19,6 +19,7 @@ import { diskReaders, type ConfigReaders } from "./readers.ts";
 import { Config } from "./schema.ts";
 import { chooseSecretSource } from "./sections/values.ts";
 import { findUsableRest, type UsableRest } from "./usable-rest.ts";
+import { findDroppedUserinfo, USERINFO_IGNORED } from "./userinfo.ts";
 
 /** Only this folder reads `env`. The readers default to the disk. */
 type ConfigSource = {
@@ -63,7 +64,13 @@ async function loadStrictly(source: Source, text: string): Promise<ConfigLoading
   const reading = readDocument({ file, text, schema: Config, choose: chooseSecretSource });
   if (!reading.ok) return reading;
   const { config, problems } = await complete(reading.value, source, true);
-  return judged(config, problems, ({ path, on, rule, message }) => ({
+  const dropped = findDroppedUserinfo(reading.written, reading.value).map((path): ConfigProblem => ({
+    path,
+    rule: "password-in-address",
+    severity: "warning",
+    message: `this address ${USERINFO_IGNORED}`,
+  }));
+  return judged(config, [...dropped, ...problems], ({ path, on, rule, message }) => ({
     file,
     ...reading.positions.at(path, { on: on ?? "value" }),
     rule,

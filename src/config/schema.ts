@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { NOT_HOST_AND_PORT, readListen } from "../lib/address.ts";
+import { NOT_HOST_AND_PORT, readBindAddress } from "../lib/address.ts";
 import { Access } from "./sections/access.ts";
 import { Alertmanager } from "./sections/alertmanager.ts";
 import { Call } from "./sections/calls.ts";
@@ -10,16 +10,16 @@ import { Schedule } from "./sections/schedule.ts";
 import { SignIn } from "./sections/sign-in.ts";
 import { Slack } from "./sections/slack.ts";
 import { Store, type StoreConfig } from "./sections/store.ts";
-import { BaseUrl } from "./sections/values.ts";
+import { LenientBaseUrl } from "./sections/values.ts";
 
 /** The whole configuration file; its parts are in sections/. The `describe` texts become docs/configuration.md. */
 export const Config = z.strictObject({
   listen: z
     .string()
-    .refine((text) => readListen(text) !== undefined, NOT_HOST_AND_PORT)
+    .refine((text) => readBindAddress(text) !== undefined, NOT_HOST_AND_PORT)
     .default("127.0.0.1:9410")
     .describe("Address and port for metrics, web pages and the webhook."),
-  externalUrl: BaseUrl.optional().describe(
+  externalUrl: LenientBaseUrl.optional().describe(
     "URL at which people reach sealwatch, used in links. Default: http://<listen>.",
   ),
   log: z.strictObject({ level: z.enum(["debug", "info", "warn", "error"]).default("info") }).prefault({}),

@@ -24,3 +24,13 @@ export function readListen(listen: string): Listen | undefined {
   const port = Number(parts?.["port"]);
   return parts !== undefined && port <= 65_535 ? { host: parts["ipv6"] ?? parts["host"] ?? "", port } : undefined;
 }
+
+/** `readListen` for an address of our own: `*` is all interfaces too, and any other host must be a possible one. */
+export function readBindAddress(listen: string): Listen | undefined {
+  const read = readListen(listen.replace(/^\*:/u, ":"));
+  if (read === undefined || read.host === "") return read;
+  const host = listen.startsWith("[") ? read.host.replace(/%.*/u, "") : read.host;
+  const isPossible =
+    /^[\p{L}\d_.:-]+$/u.test(host) && URL.canParse(host.includes(":") ? `http://[${host}]` : `http://${host}`);
+  return isPossible ? read : undefined;
+}

@@ -17,8 +17,38 @@ export function canonicalJson(value: Json): string {
   return JSON.stringify(value);
 }
 
-/** Undefined if the text is not JSON. */
+/** A limit in bytes does not bound the heap: `{},` takes twenty times its length. No real answer is near these. */
+const MOST = { containers: 500_000, values: 3_000_000, keysOfOneObject: 100_000 };
+
+/** True if the text has so many tiny values that parsing and checking it could exhaust the heap. */
+export function isJsonBomb(text: string): boolean {
+  if (text.length <= MOST.containers) return false;
+  const outerKeys: number[] = [];
+  let [containers, values, keys] = [0, 0, 0];
+  for (let at = 0; at < text.length; at++) {
+    const character = text.charAt(at);
+    if (character === '"') at = endOfString(text, at);
+    else if (character === ",") values += 1;
+    else if (character === ":") keys += 1;
+    else if ("]}".includes(character)) keys = outerKeys.pop() ?? 0;
+    else if ("[{".includes(character)) {
+      outerKeys.push(keys);
+      [containers, keys] = [containers + 1, 0];
+    }
+    if (containers > MOST.containers || values > MOST.values || keys > MOST.keysOfOneObject) return true;
+  }
+  return false;
+}
+
+function endOfString(text: string, start: number): number {
+  let at = start + 1;
+  while (at < text.length && text[at] !== '"') at += text[at] === "\\" ? 2 : 1;
+  return at;
+}
+
+/** Undefined if the text is not JSON, or is a JSON bomb. */
 export function parseJson(text: string): unknown {
+  if (isJsonBomb(text)) return undefined;
   try {
     return JSON.parse(text);
   } catch {

@@ -43,7 +43,8 @@ const FORMS: readonly SecretForm[] = [
   { name: "Slack token", form: /\bx(?:ox[a-eoprs]|app)-[\w-]{8,}/gu },
   { name: "Slack hook", form: /\bhooks\.slack\.com\/[a-z]+\/[\w/-]+/gu },
   { name: "private key", form: /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/gu },
-  { name: "JWT", form: /\beyJ[\w-]{8,}\.eyJ[\w-]{8,}\.[\w-]+/gu },
+  // Only the first `eyJ` of a word is tried: trying each takes quadratic time.
+  { name: "JWT", form: /\beyJ(?<!\beyJ[\w-]*?eyJ)[\w-]{8,}\.eyJ[\w-]{8,}\.[\w-]+/gu },
   {
     name: "key share",
     form: /(?<![\w+/-])(?![a-z0-9/]+\/(?:creds|sts)\/[a-z0-9/]+\/[A-Za-z0-9]{24}\b)(?=[a-z0-9+/]*[A-Z])(?=[A-Z0-9+/]*[a-z])(?:[A-Za-z0-9+/]{43}=(?!=)|[A-Za-z0-9+/]{44}(?![\w+/=-]))/gu,

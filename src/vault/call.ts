@@ -2,6 +2,7 @@ import type { z } from "zod";
 import type { Timestamp } from "../lib/clock.ts";
 import { FailureError, type FailureReason, type Obstacle } from "../lib/failure.ts";
 import type { Json } from "../lib/json.ts";
+import { parseUntrusted } from "../lib/parse-untrusted.ts";
 import type { Secret } from "../lib/secret.ts";
 
 export type CallOptions = {
@@ -161,7 +162,7 @@ export function parseAnswer<T>(
   schema: z.ZodType<T>,
   response: VaultResponse,
 ): T {
-  const parsed = schema.safeParse(response.body);
+  const parsed = parseUntrusted(schema, response.body);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   const where = issue === undefined || issue.path.length === 0 ? "its body" : `"${issue.path.join(".")}"`;

@@ -118,7 +118,7 @@ describe("a matcher", () => {
     ["!~", "prod.*", "production", false],
     ["!~", "prod.*", "stage", true],
     ["!~", "(?P<go>only)", "stage", true],
-["!~", "(open", "stage", false],
+    ["!~", "(open", "stage", false],
     ["=~", "(a+)+b", "a".repeat(60), false],
   ])("%s%s on %s is %s", (operator, pattern, value, wanted) => {
     expect(createAccepts()({ name: "label", operator, value: pattern }, value)).toBe(wanted);

@@ -272,7 +272,7 @@ describe("a webhook without any credentials", () => {
 describe("a payload that is not Alertmanager's", () => {
   it.each([
     { name: "text", body: "hello", why: "the body is not JSON" },
-    { name: "nothing", body: "", why: '"version" is not what Alertmanager sends in version 4' },
+    { name: "nothing", body: "", why: "the body is not JSON" },
     { name: "a list", body: [], why: "the body is not what Alertmanager sends in version 4" },
     { name: "version 3", body: payload({ version: "3" }), why: '"version" is not what Alertmanager sends' },
     { name: "no group key", body: payload({ groupKey: undefined }), why: '"groupKey" is not what' },

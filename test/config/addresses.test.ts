@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import { loadConfig } from "../../src/config/load.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
+import { parseListen } from "../../src/web/server/listen.ts";
 import { env, fakeDisk } from "./fake-disk.ts";
 
 const nodes = [{ name: "vault-0", address: "https://vault-0.example:8200" }];
@@ -20,9 +21,13 @@ const KEYS = {
   }),
 };
 
-async function findings(parts: object): Promise<readonly string[]> {
+async function load(parts: object) {
   const text = stringify({ clusters: [{ name: "prod", nodes }], ...parts });
-  const loading = await loadConfig({ file: "c.yaml", env, readers: fakeDisk({ "c.yaml": text }) });
+  return await loadConfig({ file: "c.yaml", env, readers: fakeDisk({ "c.yaml": text }) });
+}
+
+async function findings(parts: object): Promise<readonly string[]> {
+  const loading = await load(parts);
   return loading.ok ? [] : loading.findings.map(formatFinding);
 }
 
@@ -43,7 +48,6 @@ describe("a node's address", () => {
 
 describe.each(Object.entries(KEYS))("the address of %s", (name, parts) => {
   it.each([
-    "https://monitor:canary@a.example",
     "monitor:canary@a.example:8200",
     "ftp://monitor:canary@a.example",
     "https://monitor:x/canary@a.example",
@@ -52,6 +56,19 @@ describe.each(Object.entries(KEYS))("the address of %s", (name, parts) => {
     const found = await findings(parts(address));
     expect(found).toHaveLength(1);
     expect(found[0]).not.toContain("canary");
+  });
+
+  it("never keeps a password, and stays usable where 0.1.0 accepted one", async () => {
+    const loading = await load(parts("https://monitor:canary@a.example:8200/x"));
+    expect(JSON.stringify(loading)).not.toContain("canary");
+    expect(loading).toMatchObject(
+      ["node", "s3", "externalUrl", "slack"].includes(name)
+        ? {
+            ...(await load(parts("https://a.example:8200/x"))),
+            warnings: expect.arrayContaining([expect.objectContaining({ rule: "password-in-address" })]),
+          }
+        : { ok: false },
+    );
   });
 
   it("has a query or fragment only where it is asked as it stands", async () => {
@@ -71,4 +88,24 @@ describe("other addresses that cannot be right", () => {
   ])("$parts", async ({ parts, says }) => {
     expect(await findings(parts)).toEqual([expect.stringContaining(says)]);
   });
+});
+
+describe("listen", () => {
+  it.each([
+    ["*:9410", ""],
+    [":9410", ""],
+    ["[::]:9410", "::"],
+    ["[fe80::1%2]:9410", "fe80::1%2"],
+    ["my_host.example:9410", "my_host.example"],
+  ])("%s passes the check, and the server binds %j", async (listen, host) => {
+    expect(await findings({ listen })).toEqual([]);
+    expect(parseListen(listen)).toEqual({ host, port: 9410 });
+  });
+
+  it.each(["*.example:9410", "0.0.0.0/0:9410", "${HOST}:9410", "10.0.0.256:9410", "[:::]:9410"])(
+    "%s is refused by the check",
+    async (listen) => {
+      expect(await findings({ listen })).toEqual([expect.stringContaining("it is not host:port")]);
+    },
+  );
 });

@@ -83,3 +83,14 @@ describe("checkAccess", () => {
     });
   });
 });
+
+it.each([
+  ["sub", true],
+  ["email", false],
+])("warns of an e-mail address that is compared with the claim %s: %s", async (subjectClaim, warns) => {
+  const loading = await load({
+    people: [{ name: "bob", role: "approver", oidc: "bob@example.com" }],
+    oidc: { ...oidc, subjectClaim },
+  });
+  expect(loading.ok ? loading.warnings.some(({ rule }) => rule === "address-as-subject") : loading).toBe(warns);
+});

@@ -168,15 +168,14 @@ describe("a file with one cluster", () => {
     const env = {
       VAULT_ADDR: "https://monitor:canary@vault.example:8200",
       VAULT_NAMESPACE: "team",
-      VAULT_CACERT: "/other/ca.pem",
       VAULT_CLIENT_CERT: "/other/client.pem",
       VAULT_CLIENT_KEY: "/other/client.key",
       VAULT_TLS_SERVER_NAME: "other.example",
     };
     expect(await cluster(env, ONE)).toEqual(await cluster({}, ONE));
     expect(texts(await load(env, `${ONE}    namespace: mine\n`))).toEqual([
-      "sealwatch.yaml:1:1: VAULT_CACERT, VAULT_CLIENT_CERT, VAULT_CLIENT_KEY, VAULT_TLS_SERVER_NAME are not used: cluster prod lists no node at " +
-        "VAULT_ADDR (https://vault.example:8200); if it is the same cluster, set tls.caFile, tls.certFile, tls.keyFile, tls.serverName in the configuration (environment)",
+      "sealwatch.yaml:1:1: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY, VAULT_TLS_SERVER_NAME are not used: cluster prod lists no node at " +
+        "VAULT_ADDR (https://vault.example:8200); if it is the same cluster, set tls.certFile, tls.keyFile, tls.serverName in the configuration (environment)",
     ]);
   });
 
@@ -194,7 +193,7 @@ describe("a file with one cluster", () => {
       });
   });
 
-  it.each([`${ADDRESS}/v1`, `${ADDRESS}/ui/`, "https://monitor:canary@vault.example", "monitor:canary@vault.example"])(
+  it.each([`${ADDRESS}/v1`, `${ADDRESS}/ui/`, "monitor:canary@vault.example"])(
     "does not get %s as its node, nor does the environment alone",
     async (address) => {
       for (const text of ["clusters: [{ name: prod }]", undefined]) {
@@ -205,6 +204,13 @@ describe("a file with one cluster", () => {
       }
     },
   );
+
+  it("gets an address without its password, and the token that belongs to it", async () => {
+    const env = { VAULT_ADDR: "https://monitor:canary@vault.example", VAULT_TOKEN: "t" };
+    expect(await cluster(env)).toEqual(await cluster({ ...env, VAULT_ADDR: "https://vault.example" }));
+    expect(texts(await load(env))).toEqual([expect.stringContaining("VAULT_ADDR has a user or password")]);
+    expect(JSON.stringify(await load(env))).not.toContain("canary");
+  });
 
   it("gets no token when it logs in by itself", async () => {
     const text = `${ONE}    auth: { method: approle, roleId: r, secretId: { file: /run/secrets/vault-token } }\n`;

@@ -12,9 +12,12 @@ function expectAsJavaScript(pattern: string, text: string) {
 }
 
 describe("a pattern", () => {
-  it.each(["([a-z0-9]+-?){1,9}", "(a+)+", "(?:a|a)*", ".*.*.*.*.*.*.*a"])("%s ends on a text that nearly fits", (pattern) => {
-    expect([fits(pattern, "a".repeat(199)), fits(pattern, `${"a".repeat(199)}_`)]).toEqual([true, false]);
-  });
+  it.each(["([a-z0-9]+-?){1,9}", "(a+)+", "(?:a|a)*", ".*.*.*.*.*.*.*a"])(
+    "%s ends on a text that nearly fits",
+    (pattern) => {
+      expect([fits(pattern, "a".repeat(199)), fits(pattern, `${"a".repeat(199)}_`)]).toEqual([true, false]);
+    },
+  );
 
   it.each([
     ["(dev|prod)(-(eu|us))*", "prod-eu-us"],
@@ -34,11 +37,21 @@ describe("a pattern", () => {
   });
 
   it("of any atoms and counts finds what JavaScript finds", () => {
-    const atom = fc.constantFrom(...String.raw`a - . é 😀 \d \w \W \s \S \. [^] [] [a\-] [^\s] [\S\d] [+--] (a|-1) (?:\s\d)`.split(" "));
-    const counted = fc.tuple(atom, fc.constantFrom("", "", "?", "*", "+", "*?", "{2}", "{1,3}?")).map((parts) => parts.join(""));
+    const atom = fc.constantFrom(
+      ...String.raw`a - . é 😀 \d \w \W \s \S \. [^] [] [a\-] [^\s] [\S\d] [+--] (a|-1) (?:\s\d)`.split(" "),
+    );
+    const counted = fc
+      .tuple(atom, fc.constantFrom("", "", "?", "*", "+", "*?", "{2}", "{1,3}?"))
+      .map((parts) => parts.join(""));
     const pieces = fc.array(fc.oneof(counted, counted, fc.constantFrom("^", "$", "|", "\\b")), { maxLength: 4 });
-    const text = fc.string({ unit: fc.constantFrom("a", "1", "-", ".", "é", "😀", " ", "\u00A0", "\r", "\n"), maxLength: 5 });
-    fc.assert(fc.property(pieces, text, (parts, each) => expectAsJavaScript(parts.join(""), each)), { numRuns: 1000 });
+    const text = fc.string({
+      unit: fc.constantFrom("a", "1", "-", ".", "é", "😀", " ", "\u00A0", "\r", "\n"),
+      maxLength: 5,
+    });
+    fc.assert(
+      fc.property(pieces, text, (parts, each) => expectAsJavaScript(parts.join(""), each)),
+      { numRuns: 1000 },
+    );
   });
 
   it.each([

@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { Call, CallOutput } from "../../config/sections/calls.ts";
 import { valueAt } from "../../lib/document/schema-at.ts";
 import { FailureError } from "../../lib/failure.ts";
+import { parseUntrusted } from "../../lib/parse-untrusted.ts";
 import { redact } from "../../lib/secret.ts";
 import { compilePattern, MAX_MATCHED } from "../../runbook/pattern.ts";
 import type { Values } from "../action.ts";
@@ -46,7 +47,9 @@ export function pick({ json, pattern }: Pick<CallOutput, "json" | "pattern">, re
 function matchesOf(pattern: string, { text }: Reply): readonly string[] {
   const compiled = compilePattern(pattern, "part");
   if (typeof compiled === "string") throw new Error(`${compiled}: the configuration was not checked`);
-  return redact(text).split(/\r?\n/u).flatMap((line) => compiled.find(line.slice(0, MAX_MATCHED)) ?? []);
+  return redact(text)
+    .split(/\r?\n/u)
+    .flatMap((line) => compiled.find(line.slice(0, MAX_MATCHED)) ?? []);
 }
 
 /** Throws `invalid-answer`, whose message never quotes the answer. */
@@ -55,7 +58,7 @@ export function readOutputs(call: Call, reply: Reply): Values {
     const { type, pattern, json, optional } = output;
     const found = type === "list" && pattern !== undefined ? matchesOf(pattern, reply) : pick(output, reply);
     if (found === undefined && optional) return [];
-    const parsed = TYPES[type].safeParse(converted(found, type));
+    const parsed = parseUntrusted(TYPES[type], converted(found, type));
     if (parsed.success) return [[name, parsed.data] as const];
     const place = json === undefined ? "match of its pattern" : `field ${json}`;
     const lack = json !== undefined && reply.json === undefined ? "is not JSON" : `has no ${place}`;

@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { Call } from "../../config/sections/calls.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
+import { parseUntrusted } from "../../lib/parse-untrusted.ts";
 import { asText, choicesIn, enumsIn, fillJson, policyPath } from "../../lib/placeholders.ts";
 import type { Capability, PolicyRule } from "../../lib/vault-policy.ts";
 import type { ActionContext, MintedPolicies, Values } from "../action.ts";
@@ -50,7 +51,7 @@ export async function readVault(
   const endpoint = { ...addressOf(request), token: "read", accept: [404], answer: z.looseObject({}) } as const;
   const json = await active.read(endpoint, { signal: context.signal, timeoutMs });
   if (Nothing.safeParse(json).success || Deleted.safeParse(json).success) return undefined;
-  const warning = Warned.safeParse(json).data?.warnings[0];
+  const warning = parseUntrusted(Warned, json).data?.warnings[0];
   if (warning === undefined) return { text: "", json };
   throw new FailureError({
     reason: "not-found",

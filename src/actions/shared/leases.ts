@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
 import { parseJson } from "../../lib/json.ts";
+import { parseUntrusted } from "../../lib/parse-untrusted.ts";
 import { leasesLookup } from "../../vault/endpoints/leases.ts";
 import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -148,7 +149,7 @@ const KEY = /"(?:[^"\\]|\\.)*"(?=\s*[,\]])/gu;
 export async function readLeaseList(body: AsyncIterable<Uint8Array>, where: string): Promise<LeaseList> {
   const { text, more } = await readAtMost(body);
   if (more) return { names: namesIn(text, where), more };
-  const parsed = Answer.safeParse(parseJson(text));
+  const parsed = parseUntrusted(Answer, parseJson(text));
   if (!parsed.success) throw notAList(where);
   return { names: parsed.data.data.keys, more };
 }

@@ -1,5 +1,5 @@
-import { readFile } from "node:fs/promises";
 import { errorCode, refusal } from "../../lib/failure.ts";
+import { FileTooLargeError, readText } from "../../lib/files/read-text.ts";
 import { Secret } from "../../lib/secret.ts";
 
 export type SealFile = {
@@ -19,7 +19,8 @@ const TOKEN = /#.*|\/\/.*|\/\*[^]*?\*\/|<<-?(\w+)\n[^]*?\n\s*\1\b|"(?:[^"\\]|\\.
 const SECRET_SETTING = /token$|secret|password|pin$|^(?:access|current|previous|client)_key$/u;
 
 export async function readSealFile(file: string): Promise<SealFile> {
-  const text = await readFile(file, "utf8").catch((error: unknown) => {
+  const text = await readText(file, (bytes) => new TextDecoder().decode(bytes)).catch((error: unknown) => {
+    if (error instanceof FileTooLargeError) throw refusal(`the seal file ${file} ${error.message}`);
     throw refusal(
       `cannot read the seal file ${file} (${errorCode(error) ?? "no code"}); correct restoreDrill.sealFile`,
     );

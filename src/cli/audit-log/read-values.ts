@@ -1,17 +1,24 @@
-import { readFile } from "node:fs/promises";
-import { buffer } from "node:stream/consumers";
+import { createReadStream } from "node:fs";
 import { MOST_VALUES, type Value } from "../../audit-log/hash-values.ts";
 import { STDIN } from "../../audit-log/open-log.ts";
 import { decodeText, EncodingError } from "../../lib/decode-text.ts";
 import { FailureError, refusal } from "../../lib/failure.ts";
+import { FileTooLargeError, readBytes } from "../../lib/files/read-text.ts";
 
 /** `header` is the number of the line that was treated as a header. */
 type ValueList = { readonly values: readonly Value[]; readonly header: number | undefined };
 
+/** Repeated values count once, so a list may have many more lines than values. */
+const MOST_LINES = 200_000;
+
 /** Reads one value per line from a file or stdin. Never from an argument: other processes can read those. */
 export async function readValues(file: string, stdin: AsyncIterable<Buffer>): Promise<ValueList> {
   const name = file === STDIN ? "the standard input" : file;
-  const list = parseValues(decode(file === STDIN ? await buffer(stdin) : await readBytes(file), name));
+  const text = decode(await readAll(file === STDIN ? stdin : createReadStream(file), name), name);
+  const lines = text.split(/\r\n|\r|\n/u, MOST_LINES + 1);
+  if (lines.length > MOST_LINES)
+    throw refusal(`cannot hash the values of ${name}: it has more than ${MOST_LINES} lines; split it`);
+  const list = parseValues(lines);
   const count = list.values.length;
   if (count > 0 && count <= MOST_VALUES) return list;
   const why = count === 0 ? "it is empty" : `it has ${count} values, and at most ${MOST_VALUES} are hashed`;
@@ -23,8 +30,8 @@ const COLUMN = /^(?:(?:client[ _-])?token|(?:token[ _-])?accessor|key|value|secr
 /** A line of a table, or of a JSON array, that holds no value. */
 const RULE = /^(?:-{3,}|[[\]]|[,;\t ]*)$/u;
 
-function parseValues(text: string): ValueList {
-  const lines = text.split(/\r\n|\r|\n/u).map((raw, index) => ({ raw, line: index + 1 }));
+function parseValues(written: readonly string[]): ValueList {
+  const lines = written.map((raw, index) => ({ raw, line: index + 1 }));
   const rows = lines.filter(({ raw }) => !RULE.test(trimmed(raw)));
   const [first, ...rest] = rows;
   const columns = rest.length === 0 ? undefined : columnsOf(first?.raw ?? "");
@@ -84,10 +91,11 @@ function decode(bytes: Buffer, name: string): string {
   }
 }
 
-async function readBytes(file: string): Promise<Buffer> {
+async function readAll(source: AsyncIterable<Buffer>, file: string): Promise<Buffer> {
   try {
-    return await readFile(file);
+    return await readBytes(source);
   } catch (error) {
+    if (error instanceof FileTooLargeError) throw refusal(`cannot read the values of ${file}: it ${error.message}`);
     const { code } = Object(error) as { readonly code?: unknown };
     throw new FailureError(
       {

@@ -1,7 +1,7 @@
-import { EncodingError } from "../../lib/decode-text.ts";
+import { decodeText, EncodingError } from "../../lib/decode-text.ts";
 import { unreadableFile } from "../../lib/document/read-document.ts";
 import { toFailure } from "../../lib/failure.ts";
-import { readText } from "../../lib/files/read-text.ts";
+import { FileTooLargeError, readText } from "../../lib/files/read-text.ts";
 import { formatFinding } from "../../lib/finding.ts";
 import { verifyExport } from "../../runs/export/verify-export.ts";
 import { digest } from "../../runs/export/format-1/record.ts";
@@ -36,13 +36,17 @@ export async function verifyRun(
   });
 }
 
+/** A long run exports to less than 1 MiB. */
+const MAX_EXPORT_BYTES = 32 * 1024 * 1024;
+
 /** Verifies an exported run without a store; exit code 1 if it was changed. */
 export async function verifyFile(io: Io, file: string, options: VerifyOptions): Promise<number> {
   let text: string;
   try {
-    text = await readText(file);
+    text = await readText(file, decodeText, MAX_EXPORT_BYTES);
   } catch (error) {
-    if (error instanceof EncodingError) io.err(formatFinding(unreadableFile(file, error)));
+    if (error instanceof EncodingError || error instanceof FileTooLargeError)
+      io.err(formatFinding(unreadableFile(file, error)));
     else io.err(`sealwatch: cannot read ${file}: ${toFailure(error).message}`);
     return EXIT.badInput;
   }

@@ -47,6 +47,7 @@ export function decodeYaml(bytes: Uint8Array): string {
  */
 export function parseYaml(file: string, text: string, maxCharacters = MAX_CHARACTERS): YamlReading {
   const reading = parseAsWritten(file, text, maxCharacters);
+  if (text.length > maxCharacters) return reading;
   const blamed = blameSpaces(text, reading, (cleaned) => parseAsWritten(file, cleaned, maxCharacters));
   if (blamed.length === 0) return reading;
   return { ok: false, findings: blamed.slice(0, MAX_FINDINGS).map(({ message, ...at }) => finding(file, at, message)) };

@@ -1,6 +1,7 @@
 import type { z } from "zod";
 import { EncodingError } from "../decode-text.ts";
 import { errorCode } from "../failure.ts";
+import { FileTooLargeError } from "../files/read-text.ts";
 import type { Finding } from "../finding.ts";
 import { findSecretByForm, redact } from "../secret.ts";
 import { explainIssue, type DocumentProblem, type Judged } from "./explain-issue.ts";
@@ -10,7 +11,7 @@ import type { ChooseOption } from "./schema-at.ts";
 
 /** A file as its schema's value with its positions, or all findings at once. */
 type DocumentReading<T> =
-  | { readonly ok: true; readonly value: T; readonly positions: Positions }
+  | { readonly ok: true; readonly value: T; readonly written: unknown; readonly positions: Positions }
   | { readonly ok: false; readonly findings: readonly Finding[] };
 
 /** `choose` picks the option of a union that a value was meant to be. */
@@ -48,7 +49,8 @@ export function readDocument<T>({
   const tooMuch = firstLook(yaml.value);
   if (tooMuch.length > 0) return { ok: false, findings: firstFindings(tooMuch.map(findingOf)) };
   const parsed = schema.safeParse(yaml.value);
-  if (parsed.success && secrets.length === 0) return { ok: true, value: parsed.data, positions: yaml.positions };
+  if (parsed.success && secrets.length === 0)
+    return { ok: true, value: parsed.data, written: yaml.value, positions: yaml.positions };
   const judged = { schema, value: yaml.value, choose };
   const problems = firstProblems(parsed.error?.issues ?? [], judged, MAX_FINDINGS);
   return { ok: false, findings: firstFindings(sortFindings([...problems.map(findingOf), ...secrets])) };
@@ -101,6 +103,8 @@ export function findSecretsInText(file: string, text: string): readonly Finding[
 export function unreadableFile(file: string, error: unknown, advice = ""): Finding {
   if (error instanceof EncodingError)
     return { file, line: error.line, column: error.column, rule: "encoding", message: error.message };
+  if (error instanceof FileTooLargeError)
+    return { file, line: 1, column: 1, rule: "too-much", message: `the file ${error.message}` };
   const message = `cannot be read (${errorCode(error) ?? "unknown error"})${advice}`;
   return { file, line: 1, column: 1, rule: "unreadable", message };
 }

@@ -1,7 +1,32 @@
-import { readFile } from "node:fs/promises";
+import { createReadStream } from "node:fs";
 import { decodeText } from "../decode-text.ts";
 
-/** Reads a file that people write, as it is now. Throws the system's error, or `EncodingError`. */
-export async function readText(file: string, decode = decodeText): Promise<string> {
-  return decode(await readFile(file));
+const MIB = 1024 * 1024;
+
+/** Several times the largest file that people write. A larger one is the wrong file: a snapshot, a log, a device. */
+export const MAX_FILE_BYTES = 4 * MIB;
+
+/** The message says why and what to do; the caller puts the file in front. */
+export class FileTooLargeError extends Error {
+  constructor(maxBytes: number) {
+    super(`is larger than ${maxBytes / MIB} MiB; check that it is the right file`);
+    this.name = "FileTooLargeError";
+  }
+}
+
+/** Reads a file that people write, as it is now. Throws the system's error, `FileTooLargeError` or `EncodingError`. */
+export async function readText(file: string, decode = decodeText, maxBytes = MAX_FILE_BYTES): Promise<string> {
+  return decode(await readBytes(createReadStream(file), maxBytes));
+}
+
+/** Counts while it reads, because a pipe has no size. Throws `FileTooLargeError`. */
+export async function readBytes(source: AsyncIterable<Buffer>, maxBytes = MAX_FILE_BYTES): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of source) {
+    size += chunk.length;
+    if (size > maxBytes) throw new FileTooLargeError(maxBytes);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
 }

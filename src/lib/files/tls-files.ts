@@ -1,9 +1,10 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { createSecureContext, getCACertificates, type SecureContext } from "node:tls";
 import { decodeText, encodingOf } from "../decode-text.ts";
 import { FailureError } from "../failure.ts";
 import { silentLogger, type Logger } from "../logger.ts";
+import { FileTooLargeError, MAX_FILE_BYTES } from "./read-text.ts";
 
 /** The context for the next TLS connection; the same object while the files are unchanged. Throws reason `refused`. */
 export type CurrentTls = () => SecureContext;
@@ -51,13 +52,22 @@ function defaultAuthorities(): string[] {
   return [...new Set([...getCACertificates("default"), ...getCACertificates("system")])];
 }
 
+function extraAuthorities({ extraCaFile }: PemTexts): readonly string[] {
+  const found = findIn(typeof extraCaFile === "string" ? extraCaFile : "", findCertificates);
+  return "pem" in found ? [found.pem] : [];
+}
+
 function createContext(files: TlsFiles, texts: PemTexts, section: string): SecureContext {
   if (Object.keys(texts).length === 0) return defaultTls();
   const pems = parsePems(files, texts);
   if (!pems.ok)
     throw refused(pems.problems.map(({ key, message }) => `cannot use ${section}.${key}: ${message}`).join("; "));
   try {
-    return createSecureContext({ ca: pems.ca ?? defaultAuthorities(), cert: pems.cert, key: pems.key });
+    return createSecureContext({
+      ca: pems.ca ?? [...defaultAuthorities(), ...extraAuthorities(texts)],
+      cert: pems.cert,
+      key: pems.key,
+    });
   } catch (error) {
     throw refused(`cannot use ${section}.certFile: OpenSSL refuses it (${(error as Error).message}); issue another`);
   }
@@ -67,16 +77,19 @@ function refused(message: string): FailureError {
   return new FailureError({ reason: "refused", retryable: true, message });
 }
 
-const KEYS = ["caFile", "certFile", "keyFile"] as const;
+const KEYS = ["caFile", "certFile", "keyFile", "extraCaFile"] as const;
 
-/** Paths of PEM files: the authorities to trust, our certificate, and its key. */
+/**
+ * Paths of PEM files: the CAs to trust, our certificate, and its key. Without `caFile`, `extraCaFile` is trusted beside
+ * the default CAs, and is skipped if it cannot be used.
+ */
 export type TlsFiles = { readonly [Key in (typeof KEYS)[number]]?: string | undefined };
 
 /** The text of each of these files, or the error with which reading it failed. */
 type PemTexts = { readonly [Key in keyof TlsFiles]?: string | Error };
 
 /** Why one file cannot be used, and what to do. */
-type PemProblem = { readonly key: keyof TlsFiles; readonly message: string };
+type PemProblem = { readonly key: Exclude<keyof TlsFiles, "extraCaFile">; readonly message: string };
 
 /** The files as OpenSSL takes them, or what is wrong with them. */
 export type Pems =
@@ -93,6 +106,7 @@ export type Pems =
  * connection never waits for the thread pool, which a hanging name server or backup directory can fill.
  */
 export function readPem(file: string): string {
+  if (statSync(file).size > MAX_FILE_BYTES) throw new FileTooLargeError(MAX_FILE_BYTES);
   const bytes = readFileSync(file);
   return encodingOf(bytes) === "utf-8" ? bytes.toString("latin1") : decodeText(bytes);
 }
@@ -112,7 +126,7 @@ export function readPemTexts(files: TlsFiles, read: (file: string) => string = r
 /** Checks the files here because OpenSSL silently skips an authority that it cannot read, and then trusts no server. */
 export function parsePems(files: TlsFiles, texts: PemTexts): Pems {
   const problems: PemProblem[] = [];
-  const parse = (key: keyof TlsFiles, find: (blocks: readonly Block[]) => Found): string | undefined => {
+  const parse = (key: PemProblem["key"], find: (blocks: readonly Block[]) => Found): string | undefined => {
     const text = texts[key];
     if (text === undefined) return undefined;
     const found = typeof text === "string" ? findIn(text, find) : unreadable(text);

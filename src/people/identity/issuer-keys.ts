@@ -2,6 +2,7 @@ import { createLocalJWKSet, errors, type JWTVerifyGetKey } from "jose";
 import { z } from "zod";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
+import { parseUntrusted } from "../../lib/parse-untrusted.ts";
 import { isProtectedAddress } from "../access/sources.ts";
 import { readJson, type AskOptions } from "./ask-service.ts";
 
@@ -70,7 +71,7 @@ async function readKeys({ issuer, clock, ...connection }: IssuerKeysOptions): Pr
   const at = clock.now();
   const address = `${issuer.replace(/\/$/u, "")}/.well-known/openid-configuration`;
   const what = `the discovery document of ${issuer}`;
-  const document = DiscoveryDocument.safeParse(await readJson(address, { ...about, what }));
+  const document = parseUntrusted(DiscoveryDocument, await readJson(address, { ...about, what }));
   if (!document.success) throw invalid(what, "it does not name issuer and jwks_uri");
   if (document.data.issuer !== issuer)
     throw invalid(
@@ -79,7 +80,7 @@ async function readKeys({ issuer, clock, ...connection }: IssuerKeysOptions): Pr
     );
   const { jwks_uri: keysAddress, id_token_signing_alg_values_supported: listed = ALGORITHMS } = document.data;
   if (!isProtectedAddress(keysAddress)) throw invalid(what, "its jwks_uri is neither https nor on loopback");
-  const keys = KeySet.safeParse(await readJson(keysAddress, { ...about, what: `the keys of ${issuer}` }));
+  const keys = parseUntrusted(KeySet, await readJson(keysAddress, { ...about, what: `the keys of ${issuer}` }));
   if (!keys.success) throw invalid(`the keys of ${issuer}`, "it is not a set of at most 100 keys");
   return { find: onlyFor(listed, createLocalJWKSet(keys.data)), at };
 }

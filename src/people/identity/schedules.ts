@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
+import { parseUntrusted } from "../../lib/parse-untrusted.ts";
 import type { Secret } from "../../lib/secret.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
 import { readJson } from "./ask-service.ts";
@@ -39,7 +40,7 @@ const SERVICES: Readonly<Record<OnCallSchedule["service"], Service>> = {
     headers: (token) => ({ authorization: `Token token=${token}`, accept: "application/vnd.pagerduty+json;version=2" }),
     // Filtered again, so that a filter that was ignored cannot make the whole company's on-calls approvers.
     emails: (answer, schedule) =>
-      PagerDutyAnswer.safeParse(answer)
+      parseUntrusted(PagerDutyAnswer, answer)
         .data?.oncalls.filter((each) => each.schedule?.id === schedule)
         .flatMap(({ user }) => user.email ?? []),
   },
@@ -49,7 +50,7 @@ const SERVICES: Readonly<Record<OnCallSchedule["service"], Service>> = {
     path: (schedule) =>
       `/v2/schedules/${encodeURIComponent(schedule)}/on-calls?flat=true&scheduleIdentifierType=${UUID.test(schedule) ? "id" : "name"}`,
     headers: (token) => ({ authorization: `GenieKey ${token}` }),
-    emails: (answer) => OpsgenieAnswer.safeParse(answer).data?.data.onCallRecipients,
+    emails: (answer) => parseUntrusted(OpsgenieAnswer, answer).data?.data.onCallRecipients,
   },
 };
 

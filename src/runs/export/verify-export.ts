@@ -1,5 +1,6 @@
 import { toFailure } from "../../lib/failure.ts";
-import { canonicalJson, type Json } from "../../lib/json.ts";
+import { parseJson, canonicalJson, type Json } from "../../lib/json.ts";
+import { parseUntrusted } from "../../lib/parse-untrusted.ts";
 import type { RunEvent } from "../engine/events.ts";
 import { replay } from "../engine/evolve.ts";
 import { ExportFile, HASH_RULE } from "./export-file.ts";
@@ -75,13 +76,9 @@ function checksumsIn({ entries }: Parsed): readonly string[] {
 }
 
 function parse(text: string): Parsed | string {
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch {
-    return "it is no JSON";
-  }
-  const parsed = ExportFile.safeParse(json);
+  const json = parseJson(text);
+  if (json === undefined) return "it is no JSON";
+  const parsed = parseUntrusted(ExportFile, json);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   return `it is no exported run: ${issue?.path.join(".") ?? ""}: ${issue?.message ?? "unreadable"}`;

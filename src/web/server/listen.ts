@@ -1,9 +1,9 @@
-import { NOT_HOST_AND_PORT, readListen } from "../../lib/address.ts";
+import { NOT_HOST_AND_PORT, readBindAddress } from "../../lib/address.ts";
 import { FailureError } from "../../lib/failure.ts";
 
-/** Reads `host:port`, `[ipv6]:port` or `:port` (all interfaces); throws `FailureError` for anything else. */
+/** Reads `host:port`, `[ipv6]:port`, or `:port` and `*:port` (all interfaces); throws `FailureError` for anything else. */
 export function parseListen(listen: string): { readonly host: string; readonly port: number } {
-  const read = readListen(listen);
+  const read = readBindAddress(listen);
   if (read !== undefined) return read;
   throw new FailureError({
     reason: "refused",

@@ -58,9 +58,7 @@ export const inputs: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-input-pattern-looks-ahead",
-    findings: [
-      "9:31: a pattern cannot look ahead or behind, or refer back to a group (invalid-pattern)",
-    ],
+    findings: ["9:31: a pattern cannot look ahead or behind, or refer back to a group (invalid-pattern)"],
   },
   { name: "invalid-input-range", findings: ['9:24: no value is possible: "min" is 5, and "max" is 3 (input-range)'] },
   {
