@@ -87,6 +87,8 @@ export function provenWatch(
     verifier: {
       verify: async () => await Promise.resolve(),
       judge: (listing) => listing,
+      known: () => ({ result: "pending" }),
+      read: async () => await Promise.resolve({ result: "pending" }),
       usage: () => ({ budgetBytes: 10_000, readBytes: 5120, judgedAt: listedAt }),
       stop,
     },

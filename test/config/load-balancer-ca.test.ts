@@ -26,7 +26,9 @@ it("trusts VAULT_CACERT for listed nodes while VAULT_ADDR names their load balan
       .clusters;
     expect(cluster?.token).toBeUndefined();
     const transport = createVaultTransport({ node, tls: { ...cluster?.tls }, tokens: {} });
-    return await transport.request({ method: "GET", path: "sys/health", token: "none" }).finally(transport.close);
+    return await transport
+      .request({ method: "GET", path: "sys/health", token: "none" })
+      .finally(() => void transport.close());
   };
   expect(await ask(ca.caFile)).toMatchObject({ statusCode: 200 });
   await expect(ask(ca.caFile, { caFile: other.caFile })).rejects.toThrow("set tls.caFile");
