@@ -66,7 +66,7 @@ export const parts = {
       "zod",
     ],
   ),
-  "backup/drill": edge(["lib/wire", "vault", "backup"], ["zod"]),
+  "backup/drill": edge(["lib/files", "lib/wire", "vault", "backup"], ["zod"]),
   "backup/drill/pod": edge(
     ["lib/kubernetes", "lib/wire", "vault", "backup/drill"],
     ["@kubernetes/client-node", "ws", "zod"],

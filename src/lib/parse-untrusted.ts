@@ -1,8 +1,7 @@
-import type { z } from "zod";
+type Schema<Result> = { readonly safeParse: (value: unknown, options: object) => Result };
 
-const FIRST_ERROR: z.core.ParseContextInternal<z.core.$ZodIssue> = { abortEarly: true };
-
-/** `safeParse` that stops at the first wrong item. The errors of a long list take a thousand times its size. */
-export function parseUntrusted<S extends z.ZodType>(schema: S, value: unknown): z.ZodSafeParseResult<z.output<S>> {
-  return schema.safeParse(value, FIRST_ERROR);
+/** Zod's `safeParse`, up to the first wrong item. The errors of a long list take a thousand times its size. */
+export function parseUntrusted<Result>(schema: Schema<Result>, value: unknown): Result {
+  // Zod does not document this option. test/acceptance/limits.core.test.ts fails without it.
+  return schema.safeParse(value, { abortEarly: true });
 }

@@ -58,7 +58,7 @@ export function readOutputs(call: Call, reply: Reply): Values {
     const { type, pattern, json, optional } = output;
     const found = type === "list" && pattern !== undefined ? matchesOf(pattern, reply) : pick(output, reply);
     if (found === undefined && optional) return [];
-    const parsed = parseUntrusted(TYPES[type], converted(found, type));
+    const parsed = parseUntrusted<z.ZodSafeParseResult<Json>>(TYPES[type], converted(found, type));
     if (parsed.success) return [[name, parsed.data] as const];
     const place = json === undefined ? "match of its pattern" : `field ${json}`;
     const lack = json !== undefined && reply.json === undefined ? "is not JSON" : `has no ${place}`;

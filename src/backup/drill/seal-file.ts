@@ -1,5 +1,6 @@
 import { errorCode, refusal } from "../../lib/failure.ts";
-import { FileTooLargeError, readText } from "../../lib/files/read-text.ts";
+import { FileTooLargeError } from "../../lib/file-too-large.ts";
+import { readText } from "../../lib/files/read-text.ts";
 import { Secret } from "../../lib/secret.ts";
 
 export type SealFile = {

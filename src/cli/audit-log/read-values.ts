@@ -3,7 +3,8 @@ import { MOST_VALUES, type Value } from "../../audit-log/hash-values.ts";
 import { STDIN } from "../../audit-log/open-log.ts";
 import { decodeText, EncodingError } from "../../lib/decode-text.ts";
 import { FailureError, refusal } from "../../lib/failure.ts";
-import { FileTooLargeError, readBytes } from "../../lib/files/read-text.ts";
+import { FileTooLargeError } from "../../lib/file-too-large.ts";
+import { readBytes } from "../../lib/files/read-text.ts";
 
 /** `header` is the number of the line that was treated as a header. */
 type ValueList = { readonly values: readonly Value[]; readonly header: number | undefined };

@@ -1,7 +1,8 @@
 import { decodeText, EncodingError } from "../../lib/decode-text.ts";
 import { unreadableFile } from "../../lib/document/read-document.ts";
 import { toFailure } from "../../lib/failure.ts";
-import { FileTooLargeError, readText } from "../../lib/files/read-text.ts";
+import { FileTooLargeError } from "../../lib/file-too-large.ts";
+import { readText } from "../../lib/files/read-text.ts";
 import { formatFinding } from "../../lib/finding.ts";
 import { verifyExport } from "../../runs/export/verify-export.ts";
 import { digest } from "../../runs/export/format-1/record.ts";

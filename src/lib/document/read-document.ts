@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import { EncodingError } from "../decode-text.ts";
 import { errorCode } from "../failure.ts";
-import { FileTooLargeError } from "../files/read-text.ts";
+import { FileTooLargeError } from "../file-too-large.ts";
 import type { Finding } from "../finding.ts";
 import { findSecretByForm, redact } from "../secret.ts";
 import { explainIssue, type DocumentProblem, type Judged } from "./explain-issue.ts";

@@ -1,7 +1,8 @@
 import { EncodingError } from "../decode-text.ts";
 import { FailureError, type FailureReason } from "../failure.ts";
+import { FileTooLargeError } from "../file-too-large.ts";
 import { Secret } from "../secret.ts";
-import { FileTooLargeError, readText } from "./read-text.ts";
+import { readText } from "./read-text.ts";
 
 type SecretSource = { readonly file: string } | { readonly env: string };
 

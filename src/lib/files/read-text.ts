@@ -1,18 +1,9 @@
 import { createReadStream } from "node:fs";
 import { decodeText } from "../decode-text.ts";
-
-const MIB = 1024 * 1024;
+import { FileTooLargeError } from "../file-too-large.ts";
 
 /** Several times the largest file that people write. A larger one is the wrong file: a snapshot, a log, a device. */
-export const MAX_FILE_BYTES = 4 * MIB;
-
-/** The message says why and what to do; the caller puts the file in front. */
-export class FileTooLargeError extends Error {
-  constructor(maxBytes: number) {
-    super(`is larger than ${maxBytes / MIB} MiB; check that it is the right file`);
-    this.name = "FileTooLargeError";
-  }
-}
+export const MAX_FILE_BYTES = 4 * 1024 * 1024;
 
 /** Reads a file that people write, as it is now. Throws the system's error, `FileTooLargeError` or `EncodingError`. */
 export async function readText(file: string, decode = decodeText, maxBytes = MAX_FILE_BYTES): Promise<string> {

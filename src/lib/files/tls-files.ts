@@ -3,8 +3,9 @@ import { readFileSync, statSync } from "node:fs";
 import { createSecureContext, getCACertificates, type SecureContext } from "node:tls";
 import { decodeText, encodingOf } from "../decode-text.ts";
 import { FailureError } from "../failure.ts";
+import { FileTooLargeError } from "../file-too-large.ts";
 import { silentLogger, type Logger } from "../logger.ts";
-import { FileTooLargeError, MAX_FILE_BYTES } from "./read-text.ts";
+import { MAX_FILE_BYTES } from "./read-text.ts";
 
 /** The context for the next TLS connection; the same object while the files are unchanged. Throws reason `refused`. */
 export type CurrentTls = () => SecureContext;
