@@ -22,7 +22,7 @@ export function replyOf(text: string): Reply {
 const MAX_TEXT = 1000;
 const MAX_ITEMS = 1000;
 
-const TYPES = {
+const TYPES: Readonly<Record<CallOutput["type"], z.ZodType<Values[string]>>> = {
   string: z.string(),
   int: z.int(),
   number: z.number(),
@@ -58,7 +58,7 @@ export function readOutputs(call: Call, reply: Reply): Values {
     const { type, pattern, json, optional } = output;
     const found = type === "list" && pattern !== undefined ? matchesOf(pattern, reply) : pick(output, reply);
     if (found === undefined && optional) return [];
-    const parsed = parseUntrusted<z.ZodSafeParseResult<Json>>(TYPES[type], converted(found, type));
+    const parsed = parseUntrusted(TYPES[type], converted(found, type));
     if (parsed.success) return [[name, parsed.data] as const];
     const place = json === undefined ? "match of its pattern" : `field ${json}`;
     const lack = json !== undefined && reply.json === undefined ? "is not JSON" : `has no ${place}`;

@@ -82,6 +82,7 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
     const { bytes, sha256, index, term, metadata } = snapshots.at(-2) ?? {};
     expect(metadata).toEqual({
       takenAt: expect.any(String),
+      destination: "disk",
       bytes,
       sha256,
       index,
