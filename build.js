@@ -27,7 +27,7 @@ const sources = files.filter((file) => extname(file) === ".ts");
  * only with a new build, so what speaks to the network (express, undici) is not bundled. Nor are native packages, those
  * that load only when configured, and prom-client, whose registry breaks in a bundle.
  */
-const JOINED = ["@marcbachmann/cel-js", "@noble/hashes", "commander", "node-vault", "pino", "yaml", "zod"];
+const JOINED = ["@marcbachmann/cel-js", "@noble/hashes", "commander", "node-vault", "pino", "re2js", "yaml", "zod"];
 
 /** What these packages load at once and the program never uses, by the end of the file's path, with what stands there instead. */
 const NEVER_USED = {

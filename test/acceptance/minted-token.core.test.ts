@@ -91,6 +91,7 @@ describeWith(["openbao"], "a run whose approved call gets a token of its own", (
           store: { path: join(directory.path, `${name}.db`) },
           runbooks: { directory: join(directory.path, "runbooks") },
           clusters: [cluster],
+          access: { people: [ALICE, BOB].map(({ id, role }) => ({ name: id, cli: id, role })) },
         }),
       );
       const settings = await settingsOf(file, env);

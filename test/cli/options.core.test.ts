@@ -82,9 +82,17 @@ const REMOTE: Readonly<Record<string, string>> = {
 };
 /** Alertmanager is not there, so what passes the checks fails when it is sent. */
 const SILENCE = "silence add prod --config=silences.yaml";
+/** In this order: upkeep.yaml gets its store from the backup. */
+const UPKEEP: Readonly<Record<string, string>> = {
+  "store backup": "store backup copy.db",
+  "store restore": "store restore copy.db --config=upkeep.yaml",
+  "store prune": "store prune --older-than=1d --config=upkeep.yaml",
+  "snapshot retention": "snapshot retention --config=upkeep.yaml",
+};
 const CONFIGURED: Readonly<Record<string, string>> = {
   ...ANSWERS,
   ...PRINTING,
+  ...UPKEEP,
   serve: "serve",
   run: STALE,
   follow: "follow follow",
@@ -279,6 +287,19 @@ const cases: Readonly<Record<string, Case>> = {
   "snapshot inspect --from": { with: "snapshot inspect --from=nowhere", shows: /nowhere: there is no such dest/u },
   "snapshot inspect --cluster": { with: "snapshot inspect --from=a --cluster=prodd", shows: /did you mean "prod"/u },
   "snapshot inspect --config": { with: "snapshot inspect --from=a --config=missing.yaml", shows: /missing\.yaml/u },
+  ...eachOf(UPKEEP, "--json", (line) => ({ with: `${line} --json`, shows: isJson })),
+  "store restore --in-place": {
+    without: "store restore --config=upkeep.yaml",
+    with: "store restore --config=upkeep.yaml --in-place",
+    shows: /approvals are void/u,
+  },
+  "store prune --older-than": { without: "store prune", with: "store prune --older-than=1d", shows: /Deleted 0 runs/u },
+  "store prune --dry-run": { with: "store prune --older-than=1d --dry-run", shows: /Would delete/u },
+  "snapshot retention --cluster": { with: "snapshot retention --cluster=prd", shows: /there is no cluster "prd"/u },
+  "snapshot retention --from": {
+    with: "snapshot retention --config=upkeep.yaml --from=x",
+    shows: /no destination "x"/u,
+  },
   "snapshot save --cluster": { with: "snapshot save --cluster prd", shows: /there is no cluster "prd"/u },
   "snapshot save --to": { with: "snapshot save --to nowhere", shows: /prod has no destination "nowhere"/u },
   "snapshot save --config": { with: "snapshot save --config missing.yaml", shows: /missing\.yaml/u },
@@ -410,6 +431,12 @@ beforeAll(async () => {
   const nodes = files.cluster.nodes.map(({ name, address }) => ({ name, address }));
   const backedUp = { name: "prod", nodes, backups: [{ name: "local", directory: join(directory, "no-snapshots") }] };
   await writeFile(join(directory, "backups.yaml"), JSON.stringify({ clusters: [backedUp] }));
+  const taking = {
+    ...backedUp,
+    token: { file: "values" },
+    backups: [{ name: "local", directory: "no-snapshots", take: { every: "1h" } }],
+  };
+  await writeFile(join(directory, "upkeep.yaml"), JSON.stringify({ clusters: [taking], store: { path: "upkeep.db" } }));
   const alertmanager = { token: { file: "values" }, api: { urls: ["http://127.0.0.1:1"] } };
   await writeFile(join(directory, "silences.yaml"), JSON.stringify({ clusters: [backedUp], access, alertmanager }));
   const loggingIn = { name: "prod", nodes, auth: { method: "kubernetes", role: "sealwatch" } };

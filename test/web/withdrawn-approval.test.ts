@@ -28,5 +28,5 @@ it("makes no call with the approval of a person whom a reload has removed since"
     const gate = gateOf(await world.app.core.runs.get(runId));
     return gate?.id === approval.gateId ? undefined : gate;
   });
-  expect(await pageAt(world, path, world.as("dave"))).toMatch(/an approval no longer counts: carol/u);
+  expect(await pageAt(world, path, world.as("dave"))).toMatch(/no longer counts:[^]*carol has no role/u);
 });

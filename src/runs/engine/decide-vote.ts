@@ -97,7 +97,7 @@ export function lapsedApprovals(run: OpenRun, gate: Gate, rights: Rights, at: Ti
   return approvers.flatMap((by, index) => {
     const votes = approvers.slice(0, index).map((earlier) => ({ by: earlier, at }));
     const refused = whyNotApprove({ ...run, startedBy, assignee }, { ...gate, votes }, { by, at });
-    return refused === undefined ? [] : `an approval no longer counts: ${refused.refused}`;
+    return refused?.refused ?? [];
   });
 }
 
