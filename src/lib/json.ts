@@ -20,9 +20,12 @@ export function canonicalJson(value: Json): string {
 /** A limit in bytes does not bound the heap: `{},` takes twenty times its length. No real answer is near these. */
 const MOST = { containers: 500_000, values: 3_000_000, keysOfOneObject: 100_000 };
 
+/** Too short to do harm. It covers the longest audit record that is read, which a client must not be able to hide. */
+const ALWAYS_READ = 1_100_000;
+
 /** True if the text has so many tiny values that parsing and checking it could exhaust the heap. */
 export function isJsonBomb(text: string): boolean {
-  if (text.length <= MOST.containers) return false;
+  if (text.length <= ALWAYS_READ) return false;
   const outerKeys: number[] = [];
   let [containers, values, keys] = [0, 0, 0];
   for (let at = 0; at < text.length; at++) {

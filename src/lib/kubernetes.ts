@@ -1,4 +1,5 @@
 import type { Configuration, KubeConfig } from "@kubernetes/client-node";
+import { createBodyLimit } from "./body-limit.ts";
 import { FailureError, nestedErrorCode, type FailureReason } from "./failure.ts";
 
 export type KubernetesLogin = {
@@ -30,12 +31,32 @@ export async function openKubernetes(login: KubernetesLogin, setting: string) {
             request.setSignal(bounded);
             return await Promise.resolve(request);
           },
-          post: async (response) => await Promise.resolve(response),
+          post: async ({ httpStatusCode, headers, body }) => {
+            const text = async (): Promise<string> =>
+              await readLimited(body.stream?.() as AsyncIterable<Buffer> | null);
+            return await Promise.resolve(new client.ResponseContext(httpStatusCode, headers, { ...body, text }));
+          },
         },
       ],
     });
   };
   return { client, config, until };
+}
+
+/** Room for a thousand pods. The client would read an answer of any size. */
+const LIMITS = { bytes: 32 * 1024 * 1024, values: 1_000_000 };
+
+class TooLarge extends Error {}
+
+async function readLimited(body: AsyncIterable<Buffer> | null): Promise<string> {
+  const exceeded = createBodyLimit(LIMITS.bytes, LIMITS.values, false);
+  const chunks: Buffer[] = [];
+  for await (const chunk of body ?? []) {
+    const why = exceeded(chunk);
+    if (why !== undefined) throw new TooLarge(why);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString("utf8");
 }
 
 function loadConfig(config: KubeConfig, { kubeconfigFile, env }: KubernetesLogin, setting: string): void {
@@ -88,6 +109,8 @@ export function kubernetesFailure({ task, needs }: KubernetesCall, error: unknow
 type Explanation = { readonly reason: FailureReason; readonly why: string; readonly advice: string };
 
 function explain(error: unknown, needs: string): Explanation {
+  if (error instanceof TooLarge)
+    return { reason: "too-large", why: error.message, advice: "check the address, and narrow any selector" };
   const status = kubernetesStatusOf(error);
   if (status === 401)
     return { reason: "denied", why: "answered 401", advice: "it does not accept the credential: provide a new one" };

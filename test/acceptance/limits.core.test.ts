@@ -9,7 +9,7 @@ import { MAIN, startServe } from "../app/start-serve.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
 const MIB = 1024 * 1024;
-const ENV = { NODE_OPTIONS: "--max-old-space-size=256", TOKEN: "token-of-the-test" };
+const ENV = { NODE_OPTIONS: "--max-old-space-size=256", TOKEN: "token-of-the-test", KEY: btoa("key-of-the-test") };
 const TOKEN = { env: "TOKEN" };
 
 const fill = (piece: string, bytes: number) => piece.repeat(Math.floor(bytes / piece.length));
@@ -31,6 +31,16 @@ function costlyValues(bytes: number): readonly string[] {
 async function run(...args: readonly string[]) {
   await using child = startNode([MAIN, ...args], ENV);
   return { code: await child.ended, output: child.output().slice(0, 20_000) };
+}
+
+async function serve(bodyOf: (path: string) => string) {
+  const server = createServer(({ url = "" }, answer) => {
+    const body = bodyOf(url);
+    const type = body.startsWith("<") ? "application/xml" : "application/json";
+    answer.writeHead(200, { "content-type": type, "x-ms-request-id": "1" }).end(body);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return Object.assign(server, { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
 }
 
 async function configured(more: object, address = "http://127.0.0.1:1", cluster: object = {}) {
@@ -95,17 +105,89 @@ describe("answers of other servers, with a heap of 256 MB", () => {
     async ({ name, bytes, around, item }) => {
       const costly = costlyValues(bytes - 1000);
       const values = [`[${fill(`${item},`, bytes - 1000)}${item}]`, fill(" ", bytes + 1), ...costly];
-      await using server = createServer(({ url = "" }, answer) =>
-        answer.end(around(values[Number(url.split("/")[1])] ?? "")),
-      );
-      await once(server.listen(0, "127.0.0.1"), "listening");
-      const base = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-      await using child = startNode(["test/acceptance/limits-client.ts", base, ...values.map(() => name)], ENV);
+      await using server = await serve((path) => around(values[Number(path.split("/")[1])] ?? ""));
+      await using child = startNode(["test/acceptance/limits-client.ts", server.url, ...values.map(() => name)], ENV);
       await child.ended;
       const outcomes = ["read", "too-large", ...costly.map(() => "invalid-answer")];
       expect(child.output()).toBe(outcomes.map((outcome) => `${name} ${outcome}\n`).join(""));
     },
     180_000,
+  );
+});
+
+describe("answers that an SDK parses, with a heap of 256 MB", () => {
+  const listings = (item: string, most: number, long: (text: string) => string) => [
+    item.repeat(most),
+    fill(item, 16 * MIB - 1000),
+    long(fill("a", 2 * MIB - 1000)).repeat(7),
+    long(fill("a", 16 * MIB - 1000)),
+    fill(" ", 16 * MIB + 1),
+  ];
+  const tag = (text: string) => `<a>${text}</a>`;
+  const BUCKETS = {
+    s3: {
+      settings: { bucket: "bbb", region: "us-east-1", accessKeyId: TOKEN, secretAccessKey: TOKEN },
+      bodies: () =>
+        listings("<Contents/>", 999_000, tag).map(
+          (list) => `<ListBucketResult><IsTruncated>false</IsTruncated>${list}</ListBucketResult>`,
+        ),
+    },
+    azure: {
+      settings: { account: "aaa", container: "ccc", accountKey: { env: "KEY" } },
+      bodies: () =>
+        listings("<Blob/>", 199_000, tag).map(
+          (list) =>
+            `<?xml version="1.0"?><EnumerationResults ContainerName="ccc"><Blobs>${list}</Blobs></EnumerationResults>`,
+        ),
+    },
+    gcs: {
+      settings: { bucket: "bbb", accessToken: TOKEN },
+      bodies: () =>
+        listings('{"name":"a"},', 99_000, (text) => `{"name":"${text}"},`).map(
+          (list) => `{"kind":"storage#objects","items":[${list}{"name":"a"}]}`,
+        ),
+    },
+  };
+
+  it.each(Object.entries(BUCKETS))(
+    "%s: no listing ends the process",
+    async (kind, { settings, bodies }) => {
+      for (const body of bodies()) {
+        await using server = await serve(() => body);
+        await using config = await configured({}, undefined, {
+          backups: [{ name: "b", [kind]: { ...settings, endpoint: server.url } }],
+        });
+        const says = body.length > 16 * MIB ? /an answer has .*more than/u : /^sealwatch: cannot /u;
+        expect(await run("snapshot", "inspect", "--from=b", "--config", config.file)).toEqual({
+          code: 2,
+          output: expect.stringMatching(says),
+        });
+      }
+    },
+    120_000,
+  );
+
+  it.each([
+    [499_000, false],
+    [10_000_000, true],
+  ])(
+    "a list of %d pods is refused: %s",
+    async (count, isRefused) => {
+      await using server = await serve(() => `{"items":[${"{},".repeat(count)}{}]}`);
+      await using config = await configured({}, undefined, {
+        discovery: { type: "kubernetes", namespace: "v", kubeconfigFile: "kubeconfig" },
+      });
+      const kubeconfig = {
+        "current-context": "a",
+        contexts: [{ name: "a", context: { cluster: "a", user: "a" } }],
+        users: [{ name: "a", user: { token: "a" } }],
+        clusters: [{ name: "a", cluster: { server: server.url, "insecure-skip-tls-verify": true } }],
+      };
+      await writeFile(`${config.path}/kubeconfig`, stringify(kubeconfig));
+      const { code, output } = await run("doctor", "--config", config.file);
+      expect([code, output.includes("more than 1000000 values")]).toEqual([1, isRefused]);
+    },
+    60_000,
   );
 });
 
@@ -140,6 +222,13 @@ describe("files, with a heap of 256 MB", () => {
     await writeFile(`${config.path}/big`, fill("a", 4 * MIB + 1));
     expect((await run("config", "check", "--config", config.file)).output.split(TOO_LARGE)).toHaveLength(3);
   }, 60_000);
+
+  it("finds an audit record whose client filled it with keys", async () => {
+    await using directory = await temporaryDirectory();
+    const request = `{"id":"1","path":"a","operation":"update","data":${keys(115_000)}}`;
+    await writeFile(`${directory.path}/log`, `{"time":"2026-01-01T00:00:00Z","type":"request","request":${request}}\n`);
+    expect((await run("audit-log", "search", "--file", `${directory.path}/log`)).output).toMatch(/^1 request/u);
+  });
 
   it("refuses an export just below and above the limit", async () => {
     await using directory = await temporaryDirectory();

@@ -1,6 +1,7 @@
 import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { abortable } from "../../lib/abortable.ts";
+import { createBodyLimit } from "../../lib/body-limit.ts";
 import type { Dispatcher } from "../../lib/wire/dispatcher.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
 import { Judged, mayPass, Refusal, WRONG_SERVER } from "./cloud-failure.ts";
@@ -128,12 +129,15 @@ function* slicesOf(bytes: Uint8Array): Generator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += SLICE_BYTES) yield bytes.subarray(at, at + SLICE_BYTES);
 }
 
+/** 200 for each object of a page. */
+const MAX_VALUES = 200_000;
+
 async function readText(body: AsyncIterable<Buffer>, maxBytes: number): Promise<string> {
   const chunks: Buffer[] = [];
-  let bytes = 0;
+  const exceeded = createBodyLimit(maxBytes, MAX_VALUES);
   for await (const chunk of body) {
-    bytes += chunk.length;
-    if (bytes > maxBytes) throw new Judged("too-large", `an answer has more than ${maxBytes} bytes`, WRONG_SERVER);
+    const why = exceeded(chunk);
+    if (why !== undefined) throw new Judged("too-large", why, WRONG_SERVER);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString("utf8");

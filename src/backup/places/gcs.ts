@@ -4,6 +4,7 @@ import { createGunzip } from "node:zlib";
 import type { Bucket, File } from "@google-cloud/storage";
 import { z } from "zod";
 import type { FailureError } from "../../lib/failure.ts";
+import { parseUntrusted } from "../../lib/parse-untrusted.ts";
 import { NoSuchObject, type BackupStorage } from "../place.ts";
 import { cloudFailure, findCause, Judged, Refusal, WRONG_SERVER } from "./cloud-failure.ts";
 import { followPages, partsOf, type Page, type Part } from "./cloud-pieces.ts";
@@ -130,7 +131,9 @@ async function* list(call: Call, from: string | undefined) {
         ...(from === undefined ? {} : { startOffset: from }),
         ...(pageToken === undefined ? {} : { pageToken }),
       });
-      const { items, nextPageToken } = Listing.parse((response as { data?: unknown }).data);
+      const listing = parseUntrusted(Listing, (response as { data?: unknown }).data);
+      if (!listing.success) throw listing.error;
+      const { items, nextPageToken } = listing.data;
       const objects = items.map(({ name, size, timeCreated, md5Hash }) => ({
         name,
         modifiedMs: Date.parse(timeCreated),

@@ -90,8 +90,7 @@ export function createS3Opener(options: S3Options): OpenS3 {
       requestChecksumCalculation: "WHEN_REQUIRED",
       responseChecksumValidation: "WHEN_REQUIRED",
     });
-    if (purpose === "listing")
-      limitBody(client.config.requestHandler, limits.bodyBytes, () => tooLarge(limits.bodyBytes));
+    if (purpose === "listing") limitBody(client.config.requestHandler, limits.bodyBytes, tooLarge);
     const session = { sdk, client, Bucket: options.bucket, sending: { abortSignal }, options, limits };
     return { ...session, [Symbol.dispose]: () => client.destroy() };
   };
@@ -111,6 +110,6 @@ async function connection({ proxies }: S3Options, limits: S3Limits, tls: Current
   };
 }
 
-function tooLarge(maxBytes: number): UnusableAnswer {
-  return new UnusableAnswer("too-large", `an answer has more than ${maxBytes} bytes`, WRONG_SERVER);
+function tooLarge(why: string): UnusableAnswer {
+  return new UnusableAnswer("too-large", why, WRONG_SERVER);
 }

@@ -144,7 +144,7 @@ export function parsePems(files: TlsFiles, texts: PemTexts): Pems {
 type Block = { readonly label: string; readonly pem: string };
 type Found = { readonly pem: string } | { readonly why: string };
 
-const BLOCK = /-----BEGIN (?<label>[A-Z0-9 ]+)-----(?<body>[^]*?)-----END \k<label>-----/gu;
+const BLOCK = /-----BEGIN (?<label>[A-Z0-9 ]+)-----(?<body>(?:(?!-----BEGIN )[^])*?)-----END \k<label>-----/gu;
 
 function unreadable({ code, message }: NodeJS.ErrnoException): Found {
   return { why: code === undefined ? message : `cannot be read (${code}); correct the path or its permissions` };

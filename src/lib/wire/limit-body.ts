@@ -1,13 +1,17 @@
 import { pipeline, Readable, Transform } from "node:stream";
+import { createBodyLimit } from "../body-limit.ts";
 
 /** The request handler of a client of the AWS SDK. */
 type Handler<Arguments extends unknown[], Answer> = { handle: (...request: Arguments) => Promise<Answer> };
+
+/** Some 50 000 objects, for a server that ignores the page size. */
+const MAX_VALUES = 1_000_000;
 
 /** Fails larger responses with the given error. The SDK would otherwise read a body of any size into memory. */
 export function limitBody<Arguments extends unknown[], Answer extends { response: { body?: unknown } }>(
   handler: Handler<Arguments, Answer>,
   maxBytes: number,
-  tooLarge: () => Error,
+  tooLarge: (why: string) => Error,
 ): void {
   const handle = handler.handle.bind(handler);
   handler.handle = async (...request) => {
@@ -18,13 +22,13 @@ export function limitBody<Arguments extends unknown[], Answer extends { response
   };
 }
 
-function limited(body: Readable, maxBytes: number, tooLarge: () => Error): Readable {
-  let bytes = 0;
+function limited(body: Readable, maxBytes: number, tooLarge: (why: string) => Error): Readable {
+  const exceeded = createBodyLimit(maxBytes, MAX_VALUES);
   const counting = new Transform({
     transform: (chunk: Buffer, _encoding, done) => {
-      bytes += chunk.length;
-      if (bytes > maxBytes) done(tooLarge());
-      else done(null, chunk);
+      const why = exceeded(chunk);
+      if (why === undefined) done(null, chunk);
+      else done(tooLarge(why));
     },
   });
   // The reader of `counting` gets the errors of both streams.

@@ -1,0 +1,33 @@
+/** Each begins a value of JSON, or a tag of XML. */
+const MARKS: readonly number[] = [...new TextEncoder().encode("<{[,")];
+
+/** The XML parsers need some thirty bytes for each character of the value that they are reading. */
+const MAX_VALUE_BYTES = 2 * 1024 * 1024;
+
+/**
+ * Follows a body that an SDK will parse, which can take a hundred times its size. Given each chunk in turn, the function
+ * says which limit is exceeded, if any.
+ */
+export function createBodyLimit(
+  maxBytes: number,
+  maxValues: number,
+  mayBeXml = true,
+): (chunk: Uint8Array) => string | undefined {
+  const isMark = Array.from({ length: 256 }, (_, byte) => MARKS.includes(byte));
+  let [bytes, values, valueStart] = [0, 0, 0];
+  let isXml: boolean | undefined;
+  return (chunk) => {
+    for (const byte of chunk) {
+      bytes += 1;
+      if (isMark[byte] !== true) continue;
+      isXml ??= mayBeXml && byte === MARKS[0];
+      if (isXml && byte !== MARKS[0]) continue;
+      values += 1;
+      valueStart = bytes;
+    }
+    if (bytes > maxBytes) return `an answer has more than ${maxBytes} bytes`;
+    if (values > maxValues) return `an answer has more than ${maxValues} values`;
+    const isLong = isXml === true && bytes - valueStart > MAX_VALUE_BYTES;
+    return isLong ? `an answer has a value of more than ${MAX_VALUE_BYTES} bytes` : undefined;
+  };
+}
