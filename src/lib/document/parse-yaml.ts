@@ -48,7 +48,9 @@ export function decodeYaml(bytes: Uint8Array): string {
 export function parseYaml(file: string, text: string, maxCharacters = MAX_CHARACTERS): YamlReading {
   const reading = parseAsWritten(file, text, maxCharacters);
   if (text.length > maxCharacters) return reading;
-  const blamed = blameSpaces(text, reading, (cleaned) => parseAsWritten(file, cleaned, maxCharacters));
+  const blamed =
+    (reading.ok ? undefined : blameForm(text)) ??
+    blameSpaces(text, reading, (cleaned) => parseAsWritten(file, cleaned, maxCharacters));
   if (blamed.length === 0) return reading;
   return { ok: false, findings: blamed.slice(0, MAX_FINDINGS).map(({ message, ...at }) => finding(file, at, message)) };
 }
@@ -177,6 +179,14 @@ const IN_SYNTAX = new RegExp(`${ODD.source}(?:(?<=(?:^[ -]{0,200}|[:,{[] ?).)|(?
 type Reading =
   { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly findings: readonly Finding[] };
 type Blame = Place & { readonly message: string };
+
+/** Causes for which the parser reports only a consequence. */
+function blameForm(text: string): readonly Blame[] | undefined {
+  const blame = (message: string): readonly Blame[] => [{ line: 1, column: 1, message }];
+  if (text.trimStart().startsWith("```")) return blame("this is a Markdown code block; remove the lines with ```");
+  if (text.includes("\r") && !text.includes("\n")) return blame("its lines end in CR alone; save it with LF or CRLF");
+  return undefined;
+}
 
 /**
  * Finds no-break spaces and tabs that make YAML read a text differently from how it looks. The text is parsed again
