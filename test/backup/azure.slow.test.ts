@@ -153,7 +153,7 @@ describeWith(["azurite"], "a container of Azure Blob Storage", () => {
 
     const listing = await createBucketPlace({ name: "azure", suffix: ".snap", storage }).list(never.signal);
 
-    expect(listing).toMatchObject({ objects: 1, doubt: "unreadable" });
+    expect(listing).toMatchObject({ objects: 1, doubt: "archived" });
     await expect(buffer(storage.read("a.snap", never))).rejects.toThrow("in the archive tier; rehydrate it first");
   });
 

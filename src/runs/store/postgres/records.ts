@@ -13,7 +13,8 @@ const DROP_MIRRORED = `
 const READING = { what: "read records", again: "once" } as const;
 
 export async function openPostgresRecords(database: Database): Promise<RecordStore> {
-  await database.ask({ what: "open the store", again: "once" }, { text: DROP_MIRRORED });
+  // A standby refuses this, and must still open for reading.
+  await database.ask({ what: "open the store", again: "once" }, { text: DROP_MIRRORED }).catch(() => undefined);
   return {
     get: getFrom(database, "sealwatch.records"),
     put: async (key, value) =>
