@@ -49,7 +49,9 @@ const person = (name: string): Actor => ({ id: name, name, role: "approver", gro
 export async function openSite(file: string) {
   const loading = await loadSettings(file, {});
   if (!loading.ok) throw new Error(JSON.stringify(loading.findings));
-  const { config, runbooks } = loading.settings;
+  const { config: written, runbooks } = loading.settings;
+  const people = ["alice", "bob", "carol"].map((name) => ({ name, cli: name, role: "approver" as const, groups: [] }));
+  const config = { ...written, access: { ...written.access, people } };
   const log = recordingLogger();
   const core = await openCore({ config, env: {}, catalog: () => runbooks, logger: log.logger });
   await core.runs.begin();

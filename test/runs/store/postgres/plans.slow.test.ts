@@ -35,10 +35,8 @@ const Explained = z.object({ "Query Text": z.string(), Plan: Node });
 
 /** What reads a table or an index from one end to the other, and why that is right. */
 const SCANS: readonly { readonly by: string; readonly statement: RegExp; readonly because: string }[] = [
-  // a migration, which runs once
-  { by: "messages", statement: /CREATE TABLE sealwatch.records/u },
-  // it holds only the rows without a channel
-  { by: "messages_mirrored", statement: /^DELETE/u },
+  { by: "messages", statement: /CREATE TABLE sealwatch.records/u, because: "a migration, which runs once" },
+  { by: "messages_mirrored", statement: /^DELETE/u, because: "it holds only the rows without a channel" },
   { by: "runs_open", statement: /WHERE open/u, because: "this index holds only the open runs" },
   {
     by: "runs_pkey",
