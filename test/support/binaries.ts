@@ -64,6 +64,19 @@ export const TOOLS = {
     versionArgs: ["version"],
     get: "test/support/fetch vault 2.0.1 (it needs micromamba), or set VAULT_2_BIN",
   },
+  consul: {
+    paths: [".cache/consul/consul"],
+    names: ["consul"],
+    versionArgs: ["version"],
+    get: "test/support/fetch consul 1.7.3 (it needs micromamba)",
+  },
+  haproxy: {
+    paths: [],
+    names: ["haproxy"],
+    directories: ["/usr/sbin"],
+    versionArgs: ["-v"],
+    get: "apt-get install haproxy",
+  },
   prometheus: { paths: [], names: ["prometheus"], versionArgs: ["--version"], get: "apt-get install prometheus" },
   // Only for the bench of peers.
   blackbox: {

@@ -24,7 +24,8 @@ export async function openBaoForTest(options: TestClusterOptions): Promise<OpenB
       directory: directory.path,
     }),
   );
-  if (options.initialize !== false) await waitUntilSettled(cluster);
+  if (options.initialize !== false && options.storageStanza === undefined)
+    await waitUntilSettled(cluster, options.nodes - (options.nonVoters ?? 0));
   const held = resources.move();
   return { ...cluster, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
 }

@@ -29,6 +29,10 @@ export type OpenBaoOptions = {
   /** Data, logs, configuration and certificates go here. The caller makes it and removes it. */
   readonly directory: string;
   readonly nodes: 1 | 3 | 5;
+  /** How many of the nodes, counted from the last, join as permanent non-voters. Only OpenBao has them. */
+  readonly nonVoters?: number;
+  /** The `storage` stanza of a storage that all nodes share, in place of raft. */
+  readonly storageStanza?: string;
   /** Default: Shamir, 3 shares, threshold 2. */
   readonly seal?: OpenBaoSeal;
   /** Nodes are called `<prefix>-0`, `<prefix>-1` …, in raft too. Default `vault`. */

@@ -16,6 +16,9 @@ export type ServerConfig = {
   readonly peers: readonly string[];
   /** The `seal` stanza, empty for Shamir. */
   readonly sealStanza: string;
+  readonly isNonVoter?: boolean;
+  /** Replaces raft. */
+  readonly storageStanza?: string | undefined;
   /** Only OpenBao reads them from its configuration. */
   readonly audit: readonly AuditDevice[];
   readonly product: ServerProduct;
@@ -51,7 +54,7 @@ export function renderServerConfig(config: ServerConfig): string {
     `cluster_addr = ${quote(`https://127.0.0.1:${config.reachedAt}`)}`,
     listener(own, config),
     ...(config.pod === undefined ? [] : [listener(config.pod, config)]),
-    storage(config),
+    config.storageStanza ?? storage(config),
     telemetry(config),
     config.sealStanza,
     ...(config.product === "openbao" ? config.audit.map(audit) : []),
@@ -88,7 +91,7 @@ ${security}${openMetrics ? "\n  telemetry {\n    unauthenticated_metrics_access 
 }
 
 /* Autopilot checks four times a second instead of every ten seconds. */
-function storage({ name, directory, tls, peers, multiplier = 1 }: ServerConfig): string {
+function storage({ name, directory, tls, peers, multiplier = 1, isNonVoter = false }: ServerConfig): string {
   const authority = tls === undefined ? "" : `\n    leader_ca_cert_file = ${quote(tls.caFile)}`;
   const joins = peers.map((peer) => `  retry_join {\n    leader_api_addr = ${quote(peer)}${authority}\n  }\n`);
   return `storage "raft" {
@@ -97,7 +100,7 @@ function storage({ name, directory, tls, peers, multiplier = 1 }: ServerConfig):
   performance_multiplier = ${multiplier}
   autopilot_reconcile_interval = "250ms"
   autopilot_update_interval = "250ms"
-${joins.join("")}}`;
+${isNonVoter ? "  retry_join_as_non_voter = true\n" : ""}${joins.join("")}}`;
 }
 
 function audit({ name, type, options }: AuditDevice): string {

@@ -17,6 +17,9 @@ export type NodesPlan = {
   readonly clusterName: string;
   readonly authority: CertificateAuthority | undefined;
   readonly sealStanza: string;
+  readonly storageStanza?: string | undefined;
+  /** They always join by themselves. */
+  readonly nonVoters?: readonly string[];
   readonly product: ServerConfig["product"];
   readonly audit: ServerConfig["audit"];
   readonly api: ApiClient;
@@ -117,10 +120,13 @@ async function writeConfigs(plan: NodesPlan, places: readonly Place[]): Promise<
     await mkdir(dataDirectory(directory), { recursive: true });
     const tls =
       authority === undefined || certificate === undefined ? undefined : { caFile: authority.caFile, ...certificate };
-    const peers = plan.retryJoin ? places.filter((other) => other !== place).map((other) => other.address) : [];
+    const isNonVoter = plan.nonVoters?.includes(name) === true;
+    const peers =
+      plan.retryJoin || isNonVoter ? places.filter((other) => other !== place).map((other) => other.address) : [];
     const shared = { clusterName, sealStanza, product, audit, openMetrics, multiplier, extraConfig };
     const config = {
       ...shared,
+      storageStanza: plan.storageStanza,
       usageGaugePeriod: plan.usageGaugePeriod,
       name,
       directory,
@@ -130,6 +136,7 @@ async function writeConfigs(plan: NodesPlan, places: readonly Place[]): Promise<
       pod: place.pod,
       tls,
       peers,
+      isNonVoter,
     };
     // It may hold the token of a transit seal.
     await writeFile(configFile(directory), renderServerConfig(config), { mode: 0o600 });

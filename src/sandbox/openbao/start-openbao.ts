@@ -66,6 +66,8 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
   };
   const { nodes, closeLinks, enableRetryJoin } = await startNodes({
     ...shared,
+    storageStanza: options.storageStanza,
+    nonVoters: names.slice(names.length - (options.nonVoters ?? 0)),
     podNetwork: options.podNetwork,
     retryJoin,
     findPorts: async (count) => await findFreePorts(count, options.ports),
@@ -73,7 +75,7 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
   const cluster = createCluster({ name: clusterName, product, caFile, api, keys, nodes, closeLinks });
   try {
     if (!retryJoin) {
-      await initialize({ nodes, seal, api, keys, caFile, product, audit });
+      await initialize({ nodes, seal, api, keys, caFile, product, audit }, options);
       await enableRetryJoin();
     }
   } catch (error) {
@@ -104,8 +106,8 @@ type Initialization = {
   readonly audit: readonly AuditDevice[];
 };
 
-/** Initializes the first node, joins the others, and waits until all are unsealed voters and one leads. */
-async function initialize(parts: Initialization): Promise<void> {
+/** Initializes the first node, joins the others, and waits until all are unsealed, have their votes, and one leads. */
+async function initialize(parts: Initialization, { storageStanza, nonVoters = 0 }: OpenBaoOptions): Promise<void> {
   const { nodes, api, keys } = parts;
   const [first, ...others] = nodes;
   if (first === undefined) return;
@@ -113,11 +115,13 @@ async function initialize(parts: Initialization): Promise<void> {
   await first.unseal();
   await waitFor(`${first.name} lead`, async () => ((await readLeader(api, first.address)).isSelf ? true : undefined));
   if (parts.product === "vault") await enableAudit(first, parts);
-  for (const node of others) await joinRaft(node, first, parts);
+  const count = nodes.length - nonVoters;
+  if (storageStanza === undefined) for (const node of nodes.slice(1, count)) await joinRaft(node, first, parts);
   await Promise.all(others.map((node) => node.unseal()));
-  await waitFor(`${nodes.length} voters in ${first.name}'s raft`, async () => {
+  if (storageStanza !== undefined) return;
+  await waitFor(`${count} voters in ${first.name}'s raft`, async () => {
     const { healthy, voters } = await readAutopilot(api, first.address, keys.rootToken);
-    return healthy && voters.length === nodes.length ? true : undefined;
+    return healthy && voters.length === count ? true : undefined;
   });
 }
 
