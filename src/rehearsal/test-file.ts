@@ -8,6 +8,7 @@ import type { CatalogEntry } from "../runbook/catalog/load.ts";
 import { Duration } from "../runbook/schema.ts";
 import { REFUSALS } from "../runs/engine/commands.ts";
 import type { CompileRun } from "../runs/runner/timeline.ts";
+import { hasHa, STORAGES } from "../sandbox/vault/state.ts";
 import { Answer, type OwnCalls } from "./answer.ts";
 import { Change, KeySetting } from "./change.ts";
 import { KubernetesSetting } from "./kubernetes-setting.ts";
@@ -50,9 +51,10 @@ export const ClusterSetting = z.strictObject({
     .optional()
     .describe("How many nodes (vault-0, vault-1 …), or their names; default: 3."),
   storage: z
-    .enum(["raft", "file", "inmem"])
+    .enum(STORAGES)
     .optional()
-    .describe("Where it keeps its data; `file` and `inmem` are one server alone, without raft; default: raft."),
+    .describe("Where it keeps its data; `file` and `inmem` are one server alone; default: raft."),
+  nonVoters: z.array(z.string()).optional().describe("The nodes that are permanent non-voters."),
   version: Words.optional().describe("Version of all nodes; default: 2.7.2, of `vault` 1.21.2."),
   seal: Words.optional().describe(
     "Type of the seal; all but `shamir`, the default, unseal by themselves while the KMS works.",
@@ -294,7 +296,7 @@ export function settingOf(shared: ClusterSetting, own: ClusterSetting): ClusterS
 }
 
 /** Without raft there is a single node. */
-export function nodeNames({ storage = "raft", nodes = storage === "raft" ? 3 : 1 }: ClusterSetting): readonly string[] {
+export function nodeNames({ storage = "raft", nodes = hasHa(storage) ? 3 : 1 }: ClusterSetting): readonly string[] {
   return typeof nodes === "number" ? Array.from({ length: nodes }, (_, index) => `vault-${index}`) : nodes;
 }
 

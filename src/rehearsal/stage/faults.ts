@@ -60,6 +60,7 @@ function changeCredentials(world: World, change: Change): void {
 
 function changeServices(world: World, change: Change, extra: ExtraFaults): void {
   const { state } = world;
+  if (change.storage !== undefined) createControls(world).setStorage(change.storage === "up");
   if (change.kms !== undefined) createControls(world).setKms(change.kms === "up");
   if (change.drillLacks !== undefined) extra.drillLacks = change.drillLacks;
   if (change.kmsKey !== undefined) extra.kmsKey = { ...extra.kmsKey, ...change.kmsKey };

@@ -9,6 +9,7 @@ import { QUOTA_ROUTES } from "./routes/quotas.ts";
 import { RAFT_ROUTES } from "./routes/raft.ts";
 import { TOKEN_ROUTES } from "./routes/tokens.ts";
 import { leaderSeenBy } from "./state.ts";
+import { answerWithoutStorage } from "./storage-outage.ts";
 
 /** Every path that a simulated node knows. POST counts as PUT; any other path gets Vault's 404. */
 const ROUTES: readonly Route[] = [
@@ -24,7 +25,7 @@ const ROUTES: readonly Route[] = [
 ];
 
 export function answerRequest(method: string, requested: string, asked: RouteContext): SimulatedAnswer {
-  return answerFrom(ROUTES, method, requested, asked);
+  return answerWithoutStorage(requested, asked) ?? answerFrom(ROUTES, method, requested, asked);
 }
 
 /** Checks the seal first, then the token, then which node has to answer, and then calls the route. */

@@ -6,7 +6,9 @@ import { unsealsItself } from "./transitions.ts";
 export function metricsPage(state: ClusterState, node: NodeState, now: Timestamp): string {
   const cluster = `cluster=${JSON.stringify(state.settings.clusterName)}`;
   const active = state.leader === node.name;
-  const busy = busySummaries(state, node, now);
+  const busy = busySummaries(state, node, now).filter(
+    ({ name }) => state.settings.storage === "raft" || !name.startsWith("vault_raft_"),
+  );
   const families = [
     gauge("go_goroutines", 580, "Number of goroutines that currently exist."),
     gauge("process_resident_memory_bytes", 1.2e8, "Resident memory size in bytes."),
@@ -55,10 +57,13 @@ function writes({ appliedIndex }: NodeState, busy: readonly Summary[]): string[]
   ];
 }
 
-const IDLE: Summary = { name: "vault_core_handle_request", count: 19, sum: 34.51797518879175 };
+const IDLE: readonly Summary[] = [
+  { name: "vault_core_handle_request", count: 19, sum: 34.51797518879175 },
+  { name: "vault_barrier_get", count: 90, sum: 9 },
+];
 
 function requestSummaries(busy: readonly Summary[]): string[][] {
-  return (busy.some(({ name }) => name === IDLE.name) ? busy : [...busy, IDLE]).map(summary);
+  return [...busy, ...IDLE.filter((idle) => busy.every(({ name }) => name !== idle.name))].map(summary);
 }
 
 /** The quantiles are NaN, as on a real server when nothing has happened for ten seconds. */

@@ -74,6 +74,7 @@ type Controls = {
   readonly restore: (name: string, from: "own" | "other") => void;
   readonly rejoin: (name: string) => void;
   readonly setLatency: (milliseconds: number) => void;
+  readonly setStorage: (available: boolean) => void;
   readonly setKms: (available: boolean) => void;
   /** Makes the metrics show slow requests, or ends that. Requests really hang only in rehearsals. */
   readonly setSlowness: (slowness: Slowness) => void;
@@ -163,7 +164,7 @@ export function createControls(world: World): Controls {
   return { ...nodeControls(world), ...clusterControls(world) };
 }
 
-type ClusterControl = "leader" | "setLatency" | "setKms" | "setLeases" | "setSlowness";
+type ClusterControl = "leader" | "setLatency" | "setStorage" | "setKms" | "setLeases" | "setSlowness";
 
 function nodeControls(world: World): Omit<Controls, ClusterControl> {
   const { state } = world;
@@ -217,6 +218,10 @@ function clusterControls(world: World): Pick<Controls, ClusterControl> {
     },
     setLatency: (milliseconds) => {
       world.latencyMs = milliseconds;
+    },
+    setStorage: (available) => {
+      state.isStorageDown = !available;
+      settle(state, world.clock.now());
     },
     setKms: (available) => {
       state.kmsAvailable = available;

@@ -16,6 +16,8 @@ export type ClusterState = {
   term: number;
   index: number;
   kmsAvailable: boolean;
+  /** Only a storage that the nodes share can be down. */
+  isStorageDown?: boolean;
   /** Only Vault Enterprise reports it, for both kinds alike; default: disabled. */
   replication?: ReplicationRole;
   readonly system: SystemState;
@@ -28,14 +30,22 @@ export type ClusterState = {
   };
 };
 
+export const STORAGES = ["raft", "file", "inmem", "postgresql", "consul"] as const;
+
+export function hasHa(storage: ClusterSettings["storage"]): boolean {
+  return storage !== "file" && storage !== "inmem";
+}
+
 /** Fixed for the life of a simulated cluster. */
 export type ClusterSettings = {
   /** Which product to imitate where the two differ. */
   readonly product: "openbao" | "vault";
   readonly clusterName: string;
   readonly clusterId: string;
-  /** `file` and `inmem` have neither raft nor high availability: there is only one server. */
-  readonly storage: "raft" | "file" | "inmem";
+  /** `file` and `inmem` have only one server. On `postgresql` and `consul`, any one node can lead. */
+  readonly storage: (typeof STORAGES)[number];
+  /** The raft ids that never get a vote. */
+  readonly nonVoters: readonly string[];
   readonly sealType: string;
   readonly shares: number;
   readonly threshold: number;
@@ -156,7 +166,9 @@ export function leaderSeenBy(state: ClusterState, node: NodeState): NodeState | 
 }
 
 export function isVoter(state: ClusterState, member: Member, now: Timestamp): boolean {
-  return now - member.joinedAt >= state.settings.stabilizationMs;
+  return (
+    !state.settings.nonVoters.includes(member.raftNodeId) && now - member.joinedAt >= state.settings.stabilizationMs
+  );
 }
 
 /** A newly initialized cluster has one key, two audit devices, no quota and no ceremony. */
@@ -186,7 +198,8 @@ export type SimulationOptions = {
   readonly product?: "openbao" | "vault";
   readonly version?: string;
   readonly clusterName?: string;
-  /** Default `raft`; any other storage has a single server. */
+  readonly nonVoters?: readonly string[];
+  /** Default `raft`. */
   readonly storage?: ClusterSettings["storage"];
   /** `shamir` (default), or any auto-unseal: `awskms`, `transit` … */
   readonly sealType?: string;
@@ -202,9 +215,9 @@ export type SimulationOptions = {
 
 const DEFAULT_VERSIONS = { openbao: "2.7.2", vault: "1.21.2" } as const;
 
-/** The cluster starts initialized and unsealed, and all its nodes are voters. */
+/** The cluster starts initialized and unsealed. */
 export function createState(options: SimulationOptions, now: Timestamp): ClusterState {
-  const count = options.names?.length ?? options.nodes ?? ((options.storage ?? "raft") === "raft" ? 3 : 1);
+  const count = options.names?.length ?? options.nodes ?? (hasHa(options.storage ?? "raft") ? 3 : 1);
   const names = options.names ?? Array.from({ length: count }, (_, index) => `vault-${index}`);
   const settings = createSettings(options);
   return {
@@ -231,6 +244,7 @@ function createSettings(options: SimulationOptions): ClusterSettings {
     clusterName: options.clusterName ?? "vault-cluster-simulated",
     clusterId: randomUUID(),
     storage: options.storage ?? "raft",
+    nonVoters: options.nonVoters ?? [],
     sealType: options.sealType ?? "shamir",
     shares,
     threshold: options.threshold ?? Math.min(2, shares),

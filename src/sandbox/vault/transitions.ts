@@ -9,7 +9,7 @@ import { isVoter, nodeOf, takesPart, type ClusterState, type NodeState } from ".
 export function settle(state: ClusterState, now: Timestamp): void {
   noteWhoIsHeard(state, now);
   const electors = voters(state, now).filter((node) => takesPart(state, node));
-  const quorum = electors.length >= quorumOf(state, now);
+  const quorum = state.isStorageDown !== true && electors.length >= quorumOf(state, now);
   if (state.leader !== undefined && !(quorum && electors.includes(nodeOf(state, state.leader)))) loseLeader(state, now);
   if (state.leader === undefined && quorum && now - state.leaderlessSince >= state.settings.electionMs) {
     elect(state, electors, now);
@@ -41,6 +41,7 @@ export function electNode(state: ClusterState, node: NodeState, now: Timestamp):
 
 /** How many voters a decision needs. */
 export function quorumOf(state: ClusterState, now: Timestamp): number {
+  if (state.settings.storage !== "raft") return 1;
   return Math.floor(state.members.filter((member) => isVoter(state, member, now)).length / 2) + 1;
 }
 

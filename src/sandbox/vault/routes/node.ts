@@ -11,7 +11,7 @@ import {
   type RouteContext,
   type SimulatedAnswer,
 } from "../route.ts";
-import { leaderSeenBy, takesPart, type ClusterState, type NodeState } from "../state.ts";
+import { hasHa, leaderSeenBy, takesPart, type ClusterState, type NodeState } from "../state.ts";
 import { forgetShares, giveShare, sealNode, unsealsItself } from "../transitions.ts";
 
 const PERFORMANCE_MODE = { openbao: "primary", vault: "disabled" } as const;
@@ -130,7 +130,7 @@ function clusterNames({ settings, clusterId }: ClusterState): Record<string, str
 
 /** Without high availability the answer is the same, sealed or not. */
 function leaderAnswer(state: ClusterState, node: NodeState): SimulatedAnswer {
-  if (state.settings.storage !== "raft") return raw({ ha_enabled: false, ...vaultAlone(state) });
+  if (!hasHa(state.settings.storage)) return raw({ ha_enabled: false, ...vaultAlone(state) });
   if (node.sealed) return ANSWERS.sealed;
   const isSelf = state.leader === node.name;
   const leader = leaderSeenBy(state, node);
@@ -141,8 +141,10 @@ function leaderAnswer(state: ClusterState, node: NodeState): SimulatedAnswer {
     ...(leader === undefined
       ? vaultNobody(state)
       : { leader_address: leader.address, leader_cluster_address: `https://${leader.clusterAddress}` }),
-    raft_committed_index: takesPart(state, node) ? state.index : node.appliedIndex,
-    raft_applied_index: node.appliedIndex,
+    ...(state.settings.storage === "raft" && {
+      raft_committed_index: takesPart(state, node) ? state.index : node.appliedIndex,
+      raft_applied_index: node.appliedIndex,
+    }),
   });
 }
 

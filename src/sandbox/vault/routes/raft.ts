@@ -10,7 +10,7 @@ import {
   type RouteContext,
   type SimulatedAnswer,
 } from "../route.ts";
-import { isVoter, nodeOf, takesPart, type ClusterState, type Member, type NodeState } from "../state.ts";
+import { hasHa, isVoter, nodeOf, takesPart, type ClusterState, type Member, type NodeState } from "../state.ts";
 import { quorumOf, removeMember, stepDown } from "../transitions.ts";
 
 const RAFT = "sys/storage/raft";
@@ -38,6 +38,12 @@ export const RAFT_ROUTES: readonly Route[] = [
     needs: ["read"],
     onStandby: "forwarded",
     answer: ({ state }) => haStatusAnswer(state),
+  },
+  {
+    method: "GET",
+    path: "sys/step-down",
+    onStandby: "forwarded",
+    answer: () => ({ statusCode: 405, body: { errors: [] } }),
   },
   { method: "PUT", path: "sys/step-down", needs: ["update", "sudo"], onStandby: "forwarded", answer: stepDownAnswer },
   { method: "PUT", path: `${RAFT}/remove-peer`, needs: ["update"], onStandby: "forwarded", answer: removePeerAnswer },
@@ -100,7 +106,7 @@ function serverAnswer(
     stable_since: new Date(node.healthySince).toISOString(),
     status: leads ? "leader" : isVoter(state, member, now) ? "voter" : "non-voter",
     version: node.version,
-    node_type: "voter",
+    node_type: state.settings.nonVoters.includes(member.raftNodeId) ? "non-voter" : "voter",
   };
 }
 
@@ -126,7 +132,7 @@ function haStatusAnswer(state: ClusterState): SimulatedAnswer {
 
 function stepDownAnswer({ state, now }: RouteContext): SimulatedAnswer {
   // Without high availability there is no node to hand over to, but the answer is the same.
-  if (state.settings.storage === "raft") stepDown(state, now);
+  if (hasHa(state.settings.storage)) stepDown(state, now);
   return NO_CONTENT;
 }
 
