@@ -6,6 +6,7 @@ import type { LoginDependencies } from "../vault/cluster-tokens.ts";
 import { createVaultCluster, type ClusterDependencies } from "../vault/create-cluster.ts";
 import { createDiscovery } from "../vault/discovery/create-discovery.ts";
 import type { NodeDiscovery } from "../vault/discovery/node-discovery.ts";
+import type { OneAddress } from "../vault/one-address/one-address.ts";
 import { createLiveList } from "./live-list.ts";
 import { steadyClock, systemChance, systemClock, systemTimers } from "./system.ts";
 
@@ -86,7 +87,7 @@ export function openClusters(configured: readonly ClusterConfig[], options: Clus
   };
 }
 
-type Opened = { readonly cluster: VaultCluster; readonly discovery: NodeDiscovery | undefined };
+type Opened = { readonly cluster: VaultCluster; readonly discovery: Pick<NodeDiscovery, "start" | "stop"> | undefined };
 
 async function startDiscovery(clusters: readonly Opened[]): Promise<void> {
   const lookups = clusters.map(async ({ discovery }) => await discovery?.start());
@@ -114,7 +115,21 @@ function openCluster(config: ClusterConfig, { logger, ...options }: ClustersOpti
     report,
     time: { clock: steadyClock, timers: systemTimers },
   });
-  return { cluster, discovery };
+  return { cluster, discovery: cluster.oneAddress === undefined ? discovery : keepRefreshed(cluster.oneAddress) };
+}
+
+function keepRefreshed({ refresh }: OneAddress): Opened["discovery"] {
+  const ended = new AbortController();
+  let cancel = (): void => {};
+  const start = async (): Promise<void> => {
+    const afterMs = await refresh(ended.signal);
+    if (!ended.signal.aborted) cancel = systemTimers.after(afterMs, () => void start());
+  };
+  const stop = (): void => {
+    ended.abort();
+    cancel();
+  };
+  return { start, stop };
 }
 
 function withCluster(logger: Logger, cluster: string): Logger {

@@ -6,7 +6,13 @@ import type { FailureReason } from "./failure.ts";
 export type LeadAnswers = {
   readonly node: { readonly name: string; readonly address: string };
   readonly leader:
-    { readonly isSelf: boolean; readonly activeTime: string | undefined; readonly leaderAddress: string } | undefined;
+    | {
+        readonly isSelf: boolean;
+        readonly activeTime: string | undefined;
+        readonly leaderAddress: string;
+        readonly forwards?: true;
+      }
+    | undefined;
   readonly health: { readonly statusCode: number; readonly standby: boolean } | undefined;
   readonly refusals: readonly { readonly path: string; readonly reason: FailureReason }[];
 };
@@ -37,12 +43,17 @@ export function rankLeaders<T extends LeadAnswers>(answers: readonly T[]): reado
   return answers.filter(claimsLead).toSorted((left, right) => (leadsSince(right) ?? 0) - (leadsSince(left) ?? 0));
 }
 
+/** The leaders, or else the only configured address if it forwards to one. */
+export function waysToLeader<T extends LeadAnswers>(answers: readonly T[]): readonly T[] {
+  return [...rankLeaders(answers), ...answers.filter(({ leader }) => leader?.forwards === true)];
+}
+
 /** The leader that one node names. `name` is undefined when no configured node has that address. */
 export type LeaderNamed = { readonly name: string | undefined; readonly address: string };
 
 /**
  * The leader that a node names; undefined when it names none. The answer may be stale: a standby keeps naming a dead
- * leader for minutes. It is only shown to people. NEVER send a call to an address that came from an answer.
+ * leader for minutes. It is only shown to people. NEVER send a token to an address that came from an answer.
  */
 export function leaderNamed({ leader, node }: LeadAnswers, all: readonly LeadAnswers[]): LeaderNamed | undefined {
   if (leader === undefined) return undefined;

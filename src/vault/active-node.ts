@@ -1,6 +1,6 @@
 import { disputeFailure, isDisputed, isForeignId, ourClusterId, foreignNodeFailure } from "../lib/cluster-id.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
-import { claimsLead, rankLeaders, type LeadAnswers } from "../lib/leadership.ts";
+import { claimsLead, waysToLeader, type LeadAnswers } from "../lib/leadership.ts";
 import type { ActiveNodeOptions, VaultCluster } from "./cluster.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";
 import type { VaultNode } from "./node.ts";
@@ -16,7 +16,8 @@ type NodeReport = {
   readonly health: SysHealth | undefined;
 };
 
-type FindOptions = ActiveNodeOptions & Partial<Pick<VaultCluster, "knownIdentity">>;
+type FindOptions = ActiveNodeOptions &
+  Partial<Pick<VaultCluster, "knownIdentity">> & { readonly asLeader?: ((node: VaultNode) => VaultNode) | undefined };
 
 /**
  * Asks every node for `sys/leader` and returns the one that says it is active. Of two, the one that became active later
@@ -32,17 +33,17 @@ export async function findActiveNode(
   nodes: readonly VaultNode[],
   options: FindOptions = {},
 ): Promise<VaultNode> {
-  const { knownIdentity = () => undefined, ...asking } = options;
+  const { knownIdentity = () => undefined, asLeader = (node) => node, ...asking } = options;
   const reports = await askAll(nodes, asking, (claim) => isForeignId(claim, ourClusterId(knownIdentity, [])));
   const ids = reports.map(({ health }) => health?.clusterId);
   const ours = ourClusterId(knownIdentity, ids);
-  const leading = rankLeaders(reports);
+  const leading = waysToLeader(reports);
   const claims = leading.filter(({ health }) => !isForeignId(health?.clusterId, ours));
   const [latest] = claims;
   const alone = claims.filter(({ leader }) => leader?.haEnabled === false).map(({ node }) => node.name);
   if (claims.length > 1 && alone.length > 0) throw severalClusters(cluster, alone);
   if (latest !== undefined && isDisputed(ids, ours)) throw new FailureError(disputeFailure(cluster, reports));
-  if (latest !== undefined) return latest.node;
+  if (latest !== undefined) return claimsLead(latest) ? latest.node : asLeader(latest.node);
   if (options.signal?.aborted === true) throw gaveUp(cluster, options.signal);
   const [stranger] = leading;
   if (stranger?.health?.clusterId !== undefined)

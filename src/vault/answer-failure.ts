@@ -29,9 +29,14 @@ function messageOf({ body, text }: VaultResponse): string | undefined {
   return message === "" || message.startsWith("<") ? undefined : message;
 }
 
+/** A storage's error may quote its connection string. */
+const CREDENTIAL = /\b(pass(?:word)?|pwd|token|secret|sig(?:nature)?|\w+key)=(?:'[^']*'?|[^\s&`"]+)/giu;
+
+/** Redacts first: half a secret would not be recognised. */
 function readable(text: string): string {
-  const message = text.replaceAll(/[\s\p{Cc}]+/gu, " ").trim();
-  return redact(message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, MAX_MESSAGE_LENGTH)}…` : message);
+  const line = text.slice(0, 20 * MAX_MESSAGE_LENGTH).replaceAll(/[\s\p{Cc}]+/gu, " ");
+  const message = redact(line.trim().replaceAll(CREDENTIAL, "$1=<redacted>"));
+  return message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, MAX_MESSAGE_LENGTH)}…` : message;
 }
 
 /** Explains a failed answer by its status code and, where a code has several meanings, by Vault's message. */

@@ -27,6 +27,8 @@ export type VaultRequest = CallOptions & {
   readonly accept?: readonly number[];
   /** Vault answers with a wrapping token of this lifetime, in place of the data. */
   readonly wrapMs?: number;
+  /** A load balancer then chooses a node anew for the next call. */
+  readonly closesConnection?: boolean;
   /** A larger answer fails with `too-large`. */
   readonly maxBytes?: number;
 };

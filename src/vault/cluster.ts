@@ -2,6 +2,7 @@ import type { AuthStats, CallOptions } from "./call.ts";
 import type { NodeDiscovery } from "./discovery/node-discovery.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";
 import type { VaultNode } from "./node.ts";
+import type { OneAddress } from "./one-address/one-address.ts";
 
 /** A configured cluster: its nodes, which of them is active, and whether it is still the same cluster. */
 export type VaultCluster = {
@@ -13,11 +14,14 @@ export type VaultCluster = {
   readonly expectedNodes: number;
   /** Absent if the configuration lists every node. */
   readonly discovery?: Pick<NodeDiscovery, "kind" | "nodes" | "status" | "recall">;
+  /** Only if the configuration has one address and no discovery. */
+  readonly oneAddress?: OneAddress | undefined;
+  readonly runsInPods?: boolean;
   /** Also gives a node that discovery expects back. Throws `not-found`, suggesting the nearest name. */
   readonly node: (name: string) => VaultNode;
   /**
-   * The node that says of itself that it is active; an address in an answer is never trusted. Throws `no-leader`, or
-   * `wrong-cluster` if only another cluster's node says so.
+   * The node that says of itself that it is active, or the only address if that forwards to it. Throws `no-leader`,
+   * or `wrong-cluster` if only another cluster's node says so.
    */
   readonly activeNode: (options?: ActiveNodeOptions) => Promise<VaultNode>;
   /**

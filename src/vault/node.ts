@@ -12,7 +12,7 @@ import {
 import { sealNode, sysSealStatus, type SysSealStatus } from "./endpoints/seal.ts";
 import { readOperateCapabilities, type Capabilities } from "./endpoints/tokens.ts";
 
-/** One server, reached by its own address and never a load balancer's. A new endpoint needs no new method here. */
+/** One server, or the only configured address. A new endpoint needs no new method here. */
 export type VaultNode = {
   /** The name in the configuration, and the label `vault_node`. */
   readonly name: string;

@@ -200,7 +200,7 @@ async function readAtMost(body: AsyncIterable<Buffer>, maxBytes: number): Promis
 }
 
 function headersOf(
-  { body, wrapMs }: VaultRequest,
+  { body, wrapMs, closesConnection }: VaultRequest,
   token: CallToken | undefined,
   namespace: string | undefined,
 ): Record<string, string> {
@@ -209,6 +209,7 @@ function headersOf(
     "user-agent": "sealwatch",
     // An agent or a proxy may require this header, to guard against forged requests.
     "x-vault-request": "true",
+    ...(closesConnection === true ? { connection: "close" } : {}),
     ...(body === undefined ? {} : { "content-type": "application/json" }),
     ...(token === undefined ? {} : { "x-vault-token": token.token.reveal() }),
     ...(wrapMs === undefined ? {} : { "x-vault-wrap-ttl": `${Math.ceil(wrapMs / 1000)}s` }),

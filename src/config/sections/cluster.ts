@@ -95,7 +95,7 @@ export type Operator = z.infer<typeof Operator>;
 const Node = z.strictObject({
   name: z.string().min(1).describe("Name that people see, and the value of the label `vault_node`."),
   address: NodeAddress.describe(
-    "The node's own API address, never a load balancer's: without `/v1`, with the path of a proxy if there is one.",
+    "The node's own API address (a load balancer's only if it is the one entry): without `/v1`, with the path of a proxy if there is one.",
   ),
   raftNodeId: z.string().optional().describe("Its node id in raft's configuration; default: its name."),
   serverName: z.string().optional().describe("Overrides tls.serverName for this node."),

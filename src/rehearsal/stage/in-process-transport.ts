@@ -6,7 +6,7 @@ import { CutOff } from "../../lib/wire/send.ts";
 import type { Fault, SimulatedRequest } from "../../sandbox/vault/node-server.ts";
 import type { SimulatedAnswer } from "../../sandbox/vault/route.ts";
 import type { CallOptions, VaultTransport } from "../../vault/call.ts";
-import type { NodeAddress } from "../../vault/create-cluster.ts";
+import type { NodeAddress } from "../../vault/live-nodes.ts";
 import { createVaultTransport } from "../../vault/transport.ts";
 import type { CertificateKind } from "../change.ts";
 import { HANDSHAKE_ERRORS, stagedCertificate } from "./certificates.ts";

@@ -25,6 +25,8 @@ export type Missing = {
   readonly advice: string;
   /** Its address is a name that still means this node, so it can be asked. Otherwise NO CONNECTION IS MADE. */
   readonly hasAddress: boolean;
+  /** Its pod exists, but has ended or has no address. */
+  readonly hasPod?: true;
 };
 
 type DiscoveryStatus = {

@@ -114,6 +114,7 @@ function missingNode(name: string, pod: Pod | undefined, addressing: PodAddressi
       : {
           why: `the pod ${name} in namespace ${namespace} ${trouble}`,
           advice: `see why with kubectl -n ${namespace} describe pod ${name}`,
+          hasPod: true as const,
         };
   return { ...nodeAt(name, host ?? name, addressing), missing: { ...explanation, hasAddress: host !== undefined } };
 }

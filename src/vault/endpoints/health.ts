@@ -123,6 +123,8 @@ export type SysLeader = {
   readonly haEnabled: boolean;
   /** This node is active. Without high availability, that is whenever it is unsealed. */
   readonly isSelf: boolean;
+  /** It is the only configured address and a standby, and a leader has just answered through it. */
+  readonly forwards?: true;
   /** When this node became active, as valid RFC 3339; undefined if it is not active. */
   readonly activeTime: string | undefined;
   /** Stands in for `activeTime` without high availability: since when every read found it serving, by its clock. */
@@ -186,6 +188,7 @@ function isTime(text: string): boolean {
 const HaNode = z
   .object({
     /** On Kubernetes usually the pod's address. */
+    hostname: z.string().optional(),
     api_address: z.string(),
     /** Where the other nodes are to reach it: `https://vault-0:8201`. */
     cluster_address: z.string(),
@@ -205,3 +208,14 @@ export const sysHaStatus: Endpoint<readonly HaNode[]> = {
  * node may lead again after 10 s: the caller must read `sys/leader` to see which node leads, and since when.
  */
 export const leaderStepDown: Change = { method: "PUT", path: "sys/step-down" };
+
+/**
+ * Proves that the leader which a standby names is alive. Both products forward this path before they look at the method:
+ * the leader refuses the GET with 405, and without one the standby redirects. No token, no effect, no audit entry.
+ */
+export const forwardedCall: Endpoint<true> = {
+  path: "sys/step-down",
+  token: "none",
+  accept: [405],
+  answer: z.object({ errors: z.array(z.string()) }).transform(() => true as const),
+};
