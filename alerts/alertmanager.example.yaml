@@ -181,7 +181,7 @@ inhibit_rules:
   # From the problems, by `npm run generate`: a cause silences the alerts that are only its consequence.
   - source_matchers:
       [
-        alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultLeaderHangs|VaultTakeoverHangs",
+        alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultLeaderHangs|VaultNodeWithoutStorage|VaultTakeoverHangs",
       ]
     target_matchers: [alertname = "VaultNodeUnreachable"]
     equal: [vault_cluster, vault_node]
@@ -191,10 +191,11 @@ inhibit_rules:
       ]
     target_matchers: [alertname = "VaultStandbyStalled"]
     equal: [vault_cluster, vault_node]
-  - source_matchers: [alertname =~ "VaultLeaderHangs|VaultSeveralClusters|VaultTakeoverHangs|VaultTakeoversFail"]
+  - source_matchers:
+      [alertname =~ "VaultLeaderHangs|VaultSeveralClusters|VaultStorageDown|VaultTakeoverHangs|VaultTakeoversFail"]
     target_matchers: [alertname = "VaultNoActiveNode"]
     equal: [vault_cluster]
-  - source_matchers: [alertname =~ "VaultTakeoversFail"]
+  - source_matchers: [alertname =~ "VaultStorageDown|VaultTakeoversFail"]
     target_matchers: [alertname = "VaultTakeoverHangs"]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultForeignNode|VaultLeaderWritesNothing|VaultStandbyLacksKey"]
@@ -203,12 +204,24 @@ inhibit_rules:
   - source_matchers: [alertname =~ "VaultLeaderHangs"]
     target_matchers: [alertname = "VaultLeaderWritesNothing"]
     equal: [vault_cluster, vault_node]
-  - source_matchers: [alertname =~ "VaultLeaderHangs|VaultLeaderWritesNothing"]
+  - source_matchers: [alertname =~ "VaultLeaderHangs|VaultLeaderWritesNothing|VaultStorageDown"]
     target_matchers: [alertname = "VaultAuditBlocked"]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultLeaderHangs|VaultLeaderWritesNothing"]
     target_matchers: [alertname = "VaultRequestsFail"]
     equal: [vault_cluster, vault_node]
+  - source_matchers: [alertname =~ "VaultStorageDown"]
+    target_matchers: [alertname = "VaultLeaderHangs"]
+    equal: [vault_cluster]
+  - source_matchers: [alertname =~ "VaultStorageDown"]
+    target_matchers: [alertname = "VaultNodeUnreachable"]
+    equal: [vault_cluster]
+  - source_matchers: [alertname =~ "VaultStorageDown"]
+    target_matchers: [alertname = "VaultRequestsFail"]
+    equal: [vault_cluster]
+  - source_matchers: [alertname =~ "VaultStorageDown"]
+    target_matchers: [alertname = "VaultStorageSlow"]
+    equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultTwoLeaders"]
     target_matchers: [alertname = "VaultMemberMisplaced"]
     equal: [vault_cluster]

@@ -31,6 +31,20 @@ groups:
           summary: "{{ $labels.vault_node }} writes nothing to one of its audit devices, although `vault audit list` shows it."
           description: "Next: Make its path writable on every node. Then disable the device and enable it again with the same options (`vault audit list -detailed`), or let another node lead: a device is opened only then."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/audit-device-failure?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultBalancerDown
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="balancer-down"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultBalancerDown", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="balancer-down"}) == 0
+        for: 1m
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_cluster }} has a leader, but its address {{ $labels.vault_node }} does not lead to an unsealed node."
+          description: "Next: Check the load balancer and its health check. The nodes need no restart."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultBackupBroken
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="broken-backup"}) == 1
@@ -315,6 +329,20 @@ groups:
           summary: "The nodes of {{ $labels.vault_cluster }} run different versions: that is right during an upgrade, and not for days."
           description: "Next: Finish the upgrade: the standbys first, one at a time, and the leader last."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/upgrade?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultNoStandby
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="no-standby"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultNoStandby", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="no-standby"}) == 0
+        for: 5m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_cluster }} has no healthy standby to take over from {{ $labels.vault_node }}."
+          description: "Next: Start and unseal a standby. No restart now: no other node can take over. No step-down now: no other node can take over."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultTelemetryOff
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="no-telemetry"}) == 1
@@ -328,6 +356,20 @@ groups:
         annotations:
           summary: "{{ $labels.vault_node }} has its metrics switched off, so sealwatch cannot see whether writes, leases, limits and audit devices of {{ $labels.vault_cluster }} are well."
           description: "Next: Add a `telemetry` stanza with `prometheus_retention_time` (24 hours) and `disable_hostname` to the file of every node, and restart one after the other, the leader last."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultNodeWithoutStorage
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="node-without-storage"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultNodeWithoutStorage", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="node-without-storage"}) == 0
+        for: 2m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} cannot use the storage, although other nodes can."
+          description: "Next: Check the way from {{ $labels.vault_node }} to the storage: its network, its credentials, and its Consul agent if it has one. No restart now: {{ $labels.vault_node }} cannot be unsealed without the storage."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCeremonyOpen
         expr: |
@@ -413,6 +455,20 @@ groups:
           summary: "The nodes of {{ $labels.vault_cluster }} are several clusters instead of one, and nothing tells which of them is {{ $labels.vault_cluster }}."
           description: "Next: Nodes were probably initialised one by one instead of joined. Keep the one that has your data; stop the others, empty their data directories and let them join it. To have sealwatch know the right one at once, set clusters[].clusterId to its id. No step-down now: it is not known which node leads {{ $labels.vault_cluster }}. No removal from raft now: it is not known which node has the data. No `peers.json` now: the nodes do not have the same data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultStorageSlow
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="slow-storage"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultStorageSlow", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="slow-storage"}) == 0
+        for: 5m
+        labels:
+          severity: warning
+          runbook: high-latency
+        annotations:
+          summary: "The storage of {{ $labels.vault_cluster }} is slow, and requests wait for it."
+          description: "Next: Check the storage's load, locks and disks, and the network to it. Another leader would wait just as long."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/high-latency?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultNodeServesOldSecrets
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="stale-node"}) == 1
@@ -442,6 +498,20 @@ groups:
           summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} gets no new data, although the leader writes."
           description: "Next: Look at the disk and the log of {{ $labels.vault_node }}, and whether it and the leader reach each other's cluster port (8201). Does it copy a large snapshot from the leader? Its log says so: then let it finish."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
+      - alert: VaultStorageDown
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="storage-down"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultStorageDown", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="storage-down"}) == 0
+        for: 30s
+        labels:
+          severity: critical
+          runbook: no-leader
+        annotations:
+          summary: "The nodes of {{ $labels.vault_cluster }} cannot use their storage: requests fail."
+          description: "Next: Bring back the storage, or the network to it. The nodes then recover by themselves. No restart now: a node cannot be unsealed without its storage. No step-down now: no node can take over without the storage."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultTooFewVoters
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="too-few-voters"}) == 1
@@ -470,6 +540,20 @@ groups:
         annotations:
           summary: "Several nodes lead {{ $labels.vault_cluster }} at the same time: what is written to one, the others do not get."
           description: "Next: They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer, stop them, empty their data directories and let them join again. No step-down now: the nodes do not follow one leader. No removal from raft now: it is not known which side has the data that is needed. No `peers.json` now: it would hide what was written on the other side."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultMemberUnheard
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="unheard-member"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultMemberUnheard", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="unheard-member"}) == 0
+        for: 5m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "A member of {{ $labels.vault_cluster }} does not answer its leader: it is sealed, stopped or cut off."
+          description: "Next: Run `vault status` on its machine, then start or unseal it. sealwatch has only one address and cannot ask it."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultKeySharesDiffer
         expr: |

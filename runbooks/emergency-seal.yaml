@@ -34,7 +34,8 @@ names:
   nodes: steps.situation
   leader: steps.leader
   # A node that does not answer may be unsealed.
-  may_serve: nodes.unsealed > 0 || nodes.sealed < nodes.quorum
+  may_serve: >-
+    nodes.unsealed > 0 || nodes.sealed == 0 || nodes.hidden || nodes.lost_voter_names.size() >= nodes.quorum
   list_name: steps.which_list.answer
   method: steps.method.answer
   it_is_over: has(steps.enough) && steps.enough.answer == "it is over"
@@ -312,7 +313,7 @@ steps:
         say: It seems to be managed by ${result.unconfigured}, which sealwatch cannot stop.
   - id: seal
     title: What opens it again?
-    when: nodes.unsealed > 0 || (nodes.sealed > 0 && nodes.sealed < nodes.quorum)
+    when: nodes.unsealed > 0 || (nodes.sealed > 0 && may_serve)
     check: vault.seal-status
     with: { node: "${(nodes.unsealed_nodes + nodes.sealed_nodes)[0]}" }
     shows:

@@ -401,3 +401,12 @@ tests:
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved
       says: ["`vault-0` leads.", "`vault-0` lacks memory"]
+
+  - name: PostgreSQL writes slowly
+    cluster: { storage: postgresql, faults: [{ slow: disk }] }
+    changes: [{ when: repair, after: 1m, do: [{ slow: none }] }]
+    expect:
+      failures: [{ step: requests_before, reason: refused }]
+      outcome: resolved
+      says: ["`storage`: a write to the storage took 310 ms", "Look at the storage, postgresql"]
+      saysNot: [commit 0]

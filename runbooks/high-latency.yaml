@@ -199,7 +199,10 @@ steps:
     title: Look at the machines
     when: machines_are_slow
     manual:
-      - when: cause == "storage" && measured.local
+      - when: cause == "storage" && nodes.ha == "lock"
+        say: >-
+          Look at the storage, ${nodes.storage}: its load and locks, the network to it, and its disk.
+      - elseWhen: cause == "storage" && measured.local
         say: Look at the disk of `${measured.node}`.
       - elseWhen: cause == "storage"
         say: Look at the disk of `${measured.node}` and of the other nodes.
@@ -217,8 +220,11 @@ steps:
           No number explains it. Look at `${measured.node}` as a whole, and at the backends that secrets engines and
           auth methods wait for: databases, directories, clouds. `POTENTIAL DEADLOCK` in the log of Vault Enterprise
           before 1.21.8 or 2.0.3 is a known fault: upgrade, and do not step down.
+      - when: nodes.ha == "raft"
+        say: "Measured (-1 means not known): disk ${measured.disk_ms} ms, commit ${measured.commit_ms} ms,"
+      - else: "Measured (-1 means not known): a write to the storage ${measured.storage_write_ms} ms,"
       - >
-        Measured (-1 means not known): disk ${measured.disk_ms} ms, commit ${measured.commit_ms} ms, processor
+        processor
         ${measured.cpu_percent} % busy, ${measured.io_wait_percent} % waiting for disks,
         ${measured.memory_left_percent} % of memory left, fullest disk ${measured.fullest_disk}
         ${measured.fullest_disk_percent} %.

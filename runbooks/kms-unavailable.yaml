@@ -49,7 +49,7 @@ names:
   # A refusal of a transit server spans lines, which begin with "Code: " and "* ".
   key_service_lines: '"seal|kms|crypt|code: |* "'
   # These four are about one round of the step restart.
-  may_restart: "!steps.now.unsealed && (steps.now.sealed || steps.others.unsealed >= steps.others.quorum)"
+  may_restart: "!steps.now.unsealed && (steps.now.sealed || steps.others.majority)"
   pod_replaced: has(steps.same) && (!steps.same.found || steps.same.terminating || steps.same.uid != steps.pod.uid)
   restarted: has(steps.evict) || pod_replaced
   pod_name: steps.?pod.?name.orValue(node)
@@ -457,7 +457,7 @@ steps:
         title: What is left without `${node}`?
         when: "!steps.now.unsealed"
         check: vault.cluster-nodes
-        expect: steps.now.sealed || result.unsealed >= result.quorum
+        expect: steps.now.sealed || result.majority
         shows:
           both:
             - >-

@@ -656,3 +656,7 @@ tests:
       failures: [{ step: pod, reason: denied }, { step: claims, reason: denied }]
       outcome: aborted
       says: [is not lost while its volume is whole]
+
+  - name: without raft there is no member to remove
+    cluster: { storage: consul, faults: [{ stop: vault-2 }] }
+    expect: { calls: [], outcome: stopped, says: [The data is in consul] }

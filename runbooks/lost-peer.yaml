@@ -110,6 +110,13 @@ steps:
       say: >-
         Do not remove `${inputs.node}`. ${result.forbids.remove} Look at its log, its disk and its processor. Is its
         machine broken? Then switch it off, so that it cannot come back with old data, and start this runbook again.
+  - id: no_raft
+    title: There is nothing to remove
+    when: steps.look.nodes.ha != "raft"
+    say: >-
+      The data is in ${steps.look.nodes.storage}, and `${inputs.node}` holds none. Start it again, or another machine
+      with its configuration, and unseal it.
+    finish: stopped
   - id: member
     title: Does raft list it?
     check: vault.raft-peers

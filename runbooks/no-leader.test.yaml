@@ -121,8 +121,9 @@ tests:
       says: ["The majority is lost: 1 of 3 nodes are left, 2 are needed."]
 
   - name: a survivor is sealed, and the lost come back sealed too
-    cluster: { faults: [{ seal: vault-0 }, { stop: [vault-1, vault-2] }] }
+    cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     changes:
+      - { when: look.nodes, do: [{ seal: vault-0 }] }
       - { when: bring_back, after: 1m, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-0, vault-1, vault-2] }] }
     people: [{ at: way, answer: "yes" }]
     expect:
@@ -149,8 +150,9 @@ tests:
       cluster: { leader: vault-0, members: [vault-0] }
 
   - name: it cannot be brought back after all, and the survivors are sealed, so that people fill in the blanks
-    cluster: { nodes: 5, faults: [{ seal: [vault-0, vault-1] }, { stop: [vault-2, vault-3, vault-4] }] }
+    cluster: { nodes: 5, faults: [{ stop: [vault-2, vault-3, vault-4] }] }
     changes:
+      - { when: views, do: [{ seal: [vault-0, vault-1] }] }
       - { when: stop, after: 1m, do: [{ stop: [vault-0, vault-1] }] }
       - { when: peers, after: 2m, do: [{ recover: [vault-0, vault-1] }, { unseal: [vault-0, vault-1] }] }
     people:
@@ -431,3 +433,55 @@ tests:
       reaches: [sealed]
       outcome: stopped
       says: ["vault-0 does not say (sealed, or silent)", "unseal 1 more, with the runbook sealed-node, for vault-0"]
+
+  - name: non-voters are gone, and one unseal is enough
+    cluster:
+      { nodes: 5, nonVoters: [vault-3, vault-4], faults: [{ stop: [vault-2, vault-3, vault-4] }, { seal: vault-1 }] }
+    expect:
+      outcome: stopped
+      says: ["unseal 1 more, with the runbook sealed-node, for vault-1."]
+      saysNot: [peers.json]
+
+  - name: most nodes run, and most voters do not
+    cluster: { nodes: 5, nonVoters: [vault-3, vault-4], faults: [{ stop: [vault-1, vault-2] }] }
+    changes: [{ when: bring_back, after: 1m, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }]
+    people: [{ at: way, answer: "yes" }]
+    expect:
+      outcome: resolved
+      says: ["1 of 3 voters are left, 2 are needed.", "Can 1 of vault-1, vault-2 come back"]
+
+  - name: the survivors are sealed, and nobody knows which nodes vote
+    cluster: { nodes: 5, faults: [{ seal: [vault-0, vault-1] }, { stop: [vault-2, vault-3, vault-4] }] }
+    expect:
+      outcome: stopped
+      says: ["these may be enough: unseal vault-0, vault-1"]
+      saysNot: [peers.json]
+
+  - name: an ordered StatefulSet waits for its first pod
+    cluster: { kubernetes: { ordered: true }, faults: [{ seal: vault-0 }, { stop: [vault-1, vault-2] }] }
+    expect:
+      outcome: stopped
+      says: ["Unseal vault-0, with the runbook sealed-node.", "Kubernetes starts vault-1, vault-2 only then"]
+
+  - name: PostgreSQL is down and comes back
+    cluster: { storage: postgresql, faults: [{ seal: vault-2 }, { storage: down }] }
+    changes: [{ when: cause, after: 1m, do: [{ storage: up }] }]
+    expect:
+      neverReaches: [sealed]
+      outcome: resolved
+      says: [cannot use their storage, connection refused]
+
+  - name: no node on Consul runs
+    cluster: { storage: consul, faults: [{ stop: [vault-1, vault-2] }] }
+    changes: [{ when: look.nodes, do: [{ stop: vault-0 }] }]
+    expect:
+      outcome: stopped
+      says: ["one node is enough. The data is in the storage (consul)"]
+
+  - name: no node on Consul gets the lock
+    cluster: { storage: consul, electionTakes: 1h, faults: [{ stop: vault-0 }] }
+    changes: [{ when: repair, after: 1m, do: [{ lead: vault-1 }, { start: vault-0 }, { unseal: vault-0 }] }]
+    expect:
+      failures: [{ step: election, reason: timeout }]
+      outcome: resolved
+      says: [Begin with the storage (consul)]

@@ -36,10 +36,14 @@ inputs:
 names:
   problems: steps.look.problems
   nodes: steps.look.nodes
+  voter: 'nodes.voters == nodes.expected ? "node" : "voter"'
   leaderless: "!steps.views.known"
+  storage_is_down: problems.is.storage_down == "there"
+  may_be_voters: "!nodes.majority && nodes.voters_assumed && nodes.sealed > 0"
   majority_lost: has(steps.alive)
   survivors: steps.alive.survivor_names
   lost: steps.alive.lost_names
+  voters_left: nodes.voters - nodes.lost_voter_names.size()
   clocks: steps.clocks
   ports: steps.ports
   host: steps.host
@@ -76,16 +80,24 @@ steps:
     finish: stopped
   - id: sealed
     title: Too many nodes are sealed
-    when: leaderless && !nodes.majority && nodes.unsealed + nodes.sealed >= nodes.quorum
+    when: leaderless && !storage_is_down && (nodes.recovery == "unseal" || may_be_voters)
     say:
       - when: nodes.unsealed == 0
         say: All nodes that answer are sealed.
-      - else: Only ${nodes.unsealed} of ${nodes.expected} nodes are unsealed, and ${nodes.quorum} are needed.
-      - >-
-        Nothing is lost: unseal ${nodes.quorum - nodes.unsealed} more, with the runbook sealed-node, for
-        ${nodes.sealed_nodes}.
+      - else: Only ${nodes.unsealed_voters} of ${nodes.voters} ${voter}s are unsealed, and ${nodes.quorum} are needed.
+      - when: nodes.waiting_names.size() > 0
+        say: >-
+          Unseal ${nodes.sealed_voter_names}, with the runbook sealed-node. With `OrderedReady`, Kubernetes starts
+          ${nodes.waiting_names} only then, one by one.
+      - elseWhen: nodes.recovery == "unseal"
+        say: >-
+          Nothing is lost: unseal ${nodes.quorum - nodes.unsealed_voters} more, with the runbook sealed-node, for
+          ${nodes.sealed_voter_names}.
+      - else: >-
+          It is not known which nodes vote, so these may be enough: unseal ${nodes.sealed_nodes}, with the runbook
+          sealed-node. If no node leads then, start this runbook again.
       - That runbook first asks whether they were sealed on purpose, and whether the key service works.
-      - The nodes elect a leader seconds after a majority is unsealed.
+      - The nodes elect a leader seconds after enough of them are unsealed.
     finish: stopped
   - id: cause
     title: Mend the cause
@@ -126,6 +138,20 @@ steps:
     otherwise:
       finish: resolved
       say: "`${result.node}` leads. Write down what the cause was, and see that it cannot come back: ${problems.says}"
+  - id: unseen
+    title: The nodes cannot be asked
+    when: leaderless && nodes.hidden
+    say: >-
+      No leader answers through the one address that sealwatch has. Run `${program} status` on each node's machine, then
+      start or unseal those that need it. Wipe nothing.
+    finish: stopped
+  - id: no_node
+    title: No node can lead
+    when: leaderless && !nodes.majority && nodes.ha != "raft"
+    say: >-
+      Start and unseal one of ${nodes.lost_voter_names}: one node is enough. The data is in the storage
+      (${nodes.storage}), so check that first if a node does not start.
+    finish: stopped
   - id: alive
     title: Who is left?
     when: leaderless && !nodes.majority
@@ -139,7 +165,7 @@ steps:
     title: What this means
     when: majority_lost
     say:
-      - "The majority is lost: ${survivors.size()} of ${nodes.expected} nodes are left, ${nodes.quorum} are needed."
+      - "The majority is lost: ${voters_left} of ${nodes.voters} ${voter}s are left, ${nodes.quorum} are needed."
       - "No call of the API can repair that: removing a peer, restoring and stepping down all need a leader."
       - >-
         The survivors' data directories (${survivors}) may be the only copy of everything: wipe, initialise, remove and
@@ -148,8 +174,8 @@ steps:
     title: Can enough nodes come back?
     when: majority_lost
     ask: >-
-      Can ${nodes.quorum - survivors.size()} of ${lost} come back with the *data they had* and the same address: a power
-      cycle, a repaired network, the same volume on another machine? "yes" loses nothing, and is worth hours of trying.
+      Can ${nodes.quorum - voters_left} of ${nodes.lost_voter_names} come back with the *data they had* and the same
+      address: a start of the process, a power cycle, a repaired network, the same volume on another machine? "yes" loses nothing, and is worth hours of trying.
       "no" goes on with the survivors alone.
     answer: { type: enum, options: ["yes", "no"] }
   - id: bring_back
@@ -157,10 +183,10 @@ steps:
     when: has(steps.way) && steps.way.answer == "yes"
     manual:
       - "Bring back ${lost}, as many as you can: same address, same data directory, same configuration."
-      - 1. Leave the survivors (${survivors}) alone. A restart may leave them sealed.
+      - 1. Do not restart the survivors (${survivors}). Unseal those that are sealed.
       - 2. A node that comes back sealed needs its key shares or its key service. Enter shares at the node, never here.
       - >-
-        3. As soon as ${count(nodes.quorum, "node is", "nodes are")} unsealed and connected on the cluster port, one of
+        3. As soon as ${count(nodes.quorum, "voter is", "voters are")} unsealed and connected on the cluster port, one of
         them leads, and this step ends by itself.
       - If it turns out that the data is gone, skip this step and say so. The run then goes on with the survivors alone.
     commands:
@@ -441,7 +467,7 @@ steps:
       say: >-
         `${result.node}` leads again. It had stepped down, stood for election again after 10 s, as it always does, and
         won. Another step-down would help for seconds only. Repair its machine, or stop its server. Stop it only if
-        ${nodes.quorum} other nodes are unsealed: at the start of this run ${nodes.unsealed} of ${nodes.expected} were,
+        ${nodes.quorum} other voters are unsealed: at the start of this run ${nodes.unsealed_voters} of ${nodes.voters} were,
         this one included.
   - id: repair
     title: Repair the cause
@@ -450,7 +476,9 @@ steps:
       - when: steps.now.known
         say: The lead comes and goes.
       - else: Enough nodes are unsealed, and none leads.
-      - when: steps.numbers.causes.size() > 0
+      - when: nodes.ha == "lock"
+        say: "Begin with the storage (${nodes.storage}): a node must write its lock there to lead."
+      - elseWhen: steps.numbers.causes.size() > 0
         say: "Begin with what the numbers above point to: ${steps.numbers.causes}."
       - else: The numbers above point to no cause, so go through this list.
       - "Restart nothing that is unsealed: it could come back sealed."

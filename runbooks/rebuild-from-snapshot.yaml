@@ -76,7 +76,7 @@ steps:
           say: >
             `${steps.look.leader.node}` leads, so the cluster is not lost. To replace a lost node, start the runbook
             lost-peer. For any other trouble, start diagnose.
-        - elseWhen: result.unsealed + result.sealed >= result.quorum && result.sealed > 0
+        - elseWhen: result.recovery in ["none", "unseal"] && result.sealed > 0
           say: >
             A majority of the nodes has its data, so nothing is lost. Start the runbook sealed-node for
             ${result.sealed_nodes}.

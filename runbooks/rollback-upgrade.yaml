@@ -766,7 +766,7 @@ steps:
     watch:
       check: vault.upgrade-order
       with: { target: "${inputs.version}" }
-      until: result.settled && result.voters >= nodes.expected
+      until: result.settled && result.voters >= nodes.voters
       every: 2s
       progress:
         - when: result.settled

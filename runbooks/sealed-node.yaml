@@ -36,6 +36,7 @@ inputs:
 names:
   problems: steps.look.problems
   nodes: steps.look.nodes
+  voter: 'nodes.voters == nodes.expected ? "node" : "voter"'
   leader: steps.look.leader
   after: steps.after
   on_kubernetes: steps.kube.configured
@@ -54,6 +55,15 @@ steps:
   - id: look
     title: Take a first look
     include: first-look
+  - id: balancer
+    title: This address is no node
+    when: nodes.balancer == inputs.node && !(inputs.node in nodes.sealed_nodes)
+    say:
+      - "`${inputs.node}` is a load balancer or a proxy, so its answer says nothing about the nodes behind it."
+      - when: nodes.sealed > 0
+        say: Start this runbook for ${nodes.sealed_nodes}.
+      - else: Run `${program} status` on each node's machine, and unseal there.
+    finish: stopped
   - id: answers
     title: Does the node answer?
     check: vault.health
@@ -227,7 +237,7 @@ steps:
             ${nodes.unsealed} of ${nodes.expected} nodes are unsealed, which is enough for an election. It takes some
             seconds. If there is no leader in a minute, check on every node the network on the cluster port (8201), the
             clock, and the disk (full, or slow). The server's log says why no candidate wins.
-        - else: Only ${nodes.unsealed} of ${nodes.expected} nodes are unsealed, and ${nodes.quorum} are needed.
+        - else: Only ${nodes.unsealed_voters} of ${nodes.voters} ${voter}s are unsealed, and ${nodes.quorum} are needed.
         - when: "!nodes.majority && nodes.sealed > 0"
           say: "Sealed: ${nodes.sealed_nodes}; start this runbook for one of them."
         - when: "!nodes.majority"
@@ -326,8 +336,8 @@ steps:
           No node leads, so the cluster serves nothing. Enough nodes are unsealed for an election. If there is no leader
           in a minute, check the network on the cluster port (8201), clocks and disks.
       - else: >-
-          No node leads, so the cluster serves nothing. It needs ${count(nodes.quorum, "unsealed node")}, and has
-          ${nodes.unsealed}.
+          No node leads, so the cluster serves nothing. It needs ${count(nodes.quorum, "unsealed " + voter)}, and has
+          ${nodes.unsealed_voters}.
       - when: being_reopened
         say: >-
           It was sealed on purpose, and ${steps.reopening.started_by} re-opens it now (run ${steps.reopening.run_id}):
@@ -341,7 +351,7 @@ steps:
           while it starts, again and again.
   - id: membership
     title: Does raft still list it?
-    when: has(steps.seal) && leader.known
+    when: has(steps.seal) && leader.known && nodes.ha != "lock"
     check: vault.raft-peers
     with: { node: "${inputs.node}" }
     onFailure: continue
@@ -490,7 +500,7 @@ steps:
       finish: stopped
       say:
         - "`${inputs.node}` is unsealed, but no node leads, so the cluster serves nothing yet."
-        - ${after.unsealed} of ${after.expected} nodes are unsealed, ${after.quorum} are needed.
+        - ${after.unsealed_voters} of ${after.voters} ${voter}s are unsealed, ${after.quorum} are needed.
         - when: after.sealed > 0
           say: "Still sealed: ${after.sealed_nodes}. Start this runbook for one of them."
         - when: after.majority
@@ -504,6 +514,7 @@ steps:
         - Wipe nothing.
   - id: listed
     title: Does raft list it?
+    when: nodes.ha != "lock"
     check: vault.raft-peers
     with: { node: "${inputs.node}" }
     onFailure: continue
@@ -556,7 +567,7 @@ steps:
       - when: has(steps.caught_up)
         say: "`${inputs.node}` is unsealed and has caught up."
       - else: "`${inputs.node}` is unsealed. Whether it has caught up was not verified."
-      - when: "!has(steps.listed)"
+      - when: nodes.ha != "lock" && !has(steps.listed)
         say: >-
           The step "Does raft list it?" could not tell, and says why. sealwatch needs `clusters[].token` with the policy
           that `sealwatch policy all` prints, and `raftNodeId` for every node whose id in raft is not its name. To check

@@ -900,3 +900,25 @@ tests:
       outcome: aborted
       says:
         - "Not ready: vault-2 is unreachable"
+
+  - name: on PostgreSQL the storage is backed up, then the standby is upgraded, then the leader
+    cluster: { storage: postgresql, nodes: 2 }
+    changes: &two_nodes
+      - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-1: 2.7.2 } }, { unseal: vault-1 }] }
+      - { when: "rolling[1].stop_leader", after: 4s, do: [{ stop: vault-0 }] }
+      - { when: "rolling[1].swap_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }, { unseal: vault-0 }] }
+    people: &with_backup
+      - { at: between, answer: 0 }
+      - { at: notes_of_target, confirm: true }
+      - { at: rehearsed, confirm: true }
+      - { at: storage_backup, confirm: true }
+    expect:
+      calls: []
+      outcome: resolved
+      says: ["2 nodes on postgresql, 2 healthy, 1 needed.", "The order: vault-1, vault-0.", pg_dump]
+
+  - name: on Consul the backup is Consul's snapshot
+    cluster: { storage: consul, nodes: 2 }
+    changes: *two_nodes
+    people: *with_backup
+    expect: { outcome: resolved, says: [consul snapshot save] }

@@ -48,6 +48,7 @@ names:
   nodes: steps.look.nodes
   # Not `product`, which may be unknown after a slow first answer: the audit check must not be left out then.
   on_vault: product == "vault"
+  on_raft: nodes.storage in ["raft", ""]
   on_kubernetes: steps.kubernetes.configured
   reads: steps.kubernetes.reads
   acts: steps.kubernetes.acts
@@ -132,7 +133,7 @@ steps:
         - when: result.settled
           say: All nodes are healthy and caught up.
         - else: "Not ready: ${result.waits_for}."
-        - ${count(result.voters, "voter")}, ${result.healthy_voters} healthy, ${result.quorum} needed.
+        - ${result.health}, ${result.quorum} needed.
         - when: result.leader != ""
           say: "`${result.leader}` leads."
         - else: No node leads.
@@ -143,8 +144,7 @@ steps:
           say: "No node may be taken away now: ${result.waits_for}."
         - elseWhen: result.margin < 1
           say: >-
-            No node may be taken away: the loss of one voter stops the cluster (${count(result.voters, "voter")},
-            ${result.healthy_voters} healthy, ${result.quorum} needed). Upgrade a cluster this small in an announced
+            No node may be taken away: the loss of one voter stops the cluster (${result.health}, ${result.quorum} needed). Upgrade a cluster this small in an announced
             outage.
         - else: >-
             No node may be taken away now: the nodes that are left have different versions
@@ -249,7 +249,7 @@ steps:
         from it. If not, abort and rehearse first. The copy must reach nothing in the real network, or it revokes leases
         in the real databases.
       - >-
-        2. Autopilot's `cleanup_dead_servers` is off until the end of the upgrade. Otherwise autopilot removes a node
+        2. With raft: autopilot's `cleanup_dead_servers` is off until the end of the upgrade. Otherwise autopilot removes a node
         that is away for longer than `dead_server_last_contact_threshold`.
       - when: "!has(steps.set)"
         say: >-
@@ -257,9 +257,18 @@ steps:
           pod has been deleted yet.
   - id: snapshot
     title: Take a snapshot
-    when: "!steps.ready.leader_done"
+    when: on_raft && !steps.ready.leader_done
     do: vault.snapshot-save
     with: { name: "${inputs.snapshot}" }
+  - id: storage_backup
+    title: Back up the storage
+    when: "!on_raft && !steps.ready.leader_done"
+    manual: The data is in ${nodes.storage}. Back it up with that system's own tool, check the backup, then confirm.
+    commands:
+      - when: nodes.storage == "consul"
+        run: consul snapshot save ${inputs.snapshot}
+      - when: nodes.storage == "postgresql"
+        run: pg_dump --format=custom --file=${inputs.snapshot} DATABASE
   - id: plan
     title: In which order?
     check: vault.upgrade-order
@@ -279,6 +288,8 @@ steps:
           The way back is `${steps.snapshot.name}`: ${steps.snapshot.bytes} bytes up to raft index
           ${steps.snapshot.index}, all checksums right, sha256:${steps.snapshot.sha256}. Keep it for as long as you may
           want to go back.
+      - elseWhen: "!on_raft && !steps.ready.leader_done"
+        say: The only way back is a backup of ${nodes.storage}, restored while all nodes are stopped.
       - elseWhen: steps.ready.leader_done
         say: >-
           No snapshot was taken: `${steps.ready.leader}` leads with the new version already, and an older version may be
@@ -384,7 +395,7 @@ steps:
             - "*Stopped: no other node may be taken away.*"
             - when: "!result.settled"
               say: "Not ready: ${result.waits_for}."
-            - ${count(result.voters, "voter")}, ${result.healthy_voters} healthy, ${result.quorum} needed.
+            - ${result.health}, ${result.quorum} needed.
             - when: result.margin < 0
               say: The cluster serves nothing.
             - elseWhen: result.margin == 0
@@ -629,7 +640,7 @@ steps:
             - else: no node leads
       - id: rescued
         title: Are the others still members?
-        when: has(steps.rescue)
+        when: has(steps.rescue) && on_raft
         check: vault.raft-configuration
         expect: result.members > 1
         shows:
@@ -661,7 +672,7 @@ steps:
                 upgraded node must lead before this run goes on.
             - when: "!result.settled"
               say: "Not ready: ${result.waits_for}."
-            - ${count(result.voters, "voter")}, ${result.healthy_voters} healthy, ${result.quorum} needed.
+            - ${result.health}, ${result.quorum} needed.
       - id: new_leads
         title: Does a node with the new version lead?
         when: node_is_leader
@@ -744,7 +755,7 @@ steps:
           finish: stopped
           say:
             - "*Stopped: the cluster lost ${result.lost_names} during the upgrade of `${node}`.*"
-            - ${count(result.voters, "voter")}, ${result.healthy_voters} healthy, ${result.quorum} needed.
+            - ${result.health}, ${result.quorum} needed.
             - when: result.margin < 0
               say: >-
                 The cluster serves nothing until ${count(-result.margin, "more voter is", "more voters are")} back.
@@ -787,7 +798,7 @@ steps:
           - when: result.settled
             say: All nodes are back.
           - else: "Not ready: ${result.waits_for}."
-          - ${count(result.voters, "voter")}, ${result.healthy_voters} healthy.
+          - ${result.health}.
         timeout: 5m
       - id: calm
         title: Does it stay healthy?
@@ -814,7 +825,7 @@ steps:
             - when: result.done_names.size() > 0
               say: "At ${inputs.version}: ${result.done_names}."
             - else: No node is known to be at ${inputs.version}.
-            - ${count(result.voters, "voter")}, ${result.healthy_voters} healthy.
+            - ${result.health}.
         otherwise: *stop_for_lost_nodes
   - id: proof
     title: Do all nodes run the new version?
@@ -824,7 +835,7 @@ steps:
     shows:
       both:
         - ${result.done_names.size()} of ${count(nodes.expected, "node")} at ${inputs.version}.
-        - ${count(result.voters, "voter")}, ${result.healthy_voters} healthy.
+        - ${result.health}.
     otherwise:
       finish: stopped
       say:

@@ -270,6 +270,7 @@ export type ExamineReadAccess = (cluster: VaultCluster, options: CallOptions) =>
 export type ActionServices = {
   readonly diagnose?: LookAtCluster;
   readonly lastProgress?: LastProgress;
+  readonly lastLayout?: Diagnosis["lastLayout"];
   readonly lastProduct?: Diagnosis["lastProduct"];
   readonly lastServed?: Diagnosis["lastServed"];
   readonly findLastGood?: FindLastGood | undefined;

@@ -146,8 +146,8 @@ function breakGlassRoleIn({ breakGlass: { enabled, role } }: Config["access"]): 
 }
 
 function diagnosisServices(diagnosis: Diagnosis = createDiagnosis()): ActionServices {
-  const { lastProgress, lastProduct, lastServed } = diagnosis;
-  return { diagnose: createLookAtCluster(diagnosis, systemClock), lastProgress, lastProduct, lastServed };
+  const { lastProgress, lastLayout, lastProduct, lastServed } = diagnosis;
+  return { diagnose: createLookAtCluster(diagnosis, systemClock), lastProgress, lastLayout, lastProduct, lastServed };
 }
 
 /** Copies property descriptors instead of spreading, so that the getters of `services` stay getters. */

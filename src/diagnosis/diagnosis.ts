@@ -30,6 +30,8 @@ export type Diagnosis = {
   /** Never throws: what cannot be read is reported as unknown. */
   readonly look: (reads: Reads) => Promise<Judgement>;
   readonly lastProgress: LastProgress;
+  /** The storage and the members as they were last told. Makes no request. */
+  readonly lastLayout: (cluster: string) => Promise<Pick<Seen["last"], "layout" | "members">>;
   /** Vault or OpenBao, according to the last node that answered. Makes no request. */
   readonly lastProduct: (cluster: string) => Promise<Product>;
   /** The raft index of the last leader that was seen, and when that was. Makes no request. */
@@ -86,6 +88,7 @@ export function createDiagnosis(
   const slowReads = createSlowReads();
   return {
     lastProgress: async (cluster) => (await memory.load(cluster))?.last.progress?.value.nodes ?? {},
+    lastLayout: async (cluster) => (await memory.load(cluster))?.last ?? {},
     lastProduct: async (cluster) => (await memory.load(cluster))?.last.product?.value ?? "unknown",
     lastServed: async (cluster) => (await memory.load(cluster))?.last.servedIndex,
     look: async (reads) => {
@@ -93,7 +96,7 @@ export function createDiagnosis(
       const at = clock.now();
       const [probes, before] = await Promise.all([reads.everyProbe(), memory.load(cluster.name)]);
       const view = viewCluster(cluster, probes, at);
-      const look = { ...view, lead: findLead(view.nodes) };
+      const look = { ...view, lead: findLead(view.nodes, view.entry) };
       const [facts] = await Promise.all([
         readFacts({ ...reads, look, slowly: slowReads(cluster.name, clock) }, { before, denials }),
         rememberIdentity(reads, view),

@@ -3,6 +3,8 @@ import type { FactName, Facts } from "./facts/index.ts";
 import { leaderOf, type Lead } from "./lead.ts";
 import type { NodeView } from "./picture.ts";
 import { fill, type Finding, type Problem, type Remedy, type Seen } from "./problem.ts";
+import type { Topology } from "./topology.ts";
+import { topologyOf } from "./topology.ts";
 
 /** A problem that is present, with the sentences that every interface shows. */
 export type FoundProblem = Pick<Problem, "name" | "severity" | "alert" | "runbook"> & {
@@ -25,6 +27,7 @@ export type Judgement = {
   readonly at: Timestamp;
   readonly nodes: readonly NodeView[];
   readonly lead: Lead;
+  readonly topology: Topology;
   /** Raft's members as a leader last reported them. Without a leader, HashiCorp's Vault does not report them. */
   readonly members: Seen["last"]["members"];
   /** The worst first. */
@@ -79,6 +82,7 @@ export function judge(
       at: seen.at,
       nodes: seen.nodes,
       lead: seen.lead,
+      topology: topologyOf(seen),
       members: seen.last.members,
       problems: found.filter((each) => !isConsequence(each)),
       consequences: found.filter(isConsequence),

@@ -1,7 +1,6 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { leaderNamed, leadsSince, rankLeaders, type LeadAnswers } from "../lib/leadership.ts";
-import { quorum } from "../lib/raft.ts";
-import type { NodeView } from "./picture.ts";
+import type { Look, NodeView } from "./picture.ts";
 
 /**
  * Who leads a cluster, and how we know. Seeing no leader does not mean that there is none.
@@ -33,12 +32,15 @@ export type Lead =
 const MAX_HEARTBEAT_AGE_MS = 10_000;
 
 /** Nodes of other clusters are ignored. */
-export function findLead(nodes: readonly NodeView[]): Lead {
+export function findLead(nodes: readonly NodeView[], entry?: Look["entry"]): Lead {
   const own = nodes.filter(({ kin }) => kin !== "stranger");
   const [leader, ...others] = rankLeaders(own.map(answersOf));
   const rivals = others.map(({ node }) => node.name);
   if (leader !== undefined) return { by: "itself", node: leader.node.name, since: leadsSince(leader), rivals };
-  return findNamed(own) ?? { by: isQuorumHeard(own) ? "nobody" : "unknown" };
+  const way = own.find(({ word }) => word?.leader?.forwards === true);
+  if (way !== undefined)
+    return { by: "others", node: way.word?.leader?.leaderAddress ?? "", naming: [way.name], hearing: [way.name] };
+  return findNamed(own) ?? { by: entry?.hidesNodes !== true && areMostHeard(own) ? "nobody" : "unknown" };
 }
 
 /** The leader according to itself or to others; undefined if there is none or it is unknown. */
@@ -86,14 +88,14 @@ function mayLeadUnheard(contact: NodeView["contact"] | undefined, nodes: readonl
   return contact === "silent" || contact === "refuses-us";
 }
 
-/** Whether a standby has just heard the leader's heartbeat. Only HashiCorp's Vault reports that. */
+/** Whether a standby has just heard the leader: by a forwarded call, or by the heartbeat that Vault reports. */
 export function hearsLeader({ word }: NodeView): boolean {
   const { haConnectionHealthy, heartbeatAgeMs = 0 } = word?.health ?? {};
-  return haConnectionHealthy === true && heartbeatAgeMs < MAX_HEARTBEAT_AGE_MS;
+  return word?.leader?.forwards === true || (haConnectionHealthy === true && heartbeatAgeMs < MAX_HEARTBEAT_AGE_MS);
 }
 
 /** A node whose process is not running counts as heard from: we know that it does not lead. */
-function isQuorumHeard(nodes: readonly NodeView[]): boolean {
+function areMostHeard(nodes: readonly NodeView[]): boolean {
   const told = nodes.filter(({ contact }) => contact === "answers" || contact === "closed").length;
-  return nodes.length > 0 && told >= quorum(nodes.length);
+  return told > nodes.length / 2;
 }

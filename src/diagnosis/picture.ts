@@ -5,6 +5,7 @@ import type { ListenerCertificate } from "../vault/call.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { SysHealth, SysLeader } from "../vault/endpoints/health.ts";
 import type { SysSealStatus } from "../vault/endpoints/seal.ts";
+import type { Entry } from "../vault/one-address/one-address.ts";
 import type { NodeProbe, Refusal } from "./probe-nodes.ts";
 
 /**
@@ -46,7 +47,13 @@ export type NodeView = {
   readonly refusals: readonly Refusal[];
 } & (
   | { readonly contact: "answers"; readonly word: Word }
-  | { readonly contact: Silence; readonly word?: never; readonly why: Failure }
+  | {
+      readonly contact: Silence;
+      readonly word?: never;
+      readonly why: Failure;
+      /** It reports its raft index but not its health, as OpenBao does during a seal migration. */
+      readonly followsRaft?: true;
+    }
 );
 
 /** What the nodes report without a token, at one moment. */
@@ -58,10 +65,13 @@ export type Look = {
   readonly expectedNodes: number;
   /** The remembered cluster id, if a majority of all nodes now agree on a different one. */
   readonly formerId: string | undefined;
+  readonly entry?: Entry | undefined;
+  /** Set on Kubernetes. Only discovery knows which pods exist. */
+  readonly pods?: { readonly existing: readonly string[] | undefined } | undefined;
 };
 
 export function viewCluster(
-  cluster: Pick<VaultCluster, "name" | "knownIdentity" | "expectedNodes">,
+  cluster: Pick<VaultCluster, "name" | "knownIdentity" | "expectedNodes"> & Placed,
   probes: readonly NodeProbe[],
   at: Timestamp,
 ): Look {
@@ -72,7 +82,18 @@ export function viewCluster(
     nodes: probes.map((probe) => viewNode(probe, kinOf(probe))),
     expectedNodes: cluster.expectedNodes,
     formerId: formerClusterId(cluster.knownIdentity, probes.map(claimOf)),
+    ...viewPlacement(cluster),
   };
+}
+
+type Placed = Pick<VaultCluster, "oneAddress" | "runsInPods" | "discovery">;
+
+export function viewPlacement({ oneAddress, runsInPods, discovery }: Placed): Pick<Look, "entry" | "pods"> {
+  const found = discovery?.kind === "kubernetes" && !discovery.status().stale ? discovery.nodes() : undefined;
+  const existing = found
+    ?.filter(({ missing }) => missing === undefined || missing.hasPod === true)
+    .map(({ name }) => name);
+  return { entry: oneAddress?.entry(), pods: runsInPods === true ? { existing } : undefined };
 }
 
 /** Returns a function that says which cluster a probed node belongs to. */
@@ -102,7 +123,8 @@ export function viewNode(probe: NodeProbe, kin: Kin): NodeView {
   const word = wordOf(probe);
   if (word !== undefined) return { ...seen, contact: "answers", word };
   const why = refusals[0] ?? { reason: "unreachable", retryable: true, message: `${name} was not asked` };
-  return { ...seen, contact: silenceOf(probe), why };
+  const followsRaft = why.reason === "server-error" && probe.leader?.raftAppliedIndex !== undefined;
+  return { ...seen, contact: silenceOf(probe), why, ...(followsRaft && { followsRaft }) };
 }
 
 function wordOf(probe: NodeProbe): Word | undefined {
@@ -158,4 +180,10 @@ function masked({ node, askedAt }: NodeProbe, failure: Failure): NodeProbe {
   const words = { health: undefined, seal: undefined, leader: undefined, listener: undefined };
   const measures = { healthMs: undefined, clockSkewSeconds: undefined };
   return { node, state: "unreachable", ...words, askedAt, ...measures, failure, refusals: [] };
+}
+
+/** The storage type, if a node says it. */
+export function storageOf(nodes: readonly NodeView[]): string | undefined {
+  const types = nodes.flatMap(({ kin, word }) => (kin === "stranger" ? [] : (word?.seal?.storageType ?? [])));
+  return types.find((type) => type !== "");
 }

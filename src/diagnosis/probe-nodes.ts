@@ -80,6 +80,17 @@ export async function probeNodes(options: ProbeOptions): Promise<readonly NodePr
   return Promise.all(options.cluster.nodes.map((node) => askNode(node, asking)));
 }
 
+/** Asks the configured address like a node, if the nodes behind it have taken its place. */
+export async function probeBalancers(options: ProbeOptions): Promise<readonly NodeProbe[]> {
+  const asking = { ...options, call: callBudget(options, SHARE) };
+  return await Promise.all(balancersOf(options.cluster).map(async (node) => await askNode(node, asking)));
+}
+
+export function balancersOf(cluster: VaultCluster): readonly VaultNode[] {
+  const entry = cluster.oneAddress?.entry();
+  return entry?.kind === "balancer" && !entry.hidesNodes ? [cluster.node(entry.name)] : [];
+}
+
 export type Question = Refusal["path"] | "listener";
 
 /** Without `only`, all questions are asked. */

@@ -23,6 +23,8 @@ export type Reads = Deadline & {
   readonly backups?: () => readonly BackupWatch[];
   /** What every node reports without a token, including nodes of other clusters. */
   readonly everyProbe: () => Promise<readonly NodeProbe[]>;
+  /** The same of the configured address, if it is not among the nodes. */
+  readonly balancerProbes?: () => Promise<readonly NodeProbe[]>;
   /**
    * The active node, found once per cluster and scrape. Throws reason `no-leader`, or `wrong-cluster` if the node that
    * claims to be active belongs to another cluster: it must NOT get our token or answer for our cluster.

@@ -1,7 +1,7 @@
 import type { Facts } from "./facts/index.ts";
 import { viewOf } from "./lead.ts";
-import { findElectors } from "./membership.ts";
 import type { Seen } from "./problem.ts";
+import { topologyOf, votersThatAre, canElect } from "./topology.ts";
 
 /**
  * A node that the others name as leader, and that accepts connections but answers nothing:
@@ -19,8 +19,9 @@ export function findSilentLeader(seen: Seen & Pick<Facts, "leaderless">): Silent
   // HashiCorp's standbys keep reporting the old leader's heartbeat for 15 s after it is gone.
   if (lead.hearing.length > 0) return { node, does: (lastLeader ?? node) === node ? "hangs" : "takes-over" };
   if (lastLeader !== node || wasReplaced) return { node, does: "takes-over" };
-  const { able, needed } = findElectors(seen);
-  if (able.filter((name) => name !== node).length < needed) return { node, does: "may-be-dead" };
+  const topology = topologyOf(seen);
+  const others = votersThatAre(topology, "unsealed", "unseen").filter((name) => name !== node);
+  if (!canElect(topology, others)) return { node, does: "may-be-dead" };
   // The others still hear it through raft, or they would have elected a new leader. HashiCorp's separate heartbeat may
   // be gone already, because a step-down stops that one first.
   return { node, does: "hangs" };

@@ -1,6 +1,6 @@
 import { callBudget, type Deadline } from "../diagnosis/call-budget.ts";
 import { maskForeignNodes } from "../diagnosis/picture.ts";
-import { createSharedReads, probeNodes, type SharedReads } from "../diagnosis/probe-nodes.ts";
+import { probeBalancers, createSharedReads, probeNodes, type SharedReads } from "../diagnosis/probe-nodes.ts";
 import type { Reads } from "../diagnosis/reads.ts";
 import type { Clock } from "../lib/clock.ts";
 import { FailureError } from "../lib/failure.ts";
@@ -28,7 +28,8 @@ export function createReads(cluster: VaultCluster, { native: names, ...limits }:
   const active = once(async () => shareReads(await found()));
   const native = once(async () => await nativeSamples(await found(), names, limits));
   const slowNative: Reads["slowNative"] = async (call) => await samplesWithin(await found(), names, call);
-  return { ...limits, cluster, everyProbe, probes, active, native, slowNative };
+  const balancerProbes = once(async () => await probeBalancers(options));
+  return { ...limits, cluster, everyProbe, balancerProbes, probes, active, native, slowNative };
 }
 
 function once<T>(start: () => Promise<T>): () => Promise<T> {

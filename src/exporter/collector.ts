@@ -133,3 +133,12 @@ const LONGEST_MS = 120_000;
 export function askedBefore(askedAt: Timestamp, known: Timestamp): boolean {
   return askedAt < known && known - askedAt <= LONGEST_MS;
 }
+
+/** The nodes' probes and that of a configured load balancer, which has the same series. */
+export async function addressProbes({
+  probes,
+  balancerProbes,
+}: Pick<CollectContext, "probes" | "balancerProbes">): Promise<readonly NodeProbe[]> {
+  const [nodes, balancers = []] = await Promise.all([probes(), balancerProbes?.()]);
+  return [...nodes, ...balancers];
+}

@@ -1,5 +1,12 @@
 import type { NodeProbe } from "../diagnosis/probe-nodes.ts";
-import { withSamples, type Collector, type Family, type FamilyDeclaration, type Sample } from "./collector.ts";
+import {
+  addressProbes,
+  withSamples,
+  type Collector,
+  type Family,
+  type FamilyDeclaration,
+  type Sample,
+} from "./collector.ts";
 
 type Health = NonNullable<NodeProbe["health"]>;
 type Reading = { readonly family: FamilyDeclaration; readonly read: (health: Health) => Sample };
@@ -61,8 +68,8 @@ export const compat: Collector = {
   families: [up, ...READINGS.map(({ family }) => family)],
   policy: [],
   perNode: [up.name, ...READINGS.map(({ family }) => family.name)],
-  collect: async ({ probes }) => {
-    const found = await probes();
+  collect: async (context) => {
+    const found = await addressProbes(context);
     return [upFamily(found), ...READINGS.map((reading) => familyOf(reading, found))];
   },
 };

@@ -1,3 +1,4 @@
+import { balancersOf } from "../diagnosis/probe-nodes.ts";
 import { FailureError, type Failure } from "../lib/failure.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { redact } from "../lib/secret.ts";
@@ -72,7 +73,9 @@ type TargetFinding = { readonly ok: true; readonly target: ProbeTarget } | { rea
 function findTarget(clusters: readonly VaultCluster[], asked: string): TargetFinding {
   const named = clusters.find(({ name }) => name === asked);
   if (named !== undefined) return { ok: true, target: { name: asked, clusters: [named] } };
-  const nodes = clusters.flatMap((cluster) => cluster.nodes.map(({ name }) => nodeTarget(cluster, name)));
+  const nodes = clusters.flatMap((cluster) =>
+    [...cluster.nodes, ...balancersOf(cluster)].map(({ name }) => nodeTarget(cluster, name)),
+  );
   const found = nodes.filter(({ name, node }) => name === asked || node === asked);
   const [target] = found.filter(({ name }) => name === asked).concat(found);
   if (target === undefined) {
@@ -93,7 +96,8 @@ function shown(asked: string): string {
 function nodeTarget(cluster: VaultCluster, node: string): ProbeTarget & { readonly node: string } {
   const alone: VaultCluster = {
     ...cluster,
-    nodes: cluster.nodes.filter(({ name }) => name === node),
+    nodes: [...cluster.nodes, ...balancersOf(cluster)].filter(({ name }) => name === node),
+    oneAddress: undefined,
     activeNode: async () => await Promise.reject(new FailureError(oneNodeOnly(cluster.name, node))),
   };
   return { name: `${cluster.name}/${node}`, clusters: [alone], node };

@@ -127,7 +127,10 @@ async function runCollector(collector: Collector, reads: ClusterReads): Promise<
   const { cluster, clock, signal } = reads;
   const startedAt = clock.now();
   const failures: Failure[] = [];
-  const note = (failure: Failure): void => void failures.push(failure);
+  const note = (failure: Failure): void => {
+    // What one address cannot show is no fault of a collector. `status` says it once.
+    if (failure.reason !== "standby" || cluster.oneAddress?.entry() === undefined) failures.push(failure);
+  };
   let families: readonly Family[] = [];
   try {
     const what = `cannot finish collector ${collector.name} on ${cluster.name}`;

@@ -1,22 +1,6 @@
-export type Voters = { readonly voters: number; readonly healthy: number };
-
 /** More than half of all voters, dead ones included. */
 export function quorum(voters: number): number {
   return Math.floor(voters / 2) + 1;
-}
-
-/** How many more healthy voters the cluster can lose; negative when it has lost its quorum. */
-export function margin({ voters, healthy }: Voters): number {
-  return healthy - quorum(voters);
-}
-
-/** The counts after a member is removed. Removing a non-voter changes nothing. */
-export function without(
-  { voters, healthy }: Voters,
-  member: { readonly voter: boolean; readonly healthy: boolean },
-): Voters {
-  if (!member.voter) return { voters, healthy };
-  return { voters: voters - 1, healthy: member.healthy ? healthy - 1 : healthy };
 }
 
 /** A configured node. `raftNodeId` defaults to the node's name, which raft may not know. */

@@ -13,6 +13,7 @@ describe("beside a leader at index 10 000, a member is", () => {
     ["healthy", "autopilot only has an old index of it", LAGS, unsealed(9990)],
     ["healthy", "its index stood still for a moment", {}, unsealed(9999, NOW - 100)],
     ["healthy", "it is no configured node, and autopilot says so", {}, { progress: undefined }],
+    ["doubtful", "it is no configured node, and seems to lag", LAGS, { progress: undefined }],
     ["doubtful", "it really lags", LAGS, unsealed(8000)],
     ["doubtful", "it is in an earlier term", { ...LAGS, lastTerm: 0 }, unsealed(9990)],
     ["doubtful", "the leader has not heard of it for 15 s", { ...LAGS, lastContactMs: 15_000 }, unsealed(9990)],

@@ -1,7 +1,6 @@
 import { z } from "zod";
 import type { Claim } from "../../kubernetes/workload.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
-import { margin, quorum } from "../../lib/raft.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { orUnknown, refusedCall } from "../shared/calls.ts";
 import { memberIn } from "../shared/kubernetes/loss.ts";
@@ -16,7 +15,7 @@ import {
   type PodTarget,
 } from "../shared/kubernetes/workload.ts";
 import { readActive, readActivePreconditions } from "../shared/preconditions.ts";
-import { countVoters, RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
+import { RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
 
 /** Only for a node that raft no longer lists, while the others serve: its data is then a stale copy of theirs. */
 export const kubernetesDeleteVolume = defineAction({
@@ -84,10 +83,10 @@ function claimFact(name: string, uid: string, claim: Claim | undefined): Precond
 
 function raftFacts(context: ActionContext, view: RaftView, target: PodTarget): readonly Precondition[] {
   const { node } = target;
-  if (!view.hasRaft)
+  const { ha, voters, healthy, needed, tolerance } = view.topology;
+  if (ha !== "raft")
     return [{ name: "member", ok: false, value: null, text: "the cluster has no raft: this may be the only copy" }];
   const isMember = memberIn(context, view, target) !== undefined;
-  const counts = countVoters(view);
   return [
     {
       name: "member",
@@ -97,9 +96,9 @@ function raftFacts(context: ActionContext, view: RaftView, target: PodTarget): r
     },
     {
       name: "quorum",
-      ok: margin(counts) >= 0,
-      value: counts,
-      text: `the data stays on ${counts.voters} voters, ${counts.healthy} healthy, ${quorum(counts.voters)} needed`,
+      ok: tolerance >= 0,
+      value: { voters, healthy },
+      text: `the data stays on ${voters} voters, ${healthy} healthy, ${needed} needed`,
     },
   ];
 }

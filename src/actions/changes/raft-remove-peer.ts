@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
+import { afterRemoval } from "../../diagnosis/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { quorum, without } from "../../lib/raft.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
 import { peerRemoval, type RaftServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -17,7 +17,6 @@ import {
   remedyPrecondition,
 } from "../shared/preconditions.ts";
 import {
-  countVoters,
   findMemberNamed,
   RAFT_VIEW_POLICY,
   readRaftView,
@@ -255,16 +254,15 @@ function silentFact({ node, state, refusing }: RemovalFacts): Precondition {
 }
 
 function quorumFact({ node, view, member }: RemovalFacts): Precondition {
-  const before = countVoters(view);
-  const after = member === undefined ? before : without(before, member);
-  const needed = quorum(after.voters);
+  const before = view.topology;
+  const after = afterRemoval(before, member?.name);
   return {
     name: "quorum",
-    ok: after.healthy >= needed,
+    ok: after.tolerance >= 0,
     value: { voters: before.voters, healthy: before.healthy, voters_after: after.voters, healthy_after: after.healthy },
     text:
       `${before.voters} voters, ${before.healthy} healthy; without ${node} ` +
-      `${after.voters} voters, ${after.healthy} healthy, ${needed} needed`,
+      `${after.voters} voters, ${after.healthy} healthy, ${after.needed} needed`,
   };
 }
 

@@ -1,27 +1,27 @@
 import { z } from "zod";
-import { quorum } from "../../lib/raft.ts";
+import type { Seat, Topology } from "../../diagnosis/topology.ts";
+import { canElect, describeVoters } from "../../diagnosis/topology.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";
+import { LIST_NODES } from "../../vault/one-address/to-leader.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";
-import { AUDITED_CALL_MS, nodeRead, orUnknown, refusedCall, unlessFailed } from "../shared/calls.ts";
+import { AUDITED_CALL_MS, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import { readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { readActive, readActivePreconditions, readPermittedIfAnswered } from "../shared/preconditions.ts";
-import { orWithoutRaft, RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
+import { RAFT_VIEW_POLICY } from "../shared/raft.ts";
 import {
+  sealThroughBalancer,
+  type NodeSeal,
   lookAtEverySeal,
   sealLeaderAfterLeader,
   sealStandbysFirst,
   throwIfNothingWasSealed,
   unsealFact,
 } from "../shared/seal.ts";
+import { readTopology } from "../shared/topology.ts";
 
 const CALL = { path: "sys/seal", capabilities: ["update", "sudo"] } as const satisfies PolicyRule;
 const NAME = "vault.seal-cluster";
-
-/**
- * Without raft, or if the voters are unknown, a single node may lead. Leaders are then sealed until no new one appears.
- */
-const NO_MAJORITY = 1;
 
 /**
  * Seals every node at its own address, because `sys/seal` seals only one node and a standby takes over at once. On
@@ -69,11 +69,7 @@ export const sealCluster = defineAction({
   },
   perform: async (context, { cluster }) => {
     requireNamedCluster(context, cluster, "seal");
-    const [active, product] = await Promise.all([readActive(context), context.cluster.product(nodeRead(context))]);
-    const done =
-      product === "vault"
-        ? await sealLeaderAfterLeader(context, await countVoters(context, active))
-        : await sealStandbysFirst(context, active);
+    const done = await sealAll(context);
     throwIfNothingWasSealed(done);
     const nodes = done.map(({ node: { name }, result, failure }) => ({
       node: name,
@@ -93,15 +89,22 @@ export const sealCluster = defineAction({
   performWithinMs: 4 * AUDITED_CALL_MS,
 });
 
+async function sealAll(context: ActionContext): Promise<readonly NodeSeal[]> {
+  const { cluster } = context;
+  const [active, product] = await Promise.all([readActive(context), cluster.product(nodeRead(context))]);
+  const entry = cluster.oneAddress?.entry();
+  if (entry?.kind === "balancer") return await sealThroughBalancer(context, cluster.node(entry.name));
+  return product === "vault" ? await sealLeaderAfterLeader(context) : await sealStandbysFirst(context, active);
+}
+
 async function readFacts(context: ActionContext, active: VaultNode): Promise<readonly Precondition[]> {
-  const [view, readings, seal, product, permitted] = await Promise.all([
-    unlessFailed(context, async () => await readRaftView(context, active), ["timeout"]),
-    readNodeStates(context),
+  const [{ readings, topology }, seal, product, permitted] = await Promise.all([
+    readNodeStates(context).then(async (all) => ({ readings: all, topology: await readTopology(context, all) })),
     active.sealStatus(nodeRead(context)),
     context.cluster.product(nodeRead(context)),
     readPermittedIfAnswered(context, active, [CALL], NAME),
   ]);
-  return [nodesFact(readings), stopsFact(view, readings, product === "vault"), unsealFact(seal), permitted];
+  return [nodesFact(readings), stopsFact(topology, product === "vault"), unsealFact(seal), permitted];
 }
 
 function nodesFact(readings: readonly NodeReading[]): Precondition {
@@ -114,40 +117,56 @@ function nodesFact(readings: readonly NodeReading[]): Precondition {
   return { name: "nodes", ok: open.length > 0, value, text: `unsealed now: ${open.join(", ") || "none"}${words}` };
 }
 
-/** Unreachable nodes stay unsealed. The cluster stops anyway if they are fewer than a quorum. */
-function stopsFact(view: RaftView | undefined, readings: readonly NodeReading[], onlyLeaders: boolean): Precondition {
-  const members =
-    view?.members.filter(({ voter }) => voter) ?? readings.map(({ node: { name }, state }) => ({ name, state }));
-  const voters = members.length;
-  const counted = view === undefined ? "configured nodes (the leader did not name its voters within 2 s)" : "voters";
-  const needed = quorum(voters);
-  const beyond = members
-    .filter(({ state }) => state === undefined || state === "unreachable" || state === "unknown")
+/**
+ * Nodes beyond reach stay unsealed. With raft the cluster stops anyway if they are fewer than a quorum. Without raft each
+ * could serve alone, but may as well be stopped already, so that is said and does not block the seal.
+ */
+function stopsFact(topology: Topology, onlyLeaders: boolean): Precondition {
+  const { ha, entry, voters, needed } = topology;
+  const beyond = beyondReach(topology);
+  const fact = { name: "stops", value: { voters, needed, beyond_reach: beyond } };
+  if (entry?.kind === "balancer")
+    return {
+      ...fact,
+      ok: true,
+      text: `${entry.name} is no node's own address: it is called until it leads to no unsealed node. NODES THAT IT DOES NOT LEAD TO STAY UNSEALED and may serve: stop their processes.`,
+    };
+  if (entry !== undefined && (canElect(topology, beyond) || beyond.length === 0))
+    return {
+      ...fact,
+      ok: false,
+      text: `only ${entry.name} may get the token, and the other nodes would keep serving: stop their processes, or ${LIST_NODES}.`,
+    };
+  if (ha !== "raft") return { ...fact, ok: true, text: describeWithoutRaft(topology, beyond) };
+  return { ...fact, ok: !canElect(topology, beyond), text: describeWithRaft(topology, beyond, onlyLeaders) };
+}
+
+function beyondReach({ seats, entry }: Topology): string[] {
+  const isBeyond = ({ name, part }: Seat): boolean =>
+    part === "unseen" ||
+    (part === "unsealed" && entry !== undefined && entry.kind !== "balancer" && entry.name !== name);
+  return seats
+    .filter(isBeyond)
     .map(({ name }) => name)
-    .sort();
-  const ok = beyond.length < needed;
+    .toSorted();
+}
+
+function describeWithoutRaft(topology: Topology, beyond: readonly string[]): string {
+  if (beyond.length === 0) return `${describeVoters(topology)}; every node can be reached: the cluster stops.`;
+  return `${describeVoters(topology)}; not to be sealed from here: ${beyond.join(", ")}. ONE UNSEALED NODE CAN SERVE ALONE: stop each of these on its machine.`;
+}
+
+function describeWithRaft(topology: Topology, beyond: readonly string[], onlyLeaders: boolean): string {
+  const { voters, needed, isAssumed } = topology;
+  const counted = isAssumed ? "configured nodes (the leader did not name its voters)" : "voters";
   const left = onlyLeaders
     ? ` Vault seals active nodes only: up to ${needed - 1} stay unsealed without a leader, so restart their processes, or with auto-unseal stop them.`
     : "";
   const reach = beyond.length === 0 ? "every voter can be reached" : `not to be sealed from here: ${beyond.join(", ")}`;
-  const end = ok
-    ? "no quorum is left: the cluster stops"
-    : "these can keep serving without the others: stop their processes first";
-  return {
-    name: "stops",
-    ok,
-    value: { voters, needed, beyond_reach: beyond },
-    text: `${voters} ${counted}, ${needed} needed to serve; ${reach}; ${end}.${left}`,
-  };
-}
-
-async function countVoters(context: ActionContext, active: VaultNode): Promise<number> {
-  const ask = async (): Promise<number> => {
-    const told = await orWithoutRaft(context, active, async () => await active.raftConfiguration(nodeRead(context)));
-    return told?.servers.filter(({ voter }) => voter).length ?? NO_MAJORITY;
-  };
-  const told = await unlessFailed(context, ask, ["timeout"]);
-  return told ?? NO_MAJORITY;
+  const end = canElect(topology, beyond)
+    ? "these can keep serving without the others: stop their processes first"
+    : "no quorum is left: the cluster stops";
+  return `${voters} ${counted}, ${needed} needed to serve; ${reach}; ${end}.${left}`;
 }
 
 function namedClusterPrecondition({ cluster }: ActionContext, named: string): Precondition {

@@ -1,12 +1,14 @@
 import { z } from "zod";
-import { quorum } from "../../lib/raft.ts";
+import type { Topology } from "../../diagnosis/topology.ts";
+import { describeVoters, whileAway } from "../../diagnosis/topology.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";
+import { LIST_NODES } from "../../vault/one-address/to-leader.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import { readNodeState, type NodeState } from "../shared/nodes.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
-import { countVoters, RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
+import { RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
 import { unsealFact } from "../shared/seal.ts";
 
 const CALL = { path: "sys/seal", capabilities: ["update", "sudo"] } as const satisfies PolicyRule;
@@ -69,6 +71,7 @@ async function readFacts(
   const { state } = view.readings.find(({ node }) => node.name === name) ?? (await readNodeState(context, target));
   return [
     openFact(name, state),
+    ...addressFacts(view.topology, name),
     acceptsFact({ name, takesIt: product !== "vault" || active.name === name }),
     leftFact(view, name),
     unsealFact(seal),
@@ -82,6 +85,12 @@ function openFact(name: string, state: NodeState): Precondition {
   return { name: "open", ok, value: state, text };
 }
 
+function addressFacts({ entry }: Topology, node: string): readonly Precondition[] {
+  if (entry === undefined || (entry.kind !== "balancer" && entry.name === node)) return [];
+  const text = `the call could seal another node, because no configured address is that of ${node} alone: ${LIST_NODES}`;
+  return [{ name: "address", ok: false, value: entry.name, text }];
+}
+
 function acceptsFact({ name, takesIt }: { readonly name: string; readonly takesIt: boolean }): Precondition {
   const text = takesIt
     ? `${name} accepts the call itself`
@@ -90,12 +99,10 @@ function acceptsFact({ name, takesIt }: { readonly name: string; readonly takesI
 }
 
 /** Tells approvers whether the cluster keeps serving without this node. Never blocks. */
-function leftFact(view: RaftView, node: string): Precondition {
-  const { voters, healthy } = countVoters(view);
-  const member = view.members.find(({ name }) => name === node);
-  const left = healthy - (member?.voter === true && member.healthy ? 1 : 0);
-  const needed = quorum(voters);
-  const serves = left >= needed;
+function leftFact({ topology }: RaftView, node: string): Precondition {
+  const { voters, healthy } = topology;
+  const { healthy: left, needed, tolerance } = whileAway(topology, node);
+  const serves = tolerance >= 0;
   const words = serves
     ? "the others keep serving every secret: sealing one node does not seal the cluster"
     : "THE CLUSTER STOPS SERVING, for everybody, until enough nodes are unsealed";
@@ -103,7 +110,7 @@ function leftFact(view: RaftView, node: string): Precondition {
     name: "left",
     ok: true,
     value: { voters, healthy, healthy_after: left, needed, serves_after: serves },
-    text: `${voters} voters, ${healthy} healthy; without ${node} ${left} healthy, ${needed} needed: ${words}`,
+    text: `${describeVoters(topology)}; without ${node} ${left} healthy, ${needed} needed: ${words}`,
   };
 }
 

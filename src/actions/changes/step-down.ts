@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
+import type { Seat, Topology } from "../../diagnosis/topology.ts";
+import { describeVoters } from "../../diagnosis/topology.ts";
 import { leadsSince } from "../../lib/leadership.ts";
-import { margin, quorum } from "../../lib/raft.ts";
 import { mergePolicy, type PolicyRule } from "../../lib/vault-policy.ts";
 import { leaderStepDown } from "../../vault/endpoints/health.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -14,14 +15,7 @@ import {
   readPermittedPrecondition,
   remedyPrecondition,
 } from "../shared/preconditions.ts";
-import {
-  countVoters,
-  MAX_LAG,
-  RAFT_VIEW_POLICY,
-  readRaftView,
-  type RaftMember,
-  type RaftView,
-} from "../shared/raft.ts";
+import { MAX_LAG, RAFT_VIEW_POLICY, readRaftView } from "../shared/raft.ts";
 
 const CALL = { path: "sys/step-down", capabilities: ["update", "sudo"] } as const satisfies PolicyRule;
 const NAME = "vault.step-down";
@@ -117,13 +111,19 @@ function leadsElsewhere(node: string, active: VaultNode): Error {
  * have caught up. The values hold no raft index, which changes with every write and would void the approval.
  */
 async function followerPreconditions(context: ActionContext, active: VaultNode): Promise<readonly Precondition[]> {
-  const view = await readRaftView(context, active);
-  const followers = view.members.filter(({ voter, healthy, leader }) => voter && healthy && !leader);
-  const behind = await readBehind(context, active, followers);
-  return [followersFact(followers), toleranceFact(view), caughtUpFact(followers, behind)];
+  const { topology, members } = await readRaftView(context, active);
+  const leaders = new Set([active.name, ...members.filter(({ leader }) => leader).map(({ name }) => name)]);
+  const followers = topology.seats.filter(
+    ({ name, voter, health }) => voter && health === "healthy" && !leaders.has(name),
+  );
+  const facts = [followersFact(followers), toleranceFact(topology)];
+  // Nodes that share their storage have nothing to catch up on.
+  return topology.ha === "lock"
+    ? facts
+    : [...facts, caughtUpFact(followers, await readBehind(context, active, followers))];
 }
 
-function followersFact(followers: readonly RaftMember[]): Precondition {
+function followersFact(followers: readonly Seat[]): Precondition {
   const names = followers.map(({ name }) => name).sort();
   const text =
     names.length === 0
@@ -132,20 +132,18 @@ function followersFact(followers: readonly RaftMember[]): Precondition {
   return { name: "followers", ok: names.length > 0, value: names, text };
 }
 
-function toleranceFact(view: RaftView): Precondition {
-  const counted = countVoters(view);
-  const { voters, healthy } = counted;
-  const spare = margin(counted);
+function toleranceFact(topology: Topology): Precondition {
+  const { voters, healthy, needed, tolerance: spare } = topology;
   const words = spare > 0 ? `${spare} more may be lost` : "none more may be lost";
   return {
     name: "tolerance",
     ok: spare > 0,
     value: { voters, healthy },
-    text: `${voters} voters, ${healthy} healthy, ${quorum(voters)} needed: ${words}`,
+    text: `${describeVoters(topology)}, ${needed} needed: ${words}`,
   };
 }
 
-function caughtUpFact(followers: readonly RaftMember[], behind: readonly string[]): Precondition {
+function caughtUpFact(followers: readonly Seat[], behind: readonly string[]): Precondition {
   const ok = followers.length > 0 && behind.length === 0;
   const text = ok
     ? `every healthy follower is at most ${MAX_LAG} entries behind the leader`
@@ -159,7 +157,7 @@ function caughtUpFact(followers: readonly RaftMember[], behind: readonly string[
 async function readBehind(
   context: ActionContext,
   active: VaultNode,
-  followers: readonly RaftMember[],
+  followers: readonly Seat[],
 ): Promise<readonly string[]> {
   const { raftCommittedIndex: committed = 0 } = await active.leader(nodeRead(context));
   const judged = await Promise.all(

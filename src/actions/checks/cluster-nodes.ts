@@ -1,15 +1,18 @@
 import { z } from "zod";
+import type { Topology } from "../../diagnosis/topology.ts";
+import { RECOVERIES, votersThatAre } from "../../diagnosis/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { margin, quorum } from "../../lib/raft.ts";
 import type { Product } from "../../vault/cluster.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { describeRefusing, readNodeStates, type NodeReading, type NodeState } from "../shared/nodes.ts";
+import { RAFT_VIEW_POLICY } from "../shared/raft.ts";
+import { readTopology } from "../shared/topology.ts";
 
 const Names = z.array(z.string());
 
 /**
- * Counts the configured nodes by state; `vault.raft-peers` knows which of them vote. Needs no token, and works when no
+ * Counts the configured nodes by state, and says what that means for the quorum. Needs no token, and works when no
  * node answers. Operators wait for "all unreachable" BEFORE THEY TOUCH THE SERVERS' DATA. So this fails with `refused`
  * if all nodes are unreachable but some show signs of life.
  */
@@ -37,18 +40,28 @@ export const clusterNodes = defineCheck({
     removed_nodes: Names.describe("The names of the nodes that `removed` counts."),
     unreachable_nodes: Names.describe("The names of the nodes that `unreachable` counts."),
     unknown_nodes: Names.describe("The names of the nodes that `unknown` counts. They are neither alive nor dead."),
-    quorum: z
-      .int()
-      .describe("How many nodes are a majority of `expected`: 2 of 3, 3 of 5. `vault.raft-peers` counts voters."),
-    margin: z.int().describe("Unsealed nodes minus `quorum`; negative if there is no majority."),
-    majority: z.boolean().describe("At least `quorum` nodes are unsealed."),
+    quorum: z.int().describe("How many voters it takes to have a leader: 2 of 3, 3 of 5. Without raft: 1."),
+    margin: z.int().describe("How many more healthy voters may be lost; negative without a quorum."),
+    majority: z.boolean().describe("At least `quorum` voters are unsealed."),
+    storage: z.string().describe("`raft`, `postgresql`, `consul`, `file` …; empty if no node has said."),
+    ha: z
+      .enum(["raft", "lock", "none"])
+      .describe("How a leader is chosen: by raft, by a lock in the shared storage, or not at all."),
+    voters: z.int().describe("How many nodes can lead: raft's voters, or all nodes without raft."),
+    voters_assumed: z.boolean().describe("Raft has never listed its members, so every node is taken for a voter."),
+    unsealed_voters: z.int().describe("How many voters are unsealed."),
+    sealed_voter_names: Names.describe("The voters that are sealed."),
+    lost_voter_names: Names.describe("The voters that do not answer, or have no data."),
+    waiting_names: Names.describe("Voters whose pods are missing after a sealed one, as with `OrderedReady`."),
+    recovery: z.enum(RECOVERIES).describe("The mildest measure that brings a quorum together."),
+    balancer: z.string().describe("The name of the only configured address, if it is no node's own; else empty."),
+    hidden: z.boolean().describe("The cluster has nodes that cannot be asked, behind the only configured address."),
   }),
-  policy: [],
+  policy: RAFT_VIEW_POLICY,
   read: async (context) => {
     const [product, readings] = await Promise.all([readProduct(context), readNodeStates(context)]);
     throwIfNoneIsStopped(context.cluster.name, readings);
     const names = (state: NodeState) => namesOf(readings, state);
-    const counts = { voters: readings.length, healthy: names("unsealed").length };
     return {
       product,
       expected: readings.length,
@@ -65,12 +78,34 @@ export const clusterNodes = defineCheck({
       removed_nodes: names("removed"),
       unreachable_nodes: names("unreachable"),
       unknown_nodes: names("unknown"),
-      quorum: quorum(readings.length),
-      margin: margin(counts),
-      majority: margin(counts) >= 0,
+      ...describeQuorum(await readTopology(context, readings)),
     };
   },
 });
+
+function describeQuorum(topology: Topology) {
+  const { storage = "", ha, voters, needed, tolerance, recovery, entry, seats } = topology;
+  const open = seats.filter(({ voter, part, health }) => voter && (part === "unsealed" || health === "healthy"));
+  return {
+    quorum: needed,
+    // A new leader calls every member unhealthy until it hears from it.
+    margin: recovery === "none" ? Math.max(0, tolerance) : tolerance,
+    majority: recovery === "none",
+    storage,
+    ha,
+    voters,
+    voters_assumed: topology.isAssumed,
+    unsealed_voters: open.length,
+    sealed_voter_names: [...votersThatAre(topology, "sealed")],
+    lost_voter_names: votersThatAre(topology, "unseen", "stopped", "empty").filter((name) =>
+      open.every((seat) => seat.name !== name),
+    ),
+    waiting_names: [...votersThatAre(topology, "waiting")],
+    recovery,
+    balancer: entry?.kind === "balancer" ? entry.name : "",
+    hidden: entry?.hidesNodes === true,
+  };
+}
 
 function throwIfNoneIsStopped(cluster: string, readings: readonly NodeReading[]): void {
   const refusing = describeRefusing(readings);

@@ -1,8 +1,10 @@
 import { z } from "zod";
+import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { requiredService } from "../services.ts";
+import { nodeRead } from "../shared/calls.ts";
 import { askWhoLeads, namedBy, type SeenNode } from "../shared/nodes.ts";
-import { MEMBERS_POLICY, readMembersOfAnyNode } from "../shared/raft.ts";
+import { MEMBERS_POLICY } from "../shared/raft.ts";
 
 const Names = z.array(z.string());
 const CONNECT_MS = 2000;
@@ -72,7 +74,12 @@ export const clusterPorts = defineCheck({
 });
 
 async function readAddresses(context: ActionContext, reports: readonly SeenNode[]): Promise<readonly Port[]> {
-  const members = await readMembersOfAnyNode(context, reports);
+  const listed = await readMembersOfStandbys(
+    context,
+    reports.map(({ view }) => view),
+    nodeRead(context),
+  );
+  const members = (listed ?? []).map(({ id, node, address }) => ({ name: node ?? id, address }));
   const named = reports.flatMap((report) => {
     const address = report.leader?.leaderClusterAddress.replace(/^https?:\/\//u, "") ?? "";
     return address === "" ? [] : [{ name: namedBy(report, reports), address }];

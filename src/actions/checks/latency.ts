@@ -2,7 +2,7 @@ import { z } from "zod";
 import { defineCheck } from "../action.ts";
 import type { Host } from "../shared/host.ts";
 import { SLOW, whole } from "../shared/latency/causes.ts";
-import { diagnose, type Diagnosis } from "../shared/latency/diagnosis.ts";
+import { describeStorage, diagnose, type Diagnosis } from "../shared/latency/diagnosis.ts";
 import { averageMs, medianMs, metricsBetween, type LatencyFacts, type LeaderMetrics } from "../shared/latency/facts.ts";
 import { measureLatency } from "../shared/latency/measure.ts";
 
@@ -55,10 +55,14 @@ export const latency = defineCheck({
     audit_ms: z.number().describe("The average time that a request spent on all audit devices. Slow from 50."),
     commit_ms: z
       .number()
-      .describe("The average time until a majority had a write on disk; 0 if there was none. Slow from 50."),
+      .describe(
+        "The average time until a majority had a write on disk; 0 if there was none, -1 without raft's metrics. Slow from 50.",
+      ),
     disk_ms: z
       .number()
-      .describe("The average write of the raft log to the leader's own disk; 0 if there was none. Slow from 25."),
+      .describe(
+        "The average write of the raft log to the leader's own disk; 0 if there was none, -1 without raft's metrics. Slow from 25.",
+      ),
     storage_read_ms: z.number().describe("The average read or list of the storage; 0 if there was none. Slow from 20."),
     storage_write_ms: z
       .number()
@@ -175,8 +179,8 @@ function workOf({ worked, seconds }: LatencyFacts) {
     requests_per_second: seconds === 0 ? 0 : round(requests.count / seconds),
     request_ms: round(averageMs(requests)),
     audit_ms: round(averageMs({ count: requests.count, ms: work.audit.ms })),
-    commit_ms: round(averageMs(work.commits)),
-    disk_ms: round(averageMs(work.disk)),
+    commit_ms: work.hasRaft ? round(averageMs(work.commits)) : -1,
+    disk_ms: work.hasRaft ? round(averageMs(work.disk)) : -1,
     storage_read_ms: round(averageMs(work.reads)),
     storage_write_ms: round(averageMs(work.writes)),
     seal_ms: round(averageMs(work.seal)),
@@ -225,7 +229,7 @@ function numbersOf(facts: LatencyFacts): string {
   const work =
     typeof worked === "string"
       ? `the server's metrics were ${worked === "unanswered" ? "not answered within 2 s" : "not available"}`
-      : `${whole(worked.requests.count)} requests, ${whole(averageMs(worked.requests))} ms each; a commit ${whole(averageMs(worked.commits))} ms (own disk ${whole(averageMs(worked.disk))}), a read of the storage ${whole(averageMs(worked.reads))} ms; ${whole(worked.leases.count)} leases, ${whole(worked.leases.queue)} revocations waiting`;
+      : `${whole(worked.requests.count)} requests, ${whole(averageMs(worked.requests))} ms each; ${describeStorage(worked)}${worked.disk.count === 0 ? "" : `, its own disk ${whole(averageMs(worked.disk))} ms`}; ${whole(worked.leases.count)} leases, ${whole(worked.leases.queue)} revocations waiting`;
   const served = crowd === undefined ? "" : `; ${whole(crowd.atOnce)} served at a time`;
   const machine = host === undefined ? "" : `; machine ${loadOf(host)}`;
   return `${health}; ${work}${served}${machine}`;

@@ -1,16 +1,10 @@
 import { z } from "zod";
-import { margin, quorum, without } from "../../lib/raft.ts";
+import type { Seat } from "../../diagnosis/topology.ts";
+import { afterRemoval } from "../../diagnosis/topology.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck } from "../action.ts";
 import { nodeRead } from "../shared/calls.ts";
-import {
-  countVoters,
-  RAFT_VIEW_POLICY,
-  readRaftView,
-  unconfiguredMembers,
-  type RaftMember,
-  type RaftView,
-} from "../shared/raft.ts";
+import { RAFT_VIEW_POLICY, readRaftView, unconfiguredMembers, type RaftMember, type RaftView } from "../shared/raft.ts";
 
 const Names = z.array(z.string());
 
@@ -25,7 +19,9 @@ export const raftPeers = defineCheck({
       .describe("The configured name of the node that the `peer_` and `_after_removal` outputs describe."),
   }),
   output: z.object({
-    raft: z.boolean().describe("The cluster uses raft. With other storage, the active node counts as the only voter."),
+    raft: z
+      .boolean()
+      .describe("The cluster uses raft. With other storage, every node counts as a voter, and one is enough."),
     leader: z.string().describe("The configured name of the active node, which was asked."),
     voters: z.int().describe("How many members have a vote."),
     healthy_voters: z.int().describe("How many voters are in `healthy_names`."),
@@ -77,19 +73,21 @@ export const raftPeers = defineCheck({
 });
 
 function describeCluster(view: RaftView) {
-  const counts = countVoters(view);
-  const voters = view.members.filter(({ voter }) => voter);
-  const known = view.readings.map(({ node }) => node).filter((node) => !view.unmatched.includes(node));
+  const { topology } = view;
+  const voters = topology.seats.filter(({ voter }) => voter);
+  const known = view.readings
+    .map(({ node }) => node)
+    .filter((node) => topology.ha === "raft" && !view.unmatched.includes(node));
   return {
-    raft: view.hasRaft,
+    raft: topology.ha === "raft",
     leader: view.active.name,
-    voters: counts.voters,
-    healthy_voters: counts.healthy,
-    quorum: quorum(counts.voters),
-    margin: margin(counts),
+    voters: topology.voters,
+    healthy_voters: topology.healthy,
+    quorum: topology.needed,
+    margin: topology.tolerance,
     voter_names: voters.map(({ name }) => name),
-    healthy_names: voters.filter(({ healthy }) => healthy).map(({ name }) => name),
-    unhealthy_names: voters.filter(({ healthy }) => !healthy).map(({ name }) => name),
+    healthy_names: voters.filter(({ health }) => health === "healthy").map(({ name }) => name),
+    unhealthy_names: voters.filter(({ health }) => health !== "healthy").map(({ name }) => name),
     missing_names: known.filter((node) => view.memberOf(node) === undefined).map(({ name }) => name),
     unmatched_names: view.unmatched.map(({ name }) => name),
     lost_members: unconfiguredMembers(view)
@@ -111,13 +109,31 @@ const NO_PEER = {
 
 function describePeer(view: RaftView, node: VaultNode | undefined) {
   const peer = node === undefined ? undefined : view.memberOf(node);
-  const counts = countVoters(view);
-  const after = peer === undefined ? counts : without(counts, peer);
+  const seat = view.topology.ha === "raft" ? undefined : view.topology.seats.find(({ name }) => name === node?.name);
+  const after = afterRemoval(view.topology, (peer ?? seat)?.name);
   return {
-    ...(peer === undefined ? NO_PEER : describeMember(peer)),
+    ...NO_PEER,
+    ...(peer && describeMember(peer)),
+    ...(seat && describeSeat(seat, view)),
     voters_after_removal: after.voters,
-    quorum_after_removal: quorum(after.voters),
+    quorum_after_removal: after.needed,
     healthy_after_removal: after.healthy,
+  };
+}
+
+const NO_RAFT = "no raft here";
+
+/** Without raft there is no list to be removed from: every node belongs to the cluster, and has no id. */
+function describeSeat({ name, part, health }: Seat, { active }: RaftView): typeof NO_PEER {
+  return {
+    peer_known: true,
+    peer_id: NO_RAFT,
+    peer_address: NO_RAFT,
+    peer_is_leader: name === active.name,
+    peer_voter: true,
+    peer_healthy: health === "healthy",
+    peer_heard: health === "healthy",
+    peer_answers: part === "unsealed" || part === "sealed",
   };
 }
 

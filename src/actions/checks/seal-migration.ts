@@ -1,12 +1,11 @@
 import { z } from "zod";
-import { margin } from "../../lib/raft.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { followsRaftWithoutHealth, readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { readActiveIfLed } from "../shared/preconditions.ts";
-import { countVoters, MAX_LAG, RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
+import { MAX_LAG, RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
 
 const STAGES = ["old", "waiting", "prepared", "new", "sealed-old", "sealed-new", "away"] as const;
 type Stage = (typeof STAGES)[number];
@@ -151,7 +150,7 @@ function describeCluster(raft: RaftView | undefined, hindrances: readonly string
     settled: hindrances.length === 0,
     waits_for: hindrances.join(", "),
     leader: raft?.active.name ?? "",
-    margin: raft === undefined ? -1 : margin(countVoters(raft)),
+    margin: raft === undefined ? -1 : raft.topology.tolerance,
   };
 }
 
@@ -164,7 +163,7 @@ async function readHindrances(
   raft: RaftView,
   told: readonly ToldSeal[],
 ): Promise<readonly string[]> {
-  if (!raft.hasRaft) return ["the storage is not raft, so sealwatch can take no snapshot of it"];
+  if (raft.topology.ha !== "raft") return ["the storage is not raft, so sealwatch can take no snapshot of it"];
   // Read the leader's index first, so that the others have had the chance to apply it.
   const { raftCommittedIndex: committed = 0 } = await raft.active.leader(nodeRead(context));
   const ofNodes = await Promise.all(

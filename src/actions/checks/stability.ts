@@ -104,7 +104,10 @@ async function lookAgain(context: ActionContext, before: Look | undefined): Prom
 }
 
 function claims(reports: readonly SeenNode[]): readonly Omit<Lead, "alone">[] {
-  return leadersOf(reports).map(({ node, leader }) => ({ name: node.name, since: leader?.activeTime ?? "" }));
+  return leadersOf(reports).map(({ node, leader }) => ({
+    name: node.name,
+    since: (leader?.forwards === true ? leader.seenActiveTime : leader?.activeTime) ?? "",
+  }));
 }
 
 function leadOf(reports: readonly SeenNode[]): Lead {
@@ -155,6 +158,14 @@ function describeReport(report: SeenNode, reports: readonly SeenNode[]): string 
   const named = namedBy(report, reports);
   if (!said.haEnabled)
     return `${node.name} ${said.isSelf ? "leads" : "does not lead"}, alone: no high availability, no raft here`;
-  const names = said.isSelf ? "leads" : named === "" ? "knows no leader" : `names ${named}`;
-  return `${node.name} ${names}, index ${said.raftAppliedIndex ?? "unknown"}`;
+  const names = said.isSelf
+    ? "leads"
+    : said.forwards === true
+      ? "forwards to the leader"
+      : named === ""
+        ? "knows no leader"
+        : `names ${named}`;
+  return said.raftAppliedIndex === undefined
+    ? `${node.name} ${names}`
+    : `${node.name} ${names}, index ${said.raftAppliedIndex}`;
 }

@@ -1,13 +1,19 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
+import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
 import type { Member } from "../../diagnosis/facts/members.ts";
 import { hearsLeader } from "../../diagnosis/lead.ts";
-import { FailureError } from "../../lib/failure.ts";
+import { objectToPeersJson } from "../../diagnosis/topology.ts";
+import { toFailure, FailureError } from "../../lib/failure.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
+import { forwardedCall } from "../../vault/endpoints/health.ts";
+import type { ActionContext } from "../action.ts";
 import { defineCheck } from "../action.ts";
+import { nodeRead } from "../shared/calls.ts";
 import { askWhoLeads, describeRefusing, inWords, readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { inSentences, objectionsTo } from "../shared/preconditions.ts";
-import { MEMBERS_POLICY, readMembersOfAnyNode, type ListedPeer } from "../shared/raft.ts";
+import { MEMBERS_POLICY } from "../shared/raft.ts";
+import { readTopology } from "../shared/topology.ts";
 
 const Names = z.array(z.string());
 
@@ -46,10 +52,22 @@ export const survivors = defineCheck({
       services.diagnose?.(cluster, { signal }),
     ]);
     const objections = judgement === undefined ? [] : objectionsTo(judgement, "peers.json", undefined);
-    throwIfNotLost(context.cluster.name, states, objections.length === 0 ? undefined : inSentences(objections));
-    const told = await readMembersOfAnyNode(context, reports);
-    const last = told.length > 0 ? undefined : judgement?.members;
-    const members = last === undefined ? told : last.value.map(toPeer);
+    const [topology, told, led] = await Promise.all([
+      judgement?.topology ?? readTopology(context, states),
+      readMembersOfStandbys(
+        context,
+        reports.map(({ view }) => view),
+        nodeRead(context),
+      ),
+      describeLed(context, states),
+    ]);
+    const objection = objections.length === 0 ? undefined : inSentences(objections);
+    throwIfNotLost(
+      cluster.name,
+      objection ?? describeRefusing(states) ?? led ?? describeNoAnswer(states) ?? objectToPeersJson(topology),
+    );
+    const last = told === undefined ? judgement?.members : undefined;
+    const members = told ?? last?.value ?? [];
     const alive = states.filter(({ state }) => state === "unsealed" || state === "sealed").map(({ node }) => node.name);
     const indexes = alive.map((name) => ({
       name,
@@ -63,14 +81,13 @@ export const survivors = defineCheck({
       newest_index: newest,
       untold_names: indexes.filter(({ index }) => index === undefined).map(({ name }) => name),
       members_minutes: last === undefined ? 0 : Math.max(1, Math.round((clock.now() - last.at) / 60_000)),
-      complete: alive.length > 0 && alive.every((name) => members.some((member) => member.name === name)),
+      complete: alive.length > 0 && alive.every((name) => members.some((member) => member.node === name)),
       peers_json: toPeersJson(alive, members),
     };
   },
 });
 
-function throwIfNotLost(cluster: string, readings: readonly NodeReading[], objection: string | undefined): void {
-  const why = objection ?? describeRefusing(readings) ?? describeLed(readings) ?? describeNoAnswer(readings);
+function throwIfNotLost(cluster: string, why: string | undefined): void {
   if (why === undefined) return;
   throw new FailureError({
     reason: "refused",
@@ -79,10 +96,17 @@ function throwIfNotLost(cluster: string, readings: readonly NodeReading[], objec
   });
 }
 
-function describeLed(readings: readonly NodeReading[]): string | undefined {
-  const hearing = readings
-    .filter(({ state, view }) => state === "unsealed" && hearsLeader(view))
-    .map(({ node }) => node.name);
+/** A standby reports the heartbeat of a dead leader for some seconds, but its forwarding fails at once. */
+async function stillHears(context: ActionContext, { state, view, node }: NodeReading): Promise<boolean> {
+  if (state !== "unsealed" || !hearsLeader(view)) return false;
+  return await node
+    .read(forwardedCall, nodeRead(context))
+    .catch((error: unknown) => !["standby", "no-leader"].includes(toFailure(error).reason));
+}
+
+async function describeLed(context: ActionContext, readings: readonly NodeReading[]): Promise<string | undefined> {
+  const hears = await Promise.all(readings.map(async (reading) => await stillHears(context, reading)));
+  const hearing = readings.filter((_, index) => hears[index] === true).map(({ node }) => node.name);
   if (hearing.length === 0) return undefined;
   const silent = readings.filter(({ state }) => state === "unreachable").map(({ node }) => node.name);
   const led = `${inWords(hearing)} ${hearing.length === 1 ? "hears" : "hear"} a living leader, so a majority serves`;
@@ -99,17 +123,13 @@ function describeNoAnswer(readings: readonly NodeReading[]): string | undefined 
   return "no node answers, and that may be sealwatch's own network; look at the machines themselves, and start servers that are down with the data they have";
 }
 
-function toPeer({ node, id, address }: Member): ListedPeer {
-  return { name: node ?? id, id, address };
-}
-
 /**
  * A blank is invalid JSON on purpose: Vault would accept any valid placeholder as a node id, and then no node could
  * lead.
  */
-function toPeersJson(names: readonly string[], members: readonly ListedPeer[]): string {
+function toPeersJson(names: readonly string[], members: readonly Member[]): string {
   const lines = names.map((name) => {
-    const member = members.find((each) => each.name === name);
+    const member = members.find((each) => each.node === name);
     if (member === undefined)
       return `  {"id":<node_id of ${name}>,"address":<cluster_addr of ${name}>,"non_voter":false}`;
     return `  ${JSON.stringify({ id: member.id, address: member.address, non_voter: false })}`;

@@ -1,13 +1,15 @@
 import { z } from "zod";
-import { margin, quorum } from "../../lib/raft.ts";
+import type { Topology } from "../../diagnosis/topology.ts";
+import { describeVoters } from "../../diagnosis/topology.ts";
+import { leadsSince } from "../../lib/leadership.ts";
 import { compareVersions, parseVersion, type Version } from "../../lib/version.ts";
 import type { VaultNode } from "../../vault/node.ts";
+import { LIST_NODES } from "../../vault/one-address/to-leader.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { readActiveIfLed } from "../shared/preconditions.ts";
 import {
-  countVoters,
   MAX_LAG,
   orWithoutRaft,
   RAFT_VIEW_POLICY,
@@ -15,6 +17,7 @@ import {
   type RaftMember,
   type RaftView,
 } from "../shared/raft.ts";
+import { readTopology } from "../shared/topology.ts";
 
 const Names = z.array(z.string());
 
@@ -60,16 +63,17 @@ export const upgradeOrder = defineCheck({
     lost_names: Names.describe(
       "Nodes other than `node` that do not report being unsealed and that autopilot does not call healthy.",
     ),
-    voters: z.int().describe("How many members of raft have a vote. Without a leader: how many nodes are configured."),
-    healthy_voters: z.int().describe("How many of them are healthy. Without a leader: how many nodes are unsealed."),
-    quorum: z.int().describe("How many voters are a majority: 2 of 3, 3 of 5."),
+    voters: z.int().describe("How many nodes can lead: raft's voters, or all nodes without raft."),
+    healthy_voters: z.int().describe("How many of them are healthy. Without a leader: how many are unsealed."),
+    quorum: z.int().describe("How many voters it takes to have a leader: 2 of 3, 3 of 5. Without raft: 1."),
     margin: z
       .int()
       .describe("`healthy_voters` minus `quorum`: how many more may be lost. Negative without a majority."),
+    health: z.string().describe("`3 voters, 2 healthy`, or `3 nodes on consul, 2 healthy`."),
     stable_seconds: z
       .int()
       .describe(
-        "How long autopilot has called every member healthy; 0 while it does not. A restart shorter than 10 s does not reset it.",
+        "How long autopilot has called every member healthy; 0 while it does not. A restart shorter than 10 s does not reset it. Without raft: how long the leader has led.",
       ),
     at_seconds: z.int().describe("When this was read: Unix time in seconds."),
   }),
@@ -84,7 +88,7 @@ export const upgradeOrder = defineCheck({
       ...describeOrder(view),
       ...describeLeader(view),
       lost_names: view.nodes.filter((each) => each.name !== node && isLost(each)).map(({ name }) => name),
-      ...describeVoters(view),
+      ...describeQuorum(view.topology),
       at_seconds: Math.floor(context.clock.now() / 1000),
     };
   },
@@ -108,8 +112,15 @@ function describeProgress(view: UpgradeView) {
 }
 
 function waitsFor(view: UpgradeView): string {
-  if (view.raft?.hasRaft === false) return `no raft here: ${view.raft.active.name} ${ALONE}`;
-  const words = view.nodes.map(holdUp).filter((text) => text !== "");
+  const { ha, entry, voters } = view.topology;
+  if (entry?.hidesNodes === true) return `the nodes behind ${entry.name} cannot be asked; ${LIST_NODES}`;
+  if (view.raft !== undefined && ha !== "raft" && voters === 1)
+    return `no raft here: ${view.raft.active.name} ${ALONE}`;
+  const unasked = (view.raft?.members ?? []).filter(({ state }) => entry !== undefined && state === undefined);
+  const words = [
+    ...view.nodes.map(ha === "raft" ? holdUp : holdUpWithoutRaft).filter((text) => text !== ""),
+    ...unasked.map(({ name }) => `${name} cannot be asked`),
+  ];
   if (view.raft !== undefined) return words.join(", ");
   const away = view.nodes.filter(({ reading }) => reading.state !== "unsealed");
   return ["no node leads", ...away.map(({ name, reading }) => `${name} is ${reading.state}`)].join(", ");
@@ -158,15 +169,9 @@ function isLost({ reading, member }: UpgradeNode): boolean {
   return reading.state !== "unsealed" && member?.autopilotHealthy !== true;
 }
 
-function describeVoters({ raft, nodes }: UpgradeView) {
-  const unsealed = nodes.filter(({ reading }) => reading.state === "unsealed").length;
-  const counts = raft === undefined ? { voters: nodes.length, healthy: unsealed } : countVoters(raft);
-  return {
-    voters: counts.voters,
-    healthy_voters: counts.healthy,
-    quorum: quorum(counts.voters),
-    margin: margin(counts),
-  };
+function describeQuorum(topology: Topology) {
+  const { voters, healthy, needed, tolerance } = topology;
+  return { voters, healthy_voters: healthy, quorum: needed, margin: tolerance, health: describeVoters(topology) };
 }
 
 /** A configured node: its own health, raft's view of it, and its version compared with the target. */
@@ -182,6 +187,7 @@ type UpgradeNode = {
 };
 
 type UpgradeView = {
+  readonly topology: Topology;
   readonly nodes: readonly UpgradeNode[];
   /** Undefined while no node is active. */
   readonly raft: RaftView | undefined;
@@ -198,18 +204,29 @@ async function readUpgradeView(context: ActionContext, target: Version): Promise
   if (active === undefined) {
     const readings = await readNodeStates(context);
     const nodes = readings.map((reading) => toNode(reading, { target, raft: undefined, lags: new Map() }));
-    return { nodes, raft: undefined, stableSeconds: 0 };
+    return { topology: await readTopology(context, readings), nodes, raft: undefined, stableSeconds: 0 };
   }
   // Read the leader's index first, so that the others have had the chance to apply it.
-  const { raftCommittedIndex: committed } = await active.leader(nodeRead(context));
+  const leader = await active.leader(nodeRead(context));
   const [raft, applied, stableSeconds] = await Promise.all([
     readRaftView(context, active),
     Promise.all(context.cluster.nodes.map(async (node) => await readApplied(context, node))),
     orWithoutRaft(context, active, async () => await readStableSeconds(context, active)),
   ]);
-  const lags = new Map(applied.flatMap(({ name, index }) => lagOf(name, committed, index)));
+  const lags = new Map(applied.flatMap(({ name, index }) => lagOf(name, leader.raftCommittedIndex, index)));
   const nodes = raft.readings.map((reading) => toNode(reading, { target, raft, lags }));
-  return { nodes, raft, stableSeconds: stableSeconds ?? 0 };
+  const ledMs = context.clock.now() - (leadsSince({ leader }) ?? Infinity);
+  return {
+    topology: raft.topology,
+    nodes,
+    raft,
+    stableSeconds: stableSeconds ?? Math.max(0, Math.floor(ledMs / 1000)),
+  };
+}
+
+function holdUpWithoutRaft({ name, reading: { state, health } }: UpgradeNode): string {
+  if (state !== "unsealed") return `${name} is ${state}`;
+  return health?.haConnectionHealthy === false ? `${name} has no contact with the leader` : "";
 }
 
 /** Why a node holds up the upgrade; empty if it does not. */

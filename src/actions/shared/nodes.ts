@@ -1,7 +1,7 @@
 import { judgeKin, viewNode, maskForeignNodes, type NodeView, type Word } from "../../diagnosis/picture.ts";
 import { askNode, type NodeProbe, type Question } from "../../diagnosis/probe-nodes.ts";
 import { FailureError, type Obstacle } from "../../lib/failure.ts";
-import { leaderNamed, rankLeaders } from "../../lib/leadership.ts";
+import { leaderNamed, waysToLeader } from "../../lib/leadership.ts";
 import type { SysHealth } from "../../vault/endpoints/health.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
@@ -117,13 +117,14 @@ export function isForeign({ view }: SeenNode): boolean {
   return view.kin === "stranger";
 }
 
-/** Our nodes that claim to be active, the leader first. */
+/** Our nodes that claim to be active, the leader first; or the only address, if it forwards to the leader. */
 export function leadersOf(reports: readonly SeenNode[]): readonly SeenNode[] {
-  return rankLeaders(reports.filter((report) => !isForeign(report)));
+  return waysToLeader(reports.filter((report) => !isForeign(report)));
 }
 
 /** The leader according to this node: a configured name, the address if it is not configured, or empty. */
 export function namedBy(report: SeenNode, reports: readonly SeenNode[]): string {
+  if (report.leader?.forwards === true) return report.node.name;
   const named = leaderNamed(report, reports);
   return named?.name ?? named?.address ?? "";
 }

@@ -1,20 +1,15 @@
-import { autopilotReport, judgeMember, LAST_CONTACT_MS, type AutopilotReport } from "../../diagnosis/facts/members.ts";
-import { progressAt, type NodeProgress } from "../../diagnosis/facts/progress.ts";
+import { toMembers, LAST_CONTACT_MS } from "../../diagnosis/facts/members.ts";
+import type { Topology } from "../../diagnosis/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { matchRaftMembers, type ListedMember, type RaftMatches, type Voters } from "../../lib/raft.ts";
+import { matchRaftMembers, type ListedMember } from "../../lib/raft.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
-import type { AutopilotState, RaftServer } from "../../vault/endpoints/raft.ts";
+import type { RaftServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
+import { LIST_NODES } from "../../vault/one-address/to-leader.ts";
 import type { ActionContext } from "../action.ts";
-import { nodeRead, unlessFailed } from "./calls.ts";
-import {
-  followsRaftWithoutHealth,
-  lookAtNode,
-  readNodeStates,
-  type NodeReading,
-  type NodeState,
-  type SeenNode,
-} from "./nodes.ts";
+import { refusedCall, nodeRead } from "./calls.ts";
+import { readNodeStates, type NodeReading, type NodeState } from "./nodes.ts";
+import { readStorage, topologyFrom } from "./topology.ts";
 
 export const RAFT_VIEW_POLICY = [
   { path: "sys/storage/raft/configuration", capabilities: ["read"] },
@@ -40,15 +35,15 @@ export type RaftMember = {
   readonly heardLately: boolean;
   /** From the node's own health; undefined if it is not configured. */
   readonly state: NodeState | undefined;
-  /** From `judgeMember`: a doubtful member does not count as healthy. */
+  /** From the topology: a doubtful member does not count as healthy. */
   readonly healthy: boolean;
 };
 
 /** The cluster's members as its active node sees them at one moment. */
 export type RaftView = {
-  /** False with other storage backends; the active node then counts as the only voter. */
-  readonly hasRaft: boolean;
+  readonly topology: Topology;
   readonly active: VaultNode;
+  /** Empty without raft. */
   readonly members: readonly RaftMember[];
   /** One for every configured node, member or not. */
   readonly readings: readonly NodeReading[];
@@ -69,20 +64,38 @@ export async function readRaftView(context: ActionContext, active: VaultNode): P
     orWithoutRaft(context, active, async () => await active.autopilotState(nodeRead(context))),
     readNodeStates(context),
   ]);
-  if (told === undefined || autopilot === undefined) return viewWithoutRaft(active, readings);
+  if (told === undefined || autopilot === undefined) {
+    const topology = await topologyFrom(context, readings, {
+      storage: await readStorage(context, readings),
+      members: [],
+      isCurrent: true,
+    });
+    return { topology, active, members: [], readings, unmatched: [], memberOf: () => undefined };
+  }
   const { servers } = told;
   const find = (node: VaultNode): RaftServer | undefined => findMember(context, { active, servers }, node);
-  find(active);
-  const matches = matchRaftMembers(context.cluster.nodes, servers);
-  const members = await Promise.all(
-    servers.map(async (server) => await readMember(context, server, { active, autopilot, readings, matches })),
-  );
+  const listed = toMembers(context, servers, autopilot);
+  const topology = await topologyFrom(context, readings, { storage: "raft", members: listed, isCurrent: true });
+  const isWayToLeader = topology.entry?.hidesNodes === true;
+  if (!isWayToLeader) find(active);
+  const members = listed.map(({ id, node, address, voter, leader, healthy, lastContactMs = Infinity }, index) => ({
+    id,
+    name: node ?? id,
+    address,
+    voter,
+    leader: leader || autopilot.leader === id || (!isWayToLeader && active.name === node),
+    autopilotHealthy: healthy,
+    heardLately: lastContactMs < LAST_CONTACT_MS,
+    state: readings.find((reading) => reading.node.name === node)?.state,
+    healthy: topology.seats[index]?.health === "healthy",
+  }));
+  const withoutMember = context.cluster.nodes.filter(({ name }) => listed.every(({ node }) => node !== name));
   return {
-    hasRaft: true,
+    topology,
     active,
     members,
     readings,
-    unmatched: matches.unmatched.length === 0 ? [] : withoutMember(context.cluster.nodes, matches),
+    unmatched: listed.some(({ node }) => node === undefined) ? withoutMember : [],
     memberOf: (node) => members.find(({ id }) => id === find(node)?.nodeId),
   };
 }
@@ -106,80 +119,9 @@ export async function orWithoutRaft<T>(
   }
 }
 
-/** Stands in for the raft id and address with other storage backends. */
-const NO_RAFT = "no raft here";
-
-function viewWithoutRaft(active: VaultNode, readings: readonly NodeReading[]): RaftView {
-  const state = readings.find(({ node }) => node.name === active.name)?.state;
-  const alone: RaftMember = {
-    id: NO_RAFT,
-    name: active.name,
-    address: NO_RAFT,
-    voter: true,
-    leader: true,
-    autopilotHealthy: undefined,
-    heardLately: true,
-    state,
-    healthy: state === "unsealed",
-  };
-  const memberOf = ({ name }: VaultNode): RaftMember | undefined => (name === active.name ? alone : undefined);
-  return { hasRaft: false, active, members: [alone], readings, unmatched: [], memberOf };
-}
-
 /** Members that are certainly not configured nodes. Empty while any configured node is unmatched. */
 export function unconfiguredMembers({ members, unmatched }: RaftView): readonly RaftMember[] {
   return unmatched.length > 0 ? [] : members.filter(({ state }) => state === undefined);
-}
-
-export function countVoters({ members }: RaftView): Voters {
-  const voters = members.filter(({ voter }) => voter);
-  return { voters: voters.length, healthy: voters.filter(({ healthy }) => healthy).length };
-}
-
-type Matches = RaftMatches<VaultNode, RaftServer>;
-
-type Sources = {
-  readonly active: VaultNode;
-  readonly autopilot: AutopilotState;
-  readonly readings: readonly NodeReading[];
-  readonly matches: Matches;
-};
-
-async function readMember(context: ActionContext, server: RaftServer, sources: Sources): Promise<RaftMember> {
-  const { active, autopilot, readings, matches } = sources;
-  const name = matches.pairs.find(({ member }) => member === server)?.node.name;
-  const reading = readings.find(({ node }) => node.name === name);
-  const report = autopilotReport(autopilot, server.nodeId);
-  const isUnsealed = reading && (reading.state === "unsealed" || (await followsRaftWithoutHealth(context, reading)));
-  const progress =
-    reading !== undefined && isUnsealed === true ? await progressInDoubt(context, reading.node, report) : undefined;
-  return {
-    id: server.nodeId,
-    name: name ?? server.nodeId,
-    address: server.address,
-    voter: server.voter,
-    leader: server.leader || autopilot.leader === server.nodeId || active.name === name,
-    autopilotHealthy: report.healthy,
-    heardLately: (report.lastContactMs ?? Infinity) < LAST_CONTACT_MS,
-    state: reading?.state,
-    healthy: judgeMember(report, { isUnsealed, progress }, context.clock.now()) === "healthy",
-  };
-}
-
-/** Reads a node's index only if its health is in doubt: autopilot sees it lag, or the diagnosis saw it stand still. */
-async function progressInDoubt(
-  context: ActionContext,
-  node: VaultNode,
-  { lag }: AutopilotReport,
-): Promise<NodeProgress | undefined> {
-  const last = (await context.services.lastProgress?.(context.cluster.name))?.[node.name];
-  if (lag === undefined && last?.standsSince === undefined) return undefined;
-  const { leader } = await lookAtNode(context, node, ["sys/leader"]);
-  return progressAt(last, leader?.raftAppliedIndex, context.clock.now());
-}
-
-function withoutMember(nodes: readonly VaultNode[], { pairs }: Matches): readonly VaultNode[] {
-  return nodes.filter(({ name }) => pairs.every(({ node }) => node.name !== name));
 }
 
 /** How many raft entries a node may be behind and still count as caught up. Under load it is always behind by a few. */
@@ -197,6 +139,11 @@ function findMember<M extends ListedMember>(
   { active, servers }: Listing<M>,
   node: VaultNode,
 ): M | undefined {
+  const entry = cluster.oneAddress?.entry();
+  if (entry?.kind === "balancer" && entry.name === node.name)
+    throw refusedCall(
+      `cannot treat ${node.name} as a node of ${cluster.name}: it is no node's own address; ${LIST_NODES}`,
+    );
   const { pairs, unmatched } = matchRaftMembers(cluster.nodes, servers);
   const memberOf = (name: string) => pairs.find((each) => each.node.name === name)?.member;
   // The active node is certainly a member. If it is not found, matching does not work for this cluster.
@@ -255,31 +202,3 @@ export function memberNames(
 export const MEMBERS_POLICY = [
   { path: "sys/storage/raft/configuration", capabilities: ["read"] },
 ] as const satisfies readonly PolicyRule[];
-
-/** `name` is the configured node's, or the raft id if none matches. */
-export type ListedPeer = { readonly name: string; readonly id: string; readonly address: string };
-
-/**
- * Reads raft's configuration from any node that answers, so it works without a leader where standbys serve reads
- * (OpenBao 2.5 and newer). Takes the longest list, because an extra dead member is the safer mistake. Empty if no node
- * answers or there is no token. NEVER asks a node that may belong to another cluster: it would get our token.
- */
-export async function readMembersOfAnyNode(
-  context: ActionContext,
-  reports: readonly SeenNode[],
-): Promise<readonly ListedPeer[]> {
-  const own = reports.filter(({ view: { kin } }) => kin !== "stranger" && kin !== "disputed");
-  const lists = await Promise.all(own.map(async ({ node }) => await listOf(context, node)));
-  const [longest = []] = lists.toSorted((left, right) => right.length - left.length);
-  const { pairs } = matchRaftMembers(context.cluster.nodes, longest);
-  return longest.map((server) => ({
-    name: pairs.find(({ member }) => member === server)?.node.name ?? server.nodeId,
-    id: server.nodeId,
-    address: server.address,
-  }));
-}
-
-async function listOf(context: ActionContext, node: VaultNode): Promise<readonly RaftServer[]> {
-  const told = await unlessFailed(context, async () => await node.raftConfiguration(nodeRead(context)));
-  return told?.servers ?? [];
-}

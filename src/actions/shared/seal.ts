@@ -1,10 +1,13 @@
+import type { Seat, Topology } from "../../diagnosis/topology.ts";
+import { canElect, votersThatAre } from "../../diagnosis/topology.ts";
 import { FailureError, toFailure, type Failure, type FailureReason } from "../../lib/failure.ts";
-import { quorum } from "../../lib/raft.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext, Precondition, Probe } from "../action.ts";
-import { auditedCall, nodeRead, pause, unlessFailed } from "./calls.ts";
+import { refusedCall, auditedCall, nodeRead, pause, unlessFailed } from "./calls.ts";
 import { askWhoLeads, namedBy, readNodeStates, type NodeReading } from "./nodes.ts";
+import { readActiveIfLed } from "./preconditions.ts";
+import { readTopology } from "./topology.ts";
 
 /** Tells approvers what will unseal a node again. Never blocks. */
 export function unsealFact({ type, threshold, shares, recoverySeal }: SysSealStatus): Precondition {
@@ -16,7 +19,7 @@ export function unsealFact({ type, threshold, shares, recoverySeal }: SysSealSta
 }
 
 /** The result for one node according to the call. Only the probe proves it. */
-type NodeSeal = {
+export type NodeSeal = {
   readonly node: VaultNode;
   readonly result: "sealed" | "was-sealed" | "not-sealed";
   /** False if no call was sent, for example to a node that was not answering. */
@@ -46,25 +49,61 @@ const ELECTION_MS = { due: 30_000, unlikely: 15_000 };
 
 /**
  * For Vault, which seals only the active node: seals the leader, waits for the next one, and so on. Stops when fewer
- * nodes than a quorum of `voters` are left, because then none can lead. These stay unsealed.
+ * nodes than a quorum are left, because then none can lead. These stay unsealed.
  */
-export async function sealLeaderAfterLeader(context: ActionContext, voters: number): Promise<readonly NodeSeal[]> {
+export async function sealLeaderAfterLeader(context: ActionContext): Promise<readonly NodeSeal[]> {
   const readings = await readNodeStates(context);
   const done = new Map<string, NodeSeal>();
-  const isLeft = ({ node, state }: NodeReading): boolean =>
-    state !== "sealed" && state !== "removed" && state !== "uninitialized" && done.get(node.name)?.result !== "sealed";
-  const unconfigured = Math.max(0, voters - readings.length);
-  while (readings.filter(isLeft).length + unconfigured >= quorum(voters)) {
-    const answering = readings.filter((reading) => isLeft(reading) && reading.state === "unsealed").length;
+  const topology = await readTopology(context, readings);
+  const left = (...parts: readonly Seat["part"][]): readonly string[] =>
+    votersThatAre(topology, ...parts).filter((name) => done.get(name)?.result !== "sealed");
+  const mayLead = (names: readonly string[]): boolean =>
+    topology.isAssumed ? names.length > 0 : canElect(topology, names);
+  while (done.size === 0 || mayLead(left("unsealed", "unseen"))) {
     const leader = await waitForLeader(
       context,
-      answering >= quorum(readings.length) ? ELECTION_MS.due : ELECTION_MS.unlikely,
+      canElect(topology, left("unsealed")) ? ELECTION_MS.due : ELECTION_MS.unlikely,
     );
     if (leader === undefined || done.has(leader.name)) break;
     done.set(leader.name, await sealNow(context, leader));
   }
   return readings.map((reading) => done.get(reading.node.name) ?? untouched(reading));
 }
+
+/**
+ * Seals whichever node the load balancer leads to, until none has taken the call for as long as an election and a health
+ * check may last. The answer does not say which node it was, so the nodes are asked afterwards.
+ */
+export async function sealThroughBalancer(context: ActionContext, balancer: VaultNode): Promise<readonly NodeSeal[]> {
+  const { clock } = context;
+  const before = await readNodeStates(context);
+  let outcome: NodeSeal | undefined;
+  let end = clock.now() + ELECTION_MS.due;
+  const latest = end + 4 * ELECTION_MS.due;
+  for (let look = 0; look * PAUSE_MS < 5 * ELECTION_MS.due && clock.now() < Math.min(end, latest); look++) {
+    const health = await unlessFailed(context, async () => await balancer.health({ ...nodeRead(context), ...ANEW }));
+    const tried = health?.sealed === false ? await sealNow(context, balancer) : undefined;
+    if (tried?.result === "sealed") end = clock.now() + ELECTION_MS.due;
+    if (outcome?.result !== "sealed") outcome = tried ?? outcome;
+    await pause(context, PAUSE_MS);
+  }
+  if (outcome?.result !== "sealed")
+    throw new FailureError(
+      outcome?.failure ??
+        refusedCall(
+          `cannot seal through ${balancer.name}: it leads to no unsealed node; stop the processes on their machines`,
+        ),
+    );
+  if (before.some(({ node }) => node.name === balancer.name)) return [outcome];
+  const wasOpen = new Set(before.filter(({ state }) => state === "unsealed").map(({ node }) => node.name));
+  return (await readNodeStates(context)).map((reading) =>
+    reading.state === "sealed" && wasOpen.has(reading.node.name)
+      ? { ...outcome, node: reading.node }
+      : untouched(reading),
+  );
+}
+
+const ANEW = { closesConnection: true };
 
 /** With these reasons, the server has certainly sealed nothing. */
 const CLEAR: readonly FailureReason[] = ["denied", "rate-limited", "refused", "sealed", "standby", "not-found"];
@@ -121,7 +160,7 @@ async function waitForLeader(context: ActionContext, withinMs: number): Promise<
   return undefined;
 }
 
-type Seen = { readonly name: string; readonly word: "sealed" | "unsealed" | "silent"; readonly storage?: string };
+type Seen = { readonly name: string; readonly word: "sealed" | "unsealed" | "silent" };
 
 /**
  * The cluster counts as sealed only if EVERY node says that it is sealed (no token needed). A node that does not answer
@@ -137,14 +176,17 @@ export async function lookAtEverySeal(context: ActionContext): Promise<Probe> {
   const seen = await Promise.all(cluster.nodes.map(async (node) => await look(context, node)));
   const said = seen.map(({ name, word }) => `${name} ${WORDS[word]}`).join(", ");
   const open = seen.filter(({ word }) => word === "unsealed");
+  if (cluster.oneAddress?.entry()?.hidesNodes === true)
+    return { verdict: "unknown", evidence: `${said}; the nodes behind it cannot be asked: check each on its machine` };
   if (open.length === 0) {
     const all = seen.length > 0 && seen.every(({ word }) => word === "sealed");
     if (all) return { verdict: "done", evidence: said };
     return { verdict: "unknown", evidence: `${said}; check the machine of each node that does not answer` };
   }
-  if (await isLeftByVault(context, open.length)) {
+  const topology = await topologyIfLeftByVault(context);
+  if (topology !== undefined) {
     const evidence = `${said}; no node says that it leads, and Vault seals active nodes only: close the others on their machines`;
-    return { verdict: (await hasStopped(context, seen)) ? "done" : "unknown", evidence };
+    return { verdict: (await hasStopped(context, seen, topology)) ? "done" : "unknown", evidence };
   }
   const evidence = `${said}; with auto-unseal, a restart may have unsealed a sealed node again`;
   return { verdict: "not-done", evidence };
@@ -155,18 +197,16 @@ const WORDS = { sealed: "is sealed", unsealed: "is unsealed", silent: "does not 
 async function look(context: ActionContext, node: VaultNode): Promise<Seen> {
   const said = await unlessFailed(context, async () => await node.sealStatus(nodeRead(context)));
   if (said === undefined) return { name: node.name, word: "silent" };
-  return { name: node.name, word: said.sealed ? "sealed" : "unsealed", storage: said.storageType };
+  return { name: node.name, word: said.sealed ? "sealed" : "unsealed" };
 }
 
 /**
  * True if neither the unsealed nor the silent nodes are a majority on their own, and they have not elected a leader
  * together.
  */
-async function hasStopped(context: ActionContext, seen: readonly Seen[]): Promise<boolean> {
+async function hasStopped(context: ActionContext, seen: readonly Seen[], topology: Topology): Promise<boolean> {
   const [sealed, open, silent] = [namesOf(seen, "sealed"), namesOf(seen, "unsealed"), namesOf(seen, "silent")];
-  if (sealed.length === 0 || silent.length >= quorum(seen.length)) return false;
-  // With other storage backends a single node can lead.
-  if (seen.some(({ storage = "raft" }) => storage !== "raft")) return false;
+  if (sealed.length === 0 || canElect(topology, votersThatAre(topology, "unseen"))) return false;
   const reports = await askWhoLeads(context);
   return reports
     .filter(({ node }) => open.includes(node.name))
@@ -184,15 +224,10 @@ function namesOf(seen: readonly Seen[], wanted: Seen["word"]): readonly string[]
   return seen.filter(({ word }) => word === wanted).map(({ name }) => name);
 }
 
-/** True if sealing has gone as far as it can on Vault: no leader, and fewer unsealed nodes than a quorum. */
-async function isLeftByVault(context: ActionContext, open: number): Promise<boolean> {
-  const { cluster } = context;
-  if ((await cluster.product(nodeRead(context))) !== "vault" || open >= quorum(cluster.nodes.length)) return false;
-  try {
-    await cluster.activeNode(nodeRead(context));
-    return false;
-  } catch (error) {
-    if (context.signal.aborted || !(error instanceof FailureError)) throw error;
-    return error.reason === "no-leader";
-  }
+/** Defined if sealing has gone as far as it can on Vault: no leader, and too few unsealed nodes to elect one. */
+async function topologyIfLeftByVault(context: ActionContext): Promise<Topology | undefined> {
+  if ((await context.cluster.product(nodeRead(context))) !== "vault") return undefined;
+  const [active, readings] = await Promise.all([readActiveIfLed(context), readNodeStates(context)]);
+  const topology = active === undefined ? await readTopology(context, readings) : undefined;
+  return topology?.recovery === "none" ? undefined : topology;
 }

@@ -2,12 +2,14 @@ import type { Fact } from "../fact.ts";
 import { auditDevices, auditing } from "./audit.ts";
 import { backups } from "./backups.ts";
 import { ceremonies } from "./ceremonies.ts";
+import { balancers, layout } from "./layout.ts";
 import { addresses, members } from "./members.ts";
 import { leaderless, progress } from "./progress.ts";
 import { answers, limits, revocations } from "./requests.ts";
 import { keyService, shares } from "./seal.ts";
 import { servedIndex } from "./served.ts";
 import { gaugeNames, product } from "./server.ts";
+import { storageSpeed } from "./storage-speed.ts";
 import { writes } from "./writes.ts";
 
 export const FACTS = {
@@ -16,9 +18,11 @@ export const FACTS = {
   auditDevices,
   auditing,
   backups,
+  balancers,
   ceremonies,
   gaugeNames,
   keyService,
+  layout,
   leaderless,
   limits,
   members,
@@ -27,6 +31,7 @@ export const FACTS = {
   revocations,
   servedIndex,
   shares,
+  storageSpeed,
   writes,
 };
 

@@ -45,14 +45,26 @@ export const members = defineFact<readonly Member[]>({
 async function readMembers(active: VaultNode, reads: FactReads): Promise<readonly Member[]> {
   const budget = callBudget(reads, SHARE);
   const [{ servers }, autopilot] = await Promise.all([active.raftConfiguration(budget), active.autopilotState(budget)]);
-  const { pairs } = matchRaftMembers(reads.cluster.nodes, servers);
+  return toMembers(reads, servers, autopilot);
+}
+
+/** Names raft's servers after the nodes. A load balancer is none of them. */
+export function toMembers(
+  { cluster }: Pick<FactReads, "cluster">,
+  servers: readonly RaftServer[],
+  autopilot?: AutopilotState,
+): readonly Member[] {
+  const entry = cluster.oneAddress?.entry();
+  const { pairs } = matchRaftMembers(entry?.kind === "balancer" && entry.hidesNodes ? [] : cluster.nodes, servers);
   return servers.map((server) => ({
     id: server.nodeId,
     node: pairs.find(({ member }) => member === server)?.node.name,
     address: server.address,
     voter: server.voter,
     leader: server.leader,
-    ...autopilotReport(autopilot, server.nodeId),
+    ...(autopilot === undefined
+      ? { healthy: undefined, lastContactMs: undefined }
+      : autopilotReport(autopilot, server.nodeId)),
   }));
 }
 
@@ -60,12 +72,14 @@ async function readMembers(active: VaultNode, reads: FactReads): Promise<readonl
  * Only a `healthy` member counts towards the quorum margin that permits disruptive steps, and only a `lost` one wakes
  * people. `doubtful` does neither: autopilot and the node disagree, as in the first seconds after the node stops.
  */
-type MemberHealth = "healthy" | "doubtful" | "lost";
+export type MemberHealth = "healthy" | "doubtful" | "lost";
 
 /** What autopilot reports about a member, up to 10 s late. */
 export type AutopilotReport = {
   /** Undefined if autopilot has never heard of the member. */
   readonly healthy: boolean | undefined;
+  /** A permanent non-voter, or the spare of a redundancy zone. */
+  readonly staysNonVoter?: true;
   /** Time since the leader last heard from the member. */
   readonly lastContactMs: number | undefined;
   /** Set if lagging behind is the only reason why autopilot calls the member unhealthy. */
@@ -89,7 +103,10 @@ const STALLED_MS = 5000;
 
 export function autopilotReport({ servers, leader: leaderId }: AutopilotState, id: string): AutopilotReport {
   const [member, leader] = [id, leaderId].map((wanted) => servers.find((server) => server.id === wanted));
-  const report = { healthy: member?.healthy, lastContactMs: member?.lastContactMs };
+  const role = ["voter", "zone-voter", "", undefined].includes(member?.nodeType)
+    ? {}
+    : { staysNonVoter: true as const };
+  const report = { healthy: member?.healthy, lastContactMs: member?.lastContactMs, ...role };
   if (member === undefined || leader === undefined || member.healthy) return report;
   const isHeard = (member.lastContactMs ?? Infinity) < LAST_CONTACT_MS && member.lastTerm === leader.lastTerm;
   return isHeard ? { ...report, lag: { index: member.lastIndex, leaderIndex: leader.lastIndex } } : report;
@@ -97,6 +114,8 @@ export function autopilotReport({ servers, leader: leaderId }: AutopilotState, i
 
 /** Combines autopilot's report with the node's own status, which is newer. */
 export function judgeMember(report: AutopilotReport, { isUnsealed, progress }: OwnWord, at: Timestamp): MemberHealth {
+  // Under many writes every standby seems to lag, and one that is not configured cannot show otherwise.
+  if (isUnsealed === undefined && progress === undefined && report.lag !== undefined) return "doubtful";
   if (isLost(report, progress, at)) return "lost";
   return isUnsealed !== false && (report.healthy === true || hasCaughtUp(report, progress)) ? "healthy" : "doubtful";
 }

@@ -2,6 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import { defineFact, type Dated, type FactReads } from "../fact.ts";
 import { viewOf } from "../lead.ts";
+import { storageOf } from "../picture.ts";
 
 /** The progress of the leader's writes. */
 export type Writes = {
@@ -40,11 +41,13 @@ const ENDED_JUST_NOW = "raft_commitTime";
 /** Vault updates it every 10 s. */
 const UNDER_WAY = "core_in_flight_requests";
 
-/** Whether the leader's writes finish, by its own counters. */
-export const writes = defineFact<Writes>({
+/** Whether the leader's writes finish, by raft's counters. Null with other storage. */
+export const writes = defineFact<Writes | null>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: [BEGUN, ENDED, ENDED_JUST_NOW, UNDER_WAY],
-  read: async (reads, before) => {
+  read: async (reads, last) => {
+    if ((storageOf(reads.look.nodes) ?? "raft") !== "raft") return null;
+    const before = last?.value == null ? undefined : { ...last, value: last.value };
     const { name: leader } = await reads.active();
     const applied = viewOf(reads.look.nodes, leader)?.word?.leader?.raftAppliedIndex;
     try {
@@ -56,7 +59,7 @@ export const writes = defineFact<Writes>({
       throw error;
     }
   },
-  isFirst: ({ isFirst = false }) => isFirst,
+  isFirst: (value) => value?.isFirst === true,
 });
 
 function stillWait(last: Writes, { leader, applied }: Pick<Writes, "leader" | "applied">): boolean {

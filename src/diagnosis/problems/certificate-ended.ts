@@ -16,8 +16,8 @@ export const certificateEnded = defineProblem({
   alert: "VaultCertificateEnded",
   runbook: "certificate-expiry",
   settlesMs: 0,
-  find: ({ nodes, at }) =>
-    withFlaw(nodes, "ended", at).map(({ name, certificate }) => ({
+  find: ({ nodes, last, at }) =>
+    withFlaw([...nodes, ...(last.balancers?.value ?? [])], "ended", at).map(({ name, certificate }) => ({
       node: name,
       detail: `on ${endOf(certificate)} UTC`,
       since: certificate.chainNotAfter,

@@ -12,8 +12,8 @@ export const certificateEndsSoon = defineProblem({
   alert: "VaultCertificateEndsSoon",
   runbook: "certificate-expiry",
   settlesMs: 0,
-  find: ({ nodes, at }) =>
-    withFlaw(nodes, "ends-soon", at).map(({ name, certificate }) => ({
+  find: ({ nodes, last, at }) =>
+    withFlaw([...nodes, ...(last.balancers?.value ?? [])], "ends-soon", at).map(({ name, certificate }) => ({
       node: name,
       detail: `on ${endOf(certificate)} UTC, in ${formatDuration(certificate.chainNotAfter - at)}`,
     })),

@@ -11,8 +11,8 @@ export const certificateNotBegun = defineProblem({
   explains: ["refusing-node"],
   alert: "VaultCertificateNotBegun",
   settlesMs: 0,
-  find: ({ nodes, at }) =>
-    withFlaw(nodes, "not-begun", at).map(({ name, certificate }) => ({
+  find: ({ nodes, last, at }) =>
+    withFlaw([...nodes, ...(last.balancers?.value ?? [])], "not-begun", at).map(({ name, certificate }) => ({
       node: name,
       detail: `it begins on ${beginOf(certificate)} UTC`,
     })),

@@ -11,5 +11,6 @@ export const certificateOtherName = defineProblem({
   explains: ["refusing-node"],
   alert: "VaultCertificateOtherName",
   settlesMs: 0,
-  find: ({ nodes, at }) => withFlaw(nodes, "other-name", at).map(({ name }) => ({ node: name })),
+  find: ({ nodes, last, at }) =>
+    withFlaw([...nodes, ...(last.balancers?.value ?? [])], "other-name", at).map(({ name }) => ({ node: name })),
 });

@@ -11,5 +11,6 @@ export const certificateUnknownAuthority = defineProblem({
   explains: ["refusing-node"],
   alert: "VaultCertificateUnknownAuthority",
   settlesMs: 0,
-  find: ({ nodes, at }) => withFlaw(nodes, "unknown-authority", at).map(({ name }) => ({ node: name })),
+  find: ({ nodes, last, at }) =>
+    withFlaw([...nodes, ...(last.balancers?.value ?? [])], "unknown-authority", at).map(({ name }) => ({ node: name })),
 });

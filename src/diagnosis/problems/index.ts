@@ -2,6 +2,7 @@ import type { Problem } from "../problem.ts";
 import { auditDeviceBlocks } from "./audit-device-blocks.ts";
 import { auditDeviceFails } from "./audit-device-fails.ts";
 import { auditDeviceLeftOut } from "./audit-device-left-out.ts";
+import { balancerDown } from "./balancer-down.ts";
 import { brokenBackup } from "./broken-backup.ts";
 import { certificateEnded } from "./certificate-ended.ts";
 import { certificateEndsSoon } from "./certificate-ends-soon.ts";
@@ -29,7 +30,9 @@ import { missingKey } from "./missing-key.ts";
 import { mixedVersions } from "./mixed-versions.ts";
 import { noAuditDeviceWrites } from "./no-audit-device-writes.ts";
 import { noLeader } from "./no-leader.ts";
+import { noStandby } from "./no-standby.ts";
 import { noTelemetry } from "./no-telemetry.ts";
+import { nodeWithoutStorage } from "./node-without-storage.ts";
 import { openCeremony } from "./open-ceremony.ts";
 import { quorumAtRisk } from "./quorum-at-risk.ts";
 import { refusingNode } from "./refusing-node.ts";
@@ -41,25 +44,30 @@ import { sealedNode } from "./sealed-node.ts";
 import { severalClusters } from "./several-clusters.ts";
 import { silentNode } from "./silent-node.ts";
 import { slowRequests } from "./slow-requests.ts";
+import { slowStorage } from "./slow-storage.ts";
 import { staleBackup } from "./stale-backup.ts";
 import { staleNode } from "./stale-node.ts";
 import { stalledStandby } from "./stalled-standby.ts";
 import { stoppedNode } from "./stopped-node.ts";
+import { storageDown } from "./storage-down.ts";
 import { tooFewVoters } from "./too-few-voters.ts";
 import { twoLeaders } from "./two-leaders.ts";
 import { unaskedNode } from "./unasked-node.ts";
 import { unfixedVersion } from "./unfixed-version.ts";
+import { unheardMember } from "./unheard-member.ts";
 import { unlikeShares } from "./unlike-shares.ts";
 import { unreachedNode } from "./unreached-node.ts";
 import { unseenLeader } from "./unseen-leader.ts";
 import { voteWithoutNode } from "./vote-without-node.ts";
 import { votelessNodes } from "./voteless-nodes.ts";
+import { waitingPods } from "./waiting-pods.ts";
 
 /** Every problem; a test compares this list with the folder. */
 export const PROBLEMS: readonly Problem[] = [
   auditDeviceBlocks,
   auditDeviceFails,
   auditDeviceLeftOut,
+  balancerDown,
   brokenBackup,
   certificateEnded,
   certificateEndsSoon,
@@ -87,7 +95,9 @@ export const PROBLEMS: readonly Problem[] = [
   mixedVersions,
   noAuditDeviceWrites,
   noLeader,
+  noStandby,
   noTelemetry,
+  nodeWithoutStorage,
   openCeremony,
   quorumAtRisk,
   refusingNode,
@@ -99,17 +109,21 @@ export const PROBLEMS: readonly Problem[] = [
   severalClusters,
   silentNode,
   slowRequests,
+  slowStorage,
   staleBackup,
   staleNode,
   stalledStandby,
   stoppedNode,
+  storageDown,
   tooFewVoters,
   twoLeaders,
   unaskedNode,
   unfixedVersion,
+  unheardMember,
   unlikeShares,
   unreachedNode,
   unseenLeader,
   voteWithoutNode,
   votelessNodes,
+  waitingPods,
 ];

@@ -18,7 +18,9 @@ export const leaderWritesNothing = defineProblem({
   alert: "VaultLeaderWritesNothing",
   settlesMs: 30_000,
   needs: ["writes", "progress"],
-  find: ({ writes: { leader, waitingSince, begun, begunAtLastEnd, unfinished = 0, underWay }, progress, at }) => {
+  find: ({ writes, progress, at }) => {
+    if (writes === null) return [];
+    const { leader, waitingSince, begun, begunAtLastEnd, unfinished = 0, underWay } = writes;
     const since = progress.nodes[leader]?.standsSince;
     // The disk with the data can also hang while raft's log keeps growing.
     if (since !== undefined && at - since >= SLOWEST_WRITE_MS && underWay !== 0)

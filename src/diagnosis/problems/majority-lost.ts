@@ -1,6 +1,6 @@
 import { isLed } from "../lead.ts";
-import { findElectors } from "../membership.ts";
 import { defineProblem } from "../problem.ts";
+import { topologyOf, votersThatAre, canElect } from "../topology.ts";
 
 /** A node only counts as lost if it is not running or reports having no data. A silent one may just be busy. */
 export const majorityLost = defineProblem({
@@ -14,8 +14,10 @@ export const majorityLost = defineProblem({
   alert: "VaultNoActiveNode",
   settlesMs: 60_000,
   find: (seen) => {
-    const { needed, able, sealed, out } = findElectors(seen);
-    if (isLed(seen.lead) || out.length === 0 || able.length + sealed.length >= needed) return [];
-    return [{ detail: `needed: ${needed}; not running, or without data: ${out.join(", ")}` }];
+    const topology = topologyOf(seen);
+    const out = votersThatAre(topology, "stopped", "empty");
+    const left = votersThatAre(topology, "unsealed", "unseen", "sealed", "waiting");
+    if (isLed(seen.lead) || seen.entry?.hidesNodes === true || out.length === 0 || canElect(topology, left)) return [];
+    return [{ detail: `needed: ${topology.needed}; not running, or without data: ${out.join(", ")}` }];
   },
 });

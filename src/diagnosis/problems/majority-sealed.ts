@@ -1,6 +1,6 @@
 import { isLed } from "../lead.ts";
-import { findElectors } from "../membership.ts";
 import { defineProblem } from "../problem.ts";
+import { topologyOf, votersThatAre, canElect } from "../topology.ts";
 
 export const majoritySealed = defineProblem({
   name: "majority-sealed",
@@ -17,8 +17,12 @@ export const majoritySealed = defineProblem({
   alert: "VaultNoActiveNode",
   settlesMs: 60_000,
   find: (seen) => {
-    const { needed, able, sealed } = findElectors(seen);
-    if (isLed(seen.lead) || able.length >= needed || able.length + sealed.length < needed) return [];
-    return [{ detail: `${needed - able.length} more must be unsealed, of ${sealed.join(", ")}` }];
+    const topology = topologyOf(seen);
+    const sealed = votersThatAre(topology, "sealed", "waiting");
+    // A node that does not answer may still vote, unless the others show that nobody leads.
+    const isCertain = seen.lead.by === "nobody" && topology.recovery === "unseal";
+    const able = isCertain ? votersThatAre(topology, "unsealed") : votersThatAre(topology, "unsealed", "unseen");
+    if (isLed(seen.lead) || canElect(topology, able) || !canElect(topology, [...able, ...sealed])) return [];
+    return [{ detail: `${topology.needed - able.length} more must be unsealed, of ${sealed.join(", ")}` }];
   },
 });

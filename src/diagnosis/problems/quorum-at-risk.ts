@@ -1,7 +1,5 @@
-import { margin } from "../../lib/raft.ts";
-import type { Facts } from "../facts/index.ts";
-import { judgeMember, type Member } from "../facts/members.ts";
-import { defineProblem, type Seen } from "../problem.ts";
+import { defineProblem } from "../problem.ts";
+import { topologyOf } from "../topology.ts";
 
 /** Clusters with one or two voters never have one to spare. They are covered by `too-few-voters`, or meant to be so. */
 export const quorumAtRisk = defineProblem({
@@ -18,20 +16,15 @@ export const quorumAtRisk = defineProblem({
   settlesMs: 120_000,
   needs: ["members", "progress"],
   find: (seen) => {
-    const voters = seen.members.filter(({ voter }) => voter);
-    const lost = voters.filter((member) => isLost(member, seen));
-    const healthy = voters.length - lost.length;
-    if (voters.length < 3) return [];
-    if (margin({ voters: voters.length, healthy }) > 0) return [];
-    const detail = `${healthy} of ${voters.length} voters are healthy, and ${seen.expectedNodes} nodes are expected`;
-    const names = lost.flatMap(({ node }) => node ?? []);
+    const { ha, seats, voters, needed } = topologyOf(seen);
+    const lost = seats.filter(({ voter, health }) => voter && health === "lost").map(({ name }) => name);
+    const left = voters - lost.length;
+    if (ha !== "raft" || voters === needed || left > needed) return [];
+    const expected = seen.entry === undefined ? `, and ${seen.expectedNodes} nodes are expected` : "";
+    const detail = `${left} of ${voters} voters are healthy${expected}`;
+    const names = lost.filter((name) => seen.members.some(({ node }) => node === name));
     if (names.length > 0) return names.map((node) => ({ node, detail }));
     // `lost-peer` only accepts configured nodes.
-    return [{ detail: `${detail}; lost is ${lost.map(({ id }) => id).join(", ")}`, runbook: "diagnose" }];
+    return [{ detail: `${detail}; lost is ${lost.join(", ")}`, runbook: "diagnose" }];
   },
 });
-
-function isLost(member: Member, { progress, at }: Seen & Pick<Facts, "progress">): boolean {
-  const own = member.node === undefined ? undefined : progress.nodes[member.node];
-  return judgeMember(member, { progress: own }, at) === "lost";
-}

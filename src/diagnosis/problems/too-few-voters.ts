@@ -17,7 +17,8 @@ export const tooFewVoters = defineProblem({
   needs: ["members"],
   find: ({ members, expectedNodes }) => {
     const voters = members.filter(({ voter }) => voter).map(({ id, node }) => node ?? id);
-    if (voters.length === 0 || voters.length >= FEWEST || expectedNodes < FEWEST) return [];
+    const expectedVoters = expectedNodes - members.filter(({ staysNonVoter }) => staysNonVoter === true).length;
+    if (voters.length === 0 || voters.length >= FEWEST || expectedVoters < FEWEST) return [];
     return [{ detail: `${expectedNodes} nodes are expected; with a vote: ${voters.join(", ")}` }];
   },
 });

@@ -1,6 +1,6 @@
 import { viewOf } from "../lead.ts";
-import { findElectors } from "../membership.ts";
 import { defineProblem } from "../problem.ts";
+import { topologyOf, canElect } from "../topology.ts";
 
 /** A standby that got new data within this time has a leader. */
 const LATELY_MS = 30_000;
@@ -34,7 +34,7 @@ export const unseenLeader = defineProblem({
       return [{ detail: `${naming} do not hear ${lead.node}, which refuses sealwatch` }];
     // Standbys keep naming a dead leader, and a proxy may answer in its place. But a quorum of them would have elected
     // a new one, so this leader is alive.
-    if (contact === "refuses-us" && lead.naming.length >= findElectors(seen).needed) return [];
+    if (contact === "refuses-us" && canElect(topologyOf(seen), lead.naming)) return [];
     const getsData = (name: string): boolean => at - (progress.nodes[name]?.movedAt ?? 0) < LATELY_MS;
     return lead.naming.some(getsData) ? [] : [{ detail: `${lead.node} cannot be asked, and is named by ${naming}` }];
   },

@@ -11,7 +11,8 @@ export const voteWithoutNode = defineProblem({
   alert: "VaultVoteWithoutNode",
   settlesMs: 300_000,
   needs: ["members"],
-  find: ({ members }) => {
+  find: ({ members, entry }) => {
+    if (entry !== undefined) return [];
     const lost = members.filter(({ node, voter, healthy }) => node === undefined && voter && healthy !== true);
     return lost.length === 0 ? [] : [{ detail: lost.map(({ id, address }) => `${id} at ${address}`).join(", ") }];
   },

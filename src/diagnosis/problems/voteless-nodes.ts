@@ -1,29 +1,26 @@
 import { isLed } from "../lead.ts";
-import { findElectors } from "../membership.ts";
 import { defineProblem } from "../problem.ts";
+import { topologyOf, votersThatAre, canElect } from "../topology.ts";
 
-/**
- * Raft gives a new node its vote after 10 s. If the old nodes go away before that, the new ones cannot elect a leader.
- */
+/** Permanent non-voters, or new nodes in the 10 s before raft gives them their vote. */
 export const votelessNodes = defineProblem({
   name: "voteless-nodes",
   severity: "critical",
-  says: "The unsealed nodes of {cluster} have no vote yet and cannot elect a leader: no request is answered.",
-  helps: "Start and unseal the nodes that had a vote, with the data that they have. Nothing else helps.",
+  says: "The unsealed nodes of {cluster} have no vote and cannot elect a leader: no request is answered.",
+  helps: "Start and unseal the nodes that have a vote, with the data that they have.",
   explains: ["majority-lost", "majority-sealed", "no-leader", "unseen-leader"],
   runbook: "no-leader",
   alert: "VaultNoActiveNode",
   settlesMs: 30_000,
   find: (seen) => {
-    const members = seen.last.members?.value ?? [];
-    const { needed, able, sealed, out } = findElectors(seen);
-    const voteless = members.filter(({ node, voter }) => !voter && seen.nodes.some(isUnsealed(node)));
-    if (isLed(seen.lead) || able.length >= needed || voteless.length === 0) return [];
-    return [{ detail: `with a vote: ${[...able, ...sealed, ...out].join(", ")}` }];
+    const topology = topologyOf(seen);
+    const unsealed = topology.seats.filter(({ part }) => part === "unsealed");
+    if (isLed(seen.lead) || unsealed.length === 0 || unsealed.some(({ voter }) => voter)) return [];
+    if (canElect(topology, votersThatAre(topology, "unseen"))) return [];
+    return [
+      {
+        detail: `with a vote: ${votersThatAre(topology, "unseen", "sealed", "waiting", "stopped", "empty").join(", ")}`,
+      },
+    ];
   },
 });
-
-function isUnsealed(wanted: string | undefined) {
-  return ({ name, word }: { readonly name: string; readonly word?: { readonly state: string } }): boolean =>
-    name === wanted && (word?.state === "standby" || word?.state === "unsealed");
-}

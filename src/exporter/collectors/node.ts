@@ -2,6 +2,7 @@ import { isUnsealed, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { leaderNamed } from "../../lib/leadership.ts";
 import {
+  addressProbes,
   askedBefore,
   counter,
   gauge,
@@ -35,15 +36,16 @@ export function createNodeCollector(): Collector {
     families: [...READINGS.map(({ family }) => family), leaderInfo, nonceChanges, ...CLUSTER_FAMILIES],
     policy: [],
     perNode: READINGS.map(({ family }) => family.name),
-    async collect({ cluster, probes, note }) {
-      const found = await probes();
+    async collect(context) {
+      const { cluster, probes, note } = context;
+      const found = await addressProbes(context);
       // A node that does not answer is data, but a node of another cluster is a mistake in the configuration.
       for (const { failure } of found) if (failure?.reason === "wrong-cluster") note(failure);
       return [
         ...READINGS.map((each) => readFamily(each, found)),
         withSamples(leaderInfo, leaderSamples(found)),
         withSamples(nonceChanges, restartSamples(unsealRestarts(cluster.name, found))),
-        ...clusterFamilies(found),
+        ...clusterFamilies(await probes()),
       ];
     },
   };

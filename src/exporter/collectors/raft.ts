@@ -1,13 +1,14 @@
 import { callBudget } from "../../diagnosis/call-budget.ts";
 import type { LastProgress } from "../../diagnosis/diagnosis.ts";
-import { autopilotReport, judgeMember } from "../../diagnosis/facts/members.ts";
-import { progressAt, type Progress } from "../../diagnosis/facts/progress.ts";
-import { isUnsealed, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
-import type { Timestamp } from "../../lib/clock.ts";
+import type { Member } from "../../diagnosis/facts/members.ts";
+import { toMembers } from "../../diagnosis/facts/members.ts";
+import { progressAt } from "../../diagnosis/facts/progress.ts";
+import { viewCluster } from "../../diagnosis/picture.ts";
+import { findTopology } from "../../diagnosis/topology.ts";
+import type { Topology } from "../../diagnosis/topology.ts";
 import { FailureError, type Failure } from "../../lib/failure.ts";
-import { matchRaftMembers, quorum as majority } from "../../lib/raft.ts";
 import type { CallOptions } from "../../vault/call.ts";
-import type { AutopilotServer, AutopilotState, RaftServer } from "../../vault/endpoints/raft.ts";
+import type { AutopilotServer, AutopilotState } from "../../vault/endpoints/raft.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import {
@@ -82,14 +83,8 @@ const peerStatus = gauge(
   [...PEER, "raft_status", "node_status"],
 );
 
-/** A raft member with what autopilot and the node itself say about it; either is undefined if there is no answer. */
-type Peer = {
-  readonly server: RaftServer;
-  readonly autopilot: AutopilotServer | undefined;
-  readonly probe: NodeProbe | undefined;
-};
-
-type JudgedPeer = Peer & { readonly isHealthy: boolean };
+/** A raft member with its place in the topology, and all that autopilot says about it. */
+type Peer = { readonly member: Member; readonly autopilot: AutopilotServer | undefined; readonly isHealthy: boolean };
 
 export function createRaftCollector(lastProgress?: LastProgress): Collector {
   return { ...DECLARATION, collect: async (context) => await collect(context, lastProgress) };
@@ -132,12 +127,32 @@ async function collect(context: CollectContext, lastProgress: LastProgress | und
     // Without autopilot the members are still known, but not their health.
     orNoted(context, active.autopilotState(callBudget(context, SHARE))),
   ]);
-  const peers = toPeers(configuration.servers, autopilot, await context.probes());
-  if (!peers.some(({ probe }) => probe?.node.name === active.name)) context.note(unmatched(active, peers));
-  if (autopilot === undefined) return memberFamilies(peers);
-  const last = (await lastProgress?.(context.cluster.name)) ?? {};
-  const judged = peers.map((peer) => judgePeer(peer, autopilot, last, context.clock.now()));
-  return [...memberFamilies(peers), ...healthFamilies(judged, autopilot)];
+  const members = toMembers(context, configuration.servers, autopilot);
+  const topology = await readTopology(context, members, lastProgress);
+  if (topology.entry === undefined && members.every(({ node }) => node !== active.name))
+    context.note(unmatched(active, members));
+  const peers = members.map((member, index) => ({
+    member,
+    autopilot: autopilot?.servers.find(({ id }) => id === member.id),
+    isHealthy: topology.seats[index]?.health === "healthy",
+  }));
+  return [
+    ...memberFamilies(peers, topology),
+    ...(autopilot === undefined ? [] : healthFamilies(peers, topology, autopilot)),
+  ];
+}
+
+async function readTopology(
+  { cluster, probes, clock }: CollectContext,
+  members: readonly Member[],
+  lastProgress: LastProgress | undefined,
+): Promise<Topology> {
+  const [found, last = {}] = await Promise.all([probes(), lastProgress?.(cluster.name)]);
+  const look = viewCluster(cluster, found, clock.now());
+  const progress = Object.fromEntries(
+    found.map(({ node, leader }) => [node.name, progressAt(last[node.name], leader?.raftAppliedIndex, look.at)]),
+  );
+  return findTopology({ ...look, storage: "raft", members, isCurrent: true, progress });
 }
 
 /**
@@ -155,52 +170,37 @@ async function mayHaveRaft(node: VaultNode, { storageType }: SysSealStatus, budg
   }
 }
 
-function toPeers(
-  servers: readonly RaftServer[],
-  autopilot: AutopilotState | undefined,
-  probes: readonly NodeProbe[],
-): readonly Peer[] {
-  const nodes = probes.map(({ node }) => node);
-  const { pairs } = matchRaftMembers(nodes, servers);
-  return servers.map((server) => {
-    const name = pairs.find(({ member }) => member === server)?.node.name;
-    return {
-      server,
-      autopilot: autopilot?.servers.find(({ id }) => id === server.nodeId),
-      probe: probes.find(({ node }) => node.name === name),
-    };
-  });
-}
-
 /** The active node must be a member. If it cannot be matched, other nodes may be unmatched too without any sign. */
-function unmatched(active: VaultNode, peers: readonly Peer[]): Failure {
-  const members = peers.map(({ server }) => `${server.nodeId} at ${server.address}`).join(", ");
+function unmatched(active: VaultNode, listed: readonly Member[]): Failure {
+  const members = listed.map(({ id, address }) => `${id} at ${address}`).join(", ");
   const why = `neither its raftNodeId (${active.raftNodeId}) nor its host (${active.address}) is one of theirs (${members})`;
   const todo = "set raftNodeId of each node to the id that raft lists for it";
   const message = `cannot tell which member of raft ${active.name} is: ${why}; ${todo}`;
   return { reason: "not-found", retryable: false, message };
 }
 
-function memberFamilies(peers: readonly Peer[]): readonly Family[] {
-  const count = peers.filter(isVoter).length;
+function memberFamilies(peers: readonly Peer[], { voters: count, needed }: Topology): readonly Family[] {
   return [
     withValue(voters, count),
     withValue(nonVoters, peers.length - count),
-    withValue(quorum, majority(count)),
-    withValue(expectedMargin, count - majority(count)),
+    withValue(quorum, needed),
+    withValue(expectedMargin, count - needed),
     withSamples(
       peerVoter,
-      perPeer(peers, (peer) => Number(isVoter(peer))),
+      perPeer(peers, (peer) => Number(peer.member.voter)),
     ),
   ];
 }
 
-function healthFamilies(peers: readonly JudgedPeer[], autopilot: AutopilotState): readonly Family[] {
-  const healthy = peers.filter((peer) => isVoter(peer) && peer.isHealthy).length;
-  const leader = peers.find(({ server }) => server.nodeId === autopilot.leader);
+function healthFamilies(
+  peers: readonly Peer[],
+  { healthy, tolerance }: Topology,
+  autopilot: AutopilotState,
+): readonly Family[] {
+  const leader = peers.find(({ member }) => member.id === autopilot.leader);
   return [
     withValue(healthyVoters, healthy),
-    withValue(margin, healthy - majority(peers.filter(isVoter).length)),
+    withValue(margin, tolerance),
     withValue(autopilotHealthy, Number(autopilot.healthy)),
     withValue(failureTolerance, autopilot.failureTolerance),
     withValue(term, leader?.autopilot?.lastTerm),
@@ -209,7 +209,7 @@ function healthFamilies(peers: readonly JudgedPeer[], autopilot: AutopilotState)
   ];
 }
 
-function peerFamilies(peers: readonly JudgedPeer[], leaderIndex: number | undefined): readonly Family[] {
+function peerFamilies(peers: readonly Peer[], leaderIndex: number | undefined): readonly Family[] {
   return [
     withSamples(
       peerHealthy,
@@ -233,8 +233,8 @@ function peerFamilies(peers: readonly JudgedPeer[], leaderIndex: number | undefi
 }
 
 function awaitsVote(peer: Peer): number | undefined {
-  if (isVoter(peer) || peer.autopilot === undefined) return undefined;
-  return Number(["voter", "zone-voter", "", undefined].includes(peer.autopilot.nodeType));
+  if (peer.member.voter || peer.autopilot === undefined) return undefined;
+  return Number(peer.member.staysNonVoter !== true);
 }
 
 function statusOf(peer: Peer): readonly Sample[] {
@@ -244,7 +244,7 @@ function statusOf(peer: Peer): readonly Sample[] {
   return [{ labels: { ...labelsOf(peer), ...said }, value: 1 }];
 }
 
-function perPeer<P extends Peer>(peers: readonly P[], read: (peer: P) => number | undefined): readonly Sample[] {
+function perPeer(peers: readonly Peer[], read: (peer: Peer) => number | undefined): readonly Sample[] {
   return peers.flatMap((peer) => {
     const value = read(peer);
     return value === undefined ? [] : [{ labels: labelsOf(peer), value }];
@@ -252,19 +252,8 @@ function perPeer<P extends Peer>(peers: readonly P[], read: (peer: P) => number 
 }
 
 /** A member that is not configured gets an empty `vault_node`, which Prometheus treats as no label. */
-function labelsOf({ server, probe }: Peer): Readonly<Record<string, string>> {
-  return { raft_node_id: server.nodeId, vault_node: probe?.node.name ?? "" };
-}
-
-function isVoter({ server }: Peer): boolean {
-  return server.voter;
-}
-
-function judgePeer(peer: Peer, autopilot: AutopilotState, last: Progress["nodes"], at: Timestamp): JudgedPeer {
-  const { server, probe } = peer;
-  const progress = probe && progressAt(last[probe.node.name], probe.leader?.raftAppliedIndex, at);
-  const own = { isUnsealed: probe && isUnsealed(probe.state), progress };
-  return { ...peer, isHealthy: judgeMember(autopilotReport(autopilot, server.nodeId), own, at) === "healthy" };
+function labelsOf({ member }: Peer): Readonly<Record<string, string>> {
+  return { raft_node_id: member.id, vault_node: member.node ?? "" };
 }
 
 /** A follower's index may be more recent than the leader's own, but a follower is never really ahead. */

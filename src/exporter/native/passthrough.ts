@@ -4,8 +4,9 @@ import type { NativeSample } from "../../diagnosis/reads.ts";
 import type { Clock } from "../../lib/clock.ts";
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
 import { sysMetrics } from "../../vault/endpoints/server.ts";
+import { outOfReach } from "../../vault/one-address/to-leader.ts";
 import type { ClusterReads } from "../cluster-reads.ts";
-import { gauge, withSamples, type Family, type FamilyDeclaration, type Sample } from "../collector.ts";
+import { addressProbes, gauge, withSamples, type Family, type FamilyDeclaration, type Sample } from "../collector.ts";
 import { untilAborted } from "../until-aborted.ts";
 import type { DropReason, PassthroughConfig } from "./family-rules.ts";
 import { mergePages } from "./merge-pages.ts";
@@ -83,7 +84,7 @@ async function* readPages(
       const active = asked.find(({ isActive }) => isActive);
       // The collectors need not wait for the other nodes' pages.
       void active?.page?.whenEnded.then(() => settle(native, active));
-      if (active?.page === undefined) settle(native, active ?? noActiveNode(reads.cluster.name));
+      if (active?.page === undefined) settle(native, active ?? (await noActiveNode(reads)));
       return asked;
     });
     pages.push(...(await Promise.all(opening)).flat());
@@ -122,7 +123,12 @@ function clientLeft(node: string): Failure {
   return { reason: "aborted", retryable: true, message };
 }
 
-function noActiveNode(cluster: string): AskedNode {
+async function noActiveNode({ cluster: { name: cluster, oneAddress }, active }: ClusterReads): Promise<AskedNode> {
+  const leader = oneAddress?.entry() && (await active().catch(() => undefined));
+  if (leader !== undefined) {
+    const failure = toFailure(outOfReach({ nodeName: leader.name, address: leader.address }, sysMetrics.path));
+    return { cluster, node: leader.name, isActive: true, failure };
+  }
   const message = `cannot read the metrics of the active node of ${cluster}: no node says it is active; first fix the problem that sealwatch status reports`;
   return { cluster, node: "", isActive: true, failure: { reason: "no-leader", retryable: true, message } };
 }
@@ -133,13 +139,19 @@ function noActiveNode(cluster: string): AskedNode {
  * throws.
  */
 async function askNodes(
-  { cluster, probes, active }: ClusterReads,
+  reads: ClusterReads,
   options: PassthroughOptions,
   capture: NativeCapture,
 ): Promise<readonly AskedNode[]> {
-  const [all, leader] = await Promise.all([probes(), active().catch(() => undefined)]);
-  const isActive = ({ node, state }: NodeProbe): boolean =>
-    leader === undefined ? state === "active" : node.name === leader.name;
+  const { cluster } = reads;
+  const [probes, leader] = await Promise.all([addressProbes(reads), reads.active().catch(() => undefined)]);
+  const entry = cluster.oneAddress?.entry();
+  // The token goes to configured addresses only.
+  const all = probes.filter(({ node }) => entry === undefined || node.name === entry.name);
+  const isActive = ({ node, state }: NodeProbe): boolean => {
+    if (leader === undefined) return state === "active";
+    return entry === undefined ? node.name === leader.name : entry.rotates || state === "active";
+  };
   const asked = options.config.mode === "all" ? all : all.filter(isActive);
   const isAlone = asked.length === 1 && options.clusters.length === 1;
   return await Promise.all(

@@ -49,6 +49,7 @@ export function createInstance({ stage, rehearsed, number }: InstanceOptions): I
       product: "auto",
       nodes: stage.cluster.nodes.map((node) => ({ ...node })),
       tls: {},
+      kubernetes: setting.kubernetes,
       token: { env: "READING" },
       operatorToken: { env: "ACTIONS" },
     },
@@ -111,10 +112,13 @@ function knownAtStart(cluster: VaultCluster, { events }: Stage, { product = "ope
 }
 
 /** The simulated clusters have no backups. */
-function diagnosisAt(clock: Clock): Pick<ActionServices, "diagnose" | "lastProgress" | "lastProduct" | "lastServed"> {
+function diagnosisAt(
+  clock: Clock,
+): Pick<ActionServices, "diagnose" | "lastProgress" | "lastLayout" | "lastProduct" | "lastServed"> {
   const diagnosis = withBackups(createDiagnosis(), () => []);
   return {
     diagnose: createLookAtCluster(diagnosis, clock),
+    lastLayout: diagnosis.lastLayout,
     lastProgress: diagnosis.lastProgress,
     lastProduct: diagnosis.lastProduct,
     lastServed: diagnosis.lastServed,

@@ -6,7 +6,7 @@ import { createDiagnosis, createDiagnosisMemory, type DiagnosisMemory } from "..
 import type { Memory } from "../../../src/diagnosis/judge.ts";
 import { readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
-import { createFakeCluster, FAKE_STATES, type FakeState } from "../fake-cluster.ts";
+import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 
 const CLASSES = ["unsealed", "sealed", "uninitialized", "removed", "unreachable", "unknown"] as const;
 
@@ -66,12 +66,6 @@ describe("vault.cluster-nodes", () => {
       margin,
       majority,
     });
-  });
-
-  it("works without a token, whatever the nodes do", async () => {
-    const fake = createFakeCluster(FAKE_STATES.filter((state) => state !== "hanging"));
-    await clusterNodes.read(contextOf(fake), {});
-    expect(fake.calls.filter(({ reads, operates }) => (reads ?? operates) !== undefined)).toEqual([]);
   });
 
   it("does not say that every node is stopped while some of them only refuse us", async () => {

@@ -111,8 +111,8 @@ describe("vault.upgrade-order", () => {
     expect(await upgradeOrder.read(context, { target: TARGET })).toMatchObject({ lost_names: [], settled: false });
   });
 
-  it("counts without a leader what the nodes say themselves, and asks for no token", async () => {
-    const { fake, context } = fakeOf(["standby", "sealed", "unreachable"]);
+  it("counts without a leader what the nodes say themselves", async () => {
+    const { context } = fakeOf(["standby", "sealed", "unreachable"]);
     expect(await upgradeOrder.read(context, { target: TARGET, node: "vault-1" })).toMatchObject({
       settled: false,
       waits_for: "no node leads, vault-1 is sealed, vault-2 is unreachable",
@@ -122,7 +122,6 @@ describe("vault.upgrade-order", () => {
       voters: 3,
       healthy_voters: 1,
     });
-    expect(fake.calls.filter(({ reads, operates }) => reads !== undefined || operates !== undefined)).toEqual([]);
   });
 
   it("tells for how long autopilot has called all healthy by the leader's own clock, and nothing while one is not", async () => {

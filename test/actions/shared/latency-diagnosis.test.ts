@@ -34,7 +34,8 @@ const CASES: readonly Case[] = [
     name: "a cluster that does its work",
     facts: measured(),
     cause: "healthy",
-    reason: /^a request took 5 ms on average of 200 in 5 s, of which audit 0[.]4; a commit 5 ms, our own read 4 ms$/u,
+    reason:
+      /^a request took 5 ms on average of 200 in 5 s, of which audit 0[.]4; a commit 5 ms, a read of the storage 0.1 ms, our own read 4 ms$/u,
   },
   {
     name: "a cluster of which nobody asks anything",
@@ -106,6 +107,7 @@ const CASES: readonly Case[] = [
     facts: measured({
       requests: times(20, 320),
       writes: times(20, 310),
+      hasRaft: true,
       commits: times(20, 300),
       disk: times(20, 280),
     }),

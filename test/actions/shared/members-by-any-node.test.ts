@@ -1,16 +1,21 @@
 import { expect, it } from "@jest/globals";
 import { askWhoLeads } from "../../../src/actions/shared/nodes.ts";
-import { readMembersOfAnyNode } from "../../../src/actions/shared/raft.ts";
+import { readMembersOfStandbys } from "../../../src/diagnosis/facts/layout.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 it("asks no node with our token while the nodes name several clusters, and none is known as ours", async () => {
   const fake = createFakeCluster(["active", "standby", "standby"]);
-  const members = async () => await readMembersOfAnyNode(contextOf(fake), await askWhoLeads(contextOf(fake)));
+  const members = async () =>
+    await readMembersOfStandbys(
+      fake,
+      (await askWhoLeads(contextOf(fake))).map(({ view }) => view),
+      {},
+    );
   expect(await members()).toHaveLength(3);
 
   for (const { name } of fake.cluster.nodes) fake.node(name).clusterId = `of-${name}`;
   fake.identity = undefined;
 
-  expect(await members()).toEqual([]);
+  expect(await members()).toBeUndefined();
 });

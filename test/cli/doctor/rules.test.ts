@@ -198,7 +198,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
     rule: "members",
     judged: exam({ nodes: [activeNode(), node("vault-1")] }),
     expected: [
-      "warning: raft knows servers that are not configured: vault-2 (vault-2:8201) → remove servers that are gone for good from raft, and list the others under clusters[].nodes by their own API address, with raftNodeId if their name differs",
+      "warning: raft knows servers that are not configured: vault-2 (vault-2:8201) → list them under clusters[].nodes by their own API address, with raftNodeId if their name differs; remove from raft only what is gone for good",
     ],
   },
   {

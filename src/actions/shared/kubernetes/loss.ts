@@ -1,9 +1,10 @@
-import { quorum } from "../../../lib/raft.ts";
+import type { Topology } from "../../../diagnosis/topology.ts";
+import { describeVoters, whileAway } from "../../../diagnosis/topology.ts";
 import type { ActionContext, Precondition } from "../../action.ts";
 import { refusedCall } from "../calls.ts";
 import { readNodeState, type NodeState } from "../nodes.ts";
 import { readActiveIfLed, remedyPrecondition } from "../preconditions.ts";
-import { countVoters, findMemberNamed, readRaftView, type RaftMember, type RaftView } from "../raft.ts";
+import { findMemberNamed, readRaftView, type RaftMember, type RaftView } from "../raft.ts";
 import { ordinalOf, workloadOf, type PodTarget } from "./workload.ts";
 
 /**
@@ -52,12 +53,12 @@ export async function readLossFacts(context: ActionContext, loss: Loss): Promise
     return [lossFact(false, "unsealed", `${node} is unsealed by now, and this step restarts no unsealed node`)];
   const active = await readActiveIfLed(context);
   const view = active && (await readRaftView(context, active));
-  const member = view?.hasRaft === true ? memberIn(context, view, loss) : undefined;
-  if (view?.hasRaft === true && member === undefined)
+  const member = view?.topology.ha === "raft" ? memberIn(context, view, loss) : undefined;
+  if (view?.topology.ha === "raft" && member === undefined)
     return [lossFact(true, "idle", `raft does not list ${node}: the cluster loses no vote`)];
   const diagnosis = await remedyPrecondition(context, "restart", node);
   if (view === undefined) return [leaderlessFact(loss, state), diagnosis];
-  return [leadsFact(loss, view), member === undefined ? standbyFact(node, view) : quorumFact(member, view), diagnosis];
+  return [leadsFact(loss, view), quorumFact(member?.name ?? node, view.topology), diagnosis];
 }
 
 function lossFact(ok: boolean, value: Precondition["value"], text: string): Precondition {
@@ -79,18 +80,8 @@ function leadsFact({ node, mayLead }: Loss, { active }: RaftView): Precondition 
   return { name: "leads", ok: !leads || mayLead, value: leads, text };
 }
 
-function quorumFact(member: RaftMember, view: RaftView): Precondition {
-  const { voters, healthy } = countVoters(view);
-  const left = healthy - Number(member.voter && member.healthy);
-  const needed = quorum(voters);
-  const text = `${voters} voters, ${healthy} healthy; while ${member.name} is away ${left} healthy, ${needed} needed`;
-  return lossFact(left >= needed, { voters, left }, text);
-}
-
-/** Without raft, any one unsealed node can serve. */
-function standbyFact(node: string, { readings }: RaftView): Precondition {
-  const others = readings.filter((each) => each.node.name !== node && each.state === "unsealed");
-  const names = others.map((each) => each.node.name).sort();
-  const text = names.length === 0 ? `no node but ${node} is unsealed` : `unsealed besides ${node}: ${names.join(", ")}`;
-  return lossFact(names.length > 0, names, text);
+function quorumFact(name: string, topology: Topology): Precondition {
+  const { voters, healthy: left, needed, tolerance } = whileAway(topology, name);
+  const text = `${describeVoters(topology)}; while ${name} is away ${left} healthy, ${needed} needed`;
+  return lossFact(tolerance >= 0, { voters, left }, text);
 }

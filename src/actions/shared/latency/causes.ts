@@ -72,7 +72,7 @@ export function findCauses(facts: LatencyFacts, slow: boolean): readonly Cause[]
   if (typeof worked === "string") return [...hanging, ...overwhelmingClient(facts), ...memoryOfHost(facts, slow)];
   const waits = [
     ...(hanging.length > 0 ? hanging : slowAudit(worked, facts)),
-    ...slowCommits(worked, facts),
+    ...(worked.hasRaft ? slowCommits(worked, facts) : slowWrites(worked, facts)),
     ...slowReads(worked, facts),
   ];
   const storm = leaseStorm(worked);
@@ -171,6 +171,13 @@ function slowCommits({ commits, disk, replication, writes, requests }: LeaderMet
   const known = theirMs.length === 0 ? "" : ` and the followers' at most ${whole(slowest)}`;
   const reason = `${took}, but the leader's disk only ${whole(ownMs)} ms${known}; the way to the followers and back took ${whole(wayMs)} ms`;
   return [{ cause: "network", score, reason }];
+}
+
+function slowWrites({ writes, requests }: LeaderMetrics, facts: LatencyFacts): Cause[] {
+  const writeMs = averageMs(writes);
+  if (writeMs < SLOW.commitMs || waitsForCpu(writeMs, facts)) return [];
+  const reason = `a write to the storage took ${whole(writeMs)} ms, ${writes.count} of them in the window`;
+  return [{ cause: "storage", score: requests.count === 0 ? 0.5 : part(writes, requests), reason }];
 }
 
 function slowReads({ reads, requests }: LeaderMetrics, facts: LatencyFacts): Cause[] {

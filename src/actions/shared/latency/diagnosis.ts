@@ -1,5 +1,5 @@
 import { findCauses, hangs, MACHINE, SLOW, whole, type Cause } from "./causes.ts";
-import { averageMs, medianMs, type LatencyFacts, type Timed } from "./facts.ts";
+import { type LeaderMetrics, type Spent, averageMs, medianMs, type LatencyFacts, type Timed } from "./facts.ts";
 
 /** Why a cluster is slow. `causes` has the likeliest first. */
 export type Diagnosis = {
@@ -53,9 +53,9 @@ function isLocal(cause: Diagnosis["cause"], { own, followers, worked }: LatencyF
 function describeHealthy({ worked, own, seconds }: LatencyFacts): string {
   const ownRead = `our own read ${whole(medianMs(own.read) ?? 0)} ms`;
   if (typeof worked === "string") return `${ownRead}; the server's own metrics could not be read`;
-  const { requests, audit, commits } = worked;
+  const { requests, audit } = worked;
   if (requests.count === 0) return `nobody asked anything within ${whole(seconds)} s, and ${ownRead}`;
-  return `a request took ${whole(averageMs(requests))} ms on average of ${requests.count} in ${whole(seconds)} s, of which audit ${whole(audit.ms / requests.count)}; a commit ${whole(averageMs(commits))} ms, ${ownRead}`;
+  return `a request took ${whole(averageMs(requests))} ms on average of ${requests.count} in ${whole(seconds)} s, of which audit ${whole(audit.ms / requests.count)}; ${describeStorage(worked)}, ${ownRead}`;
 }
 
 function nothingFound(facts: LatencyFacts): string {
@@ -69,5 +69,12 @@ function nothingFound(facts: LatencyFacts): string {
   if (hangs(facts)) return "authenticated reads get no answer";
   if (typeof worked === "string")
     return `our own read took ${whole(medianMs(own.read) ?? 2000)} ms, sys/health ${whole(health)} ms, and the server's own metrics could not be read`;
-  return `a request took ${whole(averageMs(worked.requests))} ms, of which audit ${whole(worked.requests.count === 0 ? 0 : worked.audit.ms / worked.requests.count)}; a commit ${whole(averageMs(worked.commits))} ms, a read of the storage ${whole(averageMs(worked.reads))} ms: none of these explains it; a secrets engine or an auth method that waits for its own backend would look like this`;
+  return `a request took ${whole(averageMs(worked.requests))} ms, of which audit ${whole(worked.requests.count === 0 ? 0 : worked.audit.ms / worked.requests.count)}; ${describeStorage(worked)}: none of these explains it; a secrets engine or an auth method that waits for its own backend would look like this`;
+}
+
+/** What was not measured is not 0 ms. */
+export function describeStorage({ hasRaft, commits, writes, reads }: LeaderMetrics): string {
+  const timed = (what: string, spent: Spent): string =>
+    spent.count === 0 ? `no ${what}` : `a ${what} ${whole(averageMs(spent))} ms`;
+  return `${hasRaft ? timed("commit", commits) : timed("write", writes)}, ${timed("read of the storage", reads)}`;
 }

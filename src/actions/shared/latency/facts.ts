@@ -15,6 +15,8 @@ export type LeaderMetrics = {
   readonly slowestDevice: { readonly name: string; readonly spent: Spent } | undefined;
   readonly reads: Spent;
   readonly writes: Spent;
+  /** False if the page has none of raft's timers: then the next three say nothing. */
+  readonly hasRaft: boolean;
   /** From the start of a raft entry until a majority has it on disk. */
   readonly commits: Spent;
   /** Writes of the raft log to the leader's own disk. */
@@ -122,6 +124,7 @@ export function metricsBetween(between: Between): LeaderMetrics {
     slowestDevice: slowestDevice(between),
     reads: spent("vault_barrier_get", "vault_barrier_list"),
     writes: spent("vault_barrier_put", "vault_barrier_delete"),
+    hasRaft: after.has("vault_raft_commitTime_count"),
     commits: spent("vault_raft_commitTime"),
     disk: spent("vault_raft_leader_dispatchLog"),
     replication: spent("vault_raft_replication_appendEntries_rpc"),

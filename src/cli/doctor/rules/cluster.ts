@@ -1,7 +1,9 @@
 import { claimOf, type NodeView } from "../../../diagnosis/picture.ts";
 import { unknownLines } from "../../../diagnosis/told-cluster.ts";
+import { describeEntry } from "../../../diagnosis/topology.ts";
 import { sameServer } from "../../../lib/address.ts";
 import { matchRaftMembers } from "../../../lib/raft.ts";
+import { LIST_NODES } from "../../../vault/one-address/to-leader.ts";
 import { ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { valueOf, type ClusterExam, type NodeExam } from "../examine.ts";
 import { tellOtherProblems, tellProblems, type Rule } from "../rule.ts";
@@ -93,8 +95,8 @@ export const leader: Rule = {
 };
 
 /** Warns if the nodes name a leader that is not configured. */
-function judgeUnlisted({ judgement: { lead, nodes } }: ClusterExam): readonly Verdict[] {
-  if (lead.by === "itself") return [];
+function judgeUnlisted({ judgement: { lead, nodes, topology } }: ClusterExam): readonly Verdict[] {
+  if (lead.by === "itself" || topology.entry !== undefined) return [];
   const elsewhere = nodes.flatMap(({ word }) => word?.leader?.leaderAddress ?? []).find((address) => address !== "");
   if (elsewhere === undefined || nodes.some(({ address }) => sameServer(address, elsewhere))) return [];
   const fix = `list ${elsewhere} under clusters[].nodes if it is still running: standbys keep naming a leader after it is gone`;
@@ -112,6 +114,10 @@ export const members: Rule = {
 };
 
 function judgeList(exam: ClusterExam): readonly Verdict[] {
+  const { entry, seats } = exam.judgement.topology;
+  if (entry?.hidesNodes === true) return [warning(describeEntry(entry), LIST_NODES)];
+  if (entry !== undefined)
+    return [ok(`${seats.length} nodes were found through ${entry.name}, which alone gets the token`)];
   const servers = valueOf(exam.token?.raft)?.servers;
   if (servers === undefined) return judgeByLeader(exam);
   const nodes = exam.nodes.map(({ probe }) => probe.node);
@@ -119,7 +125,7 @@ function judgeList(exam: ClusterExam): readonly Verdict[] {
   if (missing.length === 0) return [ok(`raft knows ${servers.length} servers, and all are configured`)];
   const names = missing.map(({ nodeId, address }) => `${nodeId} (${address})`).join(", ");
   const fix =
-    "remove servers that are gone for good from raft, and list the others under clusters[].nodes by their own API address, with raftNodeId if their name differs";
+    "list them under clusters[].nodes by their own API address, with raftNodeId if their name differs; remove from raft only what is gone for good";
   return [warning(`raft knows servers that are not configured: ${names}`, fix)];
 }
 

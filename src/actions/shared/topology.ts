@@ -1,0 +1,95 @@
+import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
+import { toMembers } from "../../diagnosis/facts/members.ts";
+import type { Member } from "../../diagnosis/facts/members.ts";
+import { progressAt } from "../../diagnosis/facts/progress.ts";
+import { viewPlacement } from "../../diagnosis/picture.ts";
+import type { NodeView } from "../../diagnosis/picture.ts";
+import { findTopology } from "../../diagnosis/topology.ts";
+import type { Topology, TopologySources } from "../../diagnosis/topology.ts";
+import type { ActionContext } from "../action.ts";
+import { nodeRead, unauditedRead, unlessFailed } from "./calls.ts";
+import { followsRaftWithoutHealth, lookAtNode } from "./nodes.ts";
+import type { NodeReading } from "./nodes.ts";
+
+/** Asks the leader for its members. Without a token or a leader it uses the standbys' list, or the remembered one. */
+export async function readTopology(context: ActionContext, readings: readonly NodeReading[]): Promise<Topology> {
+  const { cluster, services } = context;
+  const [storage, current] = await Promise.all([readStorage(context, readings), readCurrentMembers(context, readings)]);
+  if (current !== undefined)
+    return await topologyFrom(context, readings, { storage, members: current, isCurrent: true });
+  const last = await services.lastLayout?.(cluster.name);
+  const views = readings.map(({ view }) => view);
+  const told = storage === "raft" ? await readMembersOfStandbys(context, views, unauditedRead(context)) : undefined;
+  const members = told ?? last?.layout?.value.members ?? last?.members?.value;
+  return await topologyFrom(context, readings, { storage, members, isCurrent: false });
+}
+
+export async function readStorage(
+  context: ActionContext,
+  readings: readonly NodeReading[],
+): Promise<string | undefined> {
+  const node = readings.find(({ state }) => state === "unsealed" || state === "sealed")?.node;
+  const told = await unlessFailed(context, async () => await node?.sealStatus(unauditedRead(context)));
+  if (told !== undefined && told.storageType !== "") return told.storageType;
+  return (await context.services.lastLayout?.(context.cluster.name))?.layout?.value.storage;
+}
+
+async function readCurrentMembers(
+  context: ActionContext,
+  readings: readonly NodeReading[],
+): Promise<readonly Member[] | undefined> {
+  const forwards = context.cluster.oneAddress?.entry()?.hidesNodes === true;
+  const node = readings.find(
+    ({ view: { kin, word } }) => kin === "ours" && (forwards || word?.state === "active"),
+  )?.node;
+  if (node === undefined) return undefined;
+  const call = nodeRead({ signal: context.signal });
+  const told = await unlessFailed(
+    context,
+    async () => await Promise.all([node.raftConfiguration(call), node.autopilotState(call)]),
+  );
+  return told && toMembers(context, told[0].servers, told[1]);
+}
+
+type Listed = Pick<TopologySources, "storage" | "members" | "isCurrent">;
+
+/** Hands the diagnosis what a check has read. */
+export async function topologyFrom(
+  context: ActionContext,
+  readings: readonly NodeReading[],
+  listed: Listed,
+): Promise<Topology> {
+  const [nodes, progress] = await Promise.all([
+    Promise.all(readings.map(async (reading) => await viewOf(context, reading))),
+    listed.isCurrent ? readProgressInDoubt(context, readings, listed.members) : {},
+  ]);
+  return findTopology({ ...listed, ...viewPlacement(context.cluster), nodes, progress, at: context.clock.now() });
+}
+
+async function viewOf(context: ActionContext, reading: NodeReading): Promise<NodeView> {
+  const { view } = reading;
+  return view.contact !== "answers" && (await followsRaftWithoutHealth(context, reading))
+    ? { ...view, followsRaft: true }
+    : view;
+}
+
+/** Reads a node's index only if its health is in doubt: autopilot sees it lag, or the diagnosis saw it stand still. */
+async function readProgressInDoubt(
+  context: ActionContext,
+  readings: readonly NodeReading[],
+  members: Listed["members"] = [],
+): Promise<TopologySources["progress"]> {
+  const last = (await context.services.lastProgress?.(context.cluster.name)) ?? {};
+  const doubted = readings.filter(
+    ({ node: { name }, state }) =>
+      state !== "unreachable" &&
+      (last[name]?.standsSince !== undefined || members.some(({ node, lag }) => node === name && lag !== undefined)),
+  );
+  const seen = await Promise.all(doubted.map(async ({ node }) => await lookAtNode(context, node, ["sys/leader"])));
+  return Object.fromEntries(
+    seen.map(({ node, leader }) => [
+      node.name,
+      progressAt(last[node.name], leader?.raftAppliedIndex, context.clock.now()),
+    ]),
+  );
+}

@@ -1,0 +1,56 @@
+import type { CallOptions } from "../../vault/call.ts";
+import type { Survey } from "../../vault/one-address/survey.ts";
+import { callBudget } from "../call-budget.ts";
+import { defineFact } from "../fact.ts";
+import type { FactReads } from "../fact.ts";
+import { storageOf, viewNode } from "../picture.ts";
+import type { NodeView } from "../picture.ts";
+import { toMembers } from "./members.ts";
+import type { Member } from "./members.ts";
+
+/** What the topology needs when no leader can be asked. */
+type Layout = {
+  readonly storage: string | undefined;
+  /** Raft's members by the word of a standby; only while there is no leader. */
+  readonly members?: readonly Member[] | undefined;
+  readonly survey?: Survey | undefined;
+};
+
+const SHARE = 0.3;
+
+export const layout = defineFact<Layout>({
+  policy: [],
+  read: async (reads, before) => {
+    const { nodes, lead } = reads.look;
+    const storage = storageOf(nodes) ?? before?.value.storage;
+    const known = { storage, survey: reads.cluster.oneAddress?.survey() };
+    if (lead.by === "itself" || storage !== "raft") return known;
+    const standbys = nodes.filter(({ word }) => word?.health?.hasVaultOnlyKeys === false);
+    const members = await readMembersOfStandbys(reads, standbys, callBudget(reads, SHARE));
+    return { ...known, members: members ?? before?.value.members };
+  },
+});
+
+/**
+ * Works without a leader, because OpenBao's standbys serve reads. Takes the longest list: an extra dead member is the
+ * safer mistake. NEVER asks a node that may belong to another cluster: it would get our token.
+ */
+export async function readMembersOfStandbys(
+  { cluster }: Pick<FactReads, "cluster">,
+  nodes: readonly NodeView[],
+  call: CallOptions,
+): Promise<readonly Member[] | undefined> {
+  const standbys = nodes.filter(({ kin, word }) => kin === "ours" && word !== undefined);
+  const answers = await Promise.allSettled(
+    standbys.map(async ({ name }) => await cluster.node(name).raftConfiguration(call)),
+  );
+  const lists = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value.servers] : []));
+  const [longest = []] = lists.toSorted((left, right) => right.length - left.length);
+  return longest.length === 0 ? undefined : toMembers({ cluster }, longest);
+}
+
+/** The configured load balancer, once the nodes behind it were found. */
+export const balancers = defineFact<readonly NodeView[]>({
+  policy: [],
+  read: async (reads) => ((await reads.balancerProbes?.()) ?? []).map((probe) => viewNode(probe, "unsaid")),
+});

@@ -1,0 +1,1 @@
+export const SLOW_STORAGE_MS = 250;

@@ -1,0 +1,21 @@
+import { isLed } from "../lead.ts";
+import { defineProblem } from "../problem.ts";
+
+export const balancerDown = defineProblem({
+  name: "balancer-down",
+  severity: "critical",
+  says: "{cluster} has a leader, but its address {node} does not lead to an unsealed node.",
+  helps: "Check the load balancer and its health check. The nodes need no restart.",
+  runbook: "diagnose",
+  alert: "VaultBalancerDown",
+  settlesMs: 60_000,
+  find: ({ last, lead }) =>
+    (isLed(lead) ? (last.balancers?.value ?? []) : []).flatMap((view) => {
+      if (view.contact !== "answers")
+        return view.why.reason === "rate-limited" ? [] : [{ node: view.name, detail: view.why.message }];
+      const { state } = view.word;
+      return ["sealed", "empty", "removed"].includes(state)
+        ? [{ node: view.name, detail: `the node behind it is ${state}` }]
+        : [];
+    }),
+});

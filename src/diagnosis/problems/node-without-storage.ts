@@ -1,0 +1,18 @@
+import { defineProblem } from "../problem.ts";
+import { findStorageErrors } from "../storage-errors.ts";
+
+export const nodeWithoutStorage = defineProblem({
+  name: "node-without-storage",
+  severity: "warning",
+  says: "{node} of {cluster} cannot use the storage, although other nodes can.",
+  helps: "Check the way from {node} to the storage: its network, its credentials, and its Consul agent if it has one.",
+  forbids: { restart: "{node} cannot be unsealed without the storage" },
+  explains: ["cut-off-standby", "refusing-node"],
+  runbook: "diagnose",
+  alert: "VaultNodeWithoutStorage",
+  settlesMs: 120_000,
+  find: (seen) => {
+    const { failing, isOutage } = findStorageErrors(seen);
+    return isOutage ? [] : failing.map(({ node, error }) => ({ node, detail: error }));
+  },
+});

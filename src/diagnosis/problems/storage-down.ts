@@ -1,0 +1,37 @@
+import { defineProblem } from "../problem.ts";
+import { findStorageErrors } from "../storage-errors.ts";
+
+export const storageDown = defineProblem({
+  name: "storage-down",
+  severity: "critical",
+  says: "The nodes of {cluster} cannot use their storage: requests fail.",
+  helps: "Bring back the storage, or the network to it. The nodes then recover by themselves.",
+  forbids: {
+    restart: "a node cannot be unsealed without its storage",
+    "step-down": "no node can take over without the storage",
+  },
+  explains: [
+    "audit-device-blocks",
+    "cut-off-standby",
+    "hanging-leader",
+    "hanging-takeover",
+    "majority-sealed",
+    "no-audit-device-writes",
+    "no-leader",
+    "no-standby",
+    "refusing-node",
+    "requests-fail",
+    "silent-node",
+    "slow-requests",
+    "slow-storage",
+    "unseen-leader",
+  ],
+  runbook: "no-leader",
+  alert: "VaultStorageDown",
+  settlesMs: 30_000,
+  find: (seen) => {
+    const { failing, isOutage } = findStorageErrors(seen);
+    const [clearest] = failing.toSorted((left, right) => left.error.length - right.error.length);
+    return isOutage && clearest !== undefined ? [{ detail: `${clearest.node}: ${clearest.error}` }] : [];
+  },
+});

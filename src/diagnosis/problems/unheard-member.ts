@@ -1,0 +1,22 @@
+import { defineProblem } from "../problem.ts";
+
+/** Behind one address, a member that sealwatch cannot ask says nothing about whether its machine is gone. */
+export const unheardMember = defineProblem({
+  name: "unheard-member",
+  severity: "warning",
+  says: "A member of {cluster} does not answer its leader: it is sealed, stopped or cut off.",
+  helps:
+    "Run `vault status` on its machine, then start or unseal it. sealwatch has only one address and cannot ask it.",
+  runbook: "diagnose",
+  alert: "VaultMemberUnheard",
+  settlesMs: 300_000,
+  needs: ["members"],
+  find: ({ members, entry }) => {
+    const lost = members.filter(
+      ({ node, healthy, lag }) => node === undefined && healthy !== true && lag === undefined,
+    );
+    return entry === undefined || lost.length === 0
+      ? []
+      : [{ detail: lost.map(({ id, address }) => `${id} at ${address}`).join(", ") }];
+  },
+});

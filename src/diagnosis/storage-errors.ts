@@ -1,0 +1,58 @@
+import type { NodeView } from "./picture.ts";
+import type { Seen } from "./problem.ts";
+import { topologyOf } from "./topology.ts";
+
+type StorageErrors = {
+  readonly failing: readonly { readonly node: string; readonly error: string }[];
+  /** No node is seen to use the storage. */
+  readonly isOutage: boolean;
+};
+
+/** The server's own words in a failed call's message. */
+const QUOTED = /server error "(.+)" \(500\)/u;
+
+/** What tells a storage's error from others while the storage type is not known. */
+const OF_STORAGE =
+  /failed to (?:check|fetch)[\w ]* seal configuration|failed to connect to `|SQLSTATE|\/v1\/kv\/|Unexpected response code/u;
+
+/** The storage has answered, and the node cannot use what it got. */
+const OF_KEYS = /decrypt|seal type/u;
+
+/** An unsealed node reads its storage for `sys/leader` and `sys/seal-status`, and passes the error on without a token. */
+export function findStorageErrors(seen: Seen): StorageErrors {
+  const { storage } = topologyOf(seen);
+  const asked = seen.nodes.filter(usesStorage);
+  if (storage === "raft" || asked.some((node) => "followsRaft" in node)) return { failing: [], isOutage: false };
+  const failing = asked.flatMap((node) => {
+    const error = errorOf(node, storage !== undefined);
+    return error === undefined ? [] : [{ node: node.name, error }];
+  });
+  const isOutage = asked.every((node) => waits(node) || failing.some((each) => each.node === node.name));
+  // A storage that hangs gives no error. But it is all that the nodes share, and a standby would replace a hanging leader.
+  if (isOutage && failing.length === 0 && storage !== undefined && asked.length > 1)
+    return {
+      failing: asked.map(({ name }) => ({
+        node: name,
+        error: "no error, but calls that read the storage time out on every unsealed node",
+      })),
+      isOutage,
+    };
+  return { failing, isOutage: isOutage && failing.length > 0 };
+}
+
+function usesStorage({ kin, contact, word }: NodeView): boolean {
+  return kin !== "stranger" && contact !== "closed" && contact !== "unreached" && word?.state !== "sealed";
+}
+
+function waits({ refusals }: NodeView): boolean {
+  return refusals.some(({ reason }) => reason === "timeout");
+}
+
+/** The shortest one, because long messages are cut off before the cause. */
+function errorOf({ refusals }: NodeView, isStorageKnown: boolean): string | undefined {
+  const [error] = refusals
+    .flatMap(({ message }) => QUOTED.exec(message)?.[1] ?? [])
+    .filter((text) => !OF_KEYS.test(text) && (isStorageKnown || OF_STORAGE.test(text)))
+    .toSorted((left, right) => left.length - right.length);
+  return error;
+}

@@ -1,0 +1,180 @@
+import { quorum } from "../lib/raft.ts";
+import { judgeMember } from "./facts/members.ts";
+import type { Member, MemberHealth } from "./facts/members.ts";
+import type { Progress } from "./facts/progress.ts";
+import { storageOf } from "./picture.ts";
+import type { Look, NodeView } from "./picture.ts";
+import type { Seen } from "./problem.ts";
+import { findWaitingPods } from "./waiting-pods.ts";
+
+/** What a cluster is made of, and what it takes for it to have a leader. All counting of a quorum is done here. */
+export type Topology = Tally & {
+  /** As the nodes call it: `raft`, `postgresql`, `consul`, `file` …; undefined if none has said. */
+  readonly storage: string | undefined;
+  /** How a leader is chosen: by a quorum, by a lock in the shared storage, or not at all. Raft until a node says otherwise. */
+  readonly ha: "raft" | "lock" | "none";
+  readonly entry: Look["entry"];
+  /** In the order of the members. */
+  readonly seats: readonly Seat[];
+  /** Raft has never listed its members, so every node is taken for a voter. */
+  readonly isAssumed: boolean;
+  readonly recovery: Recovery;
+};
+
+export type Tally = {
+  /** The nodes that can lead, dead ones included. Without raft these are all nodes. */
+  readonly voters: number;
+  readonly healthy: number;
+  /** How many voters it takes to have a leader. */
+  readonly needed: number;
+  /** How many more healthy voters may fail; negative without a quorum. */
+  readonly tolerance: number;
+};
+
+/** A member of raft, or a node without raft. */
+export type Seat = {
+  /** The node's name, or the raft id of a member that is not configured. */
+  readonly name: string;
+  readonly voter: boolean;
+  /**
+   * `unseen` does not answer sealwatch, and may still vote. `waiting` is a pod that Kubernetes holds back. `empty` runs
+   * without this cluster's data.
+   */
+  readonly part: "unsealed" | "unseen" | "sealed" | "waiting" | "stopped" | "empty";
+  readonly health: MemberHealth;
+};
+
+/** The mildest measure that brings a quorum together. Only people know whether a node can be started again. */
+export const RECOVERIES = ["none", "unseal", "start", "rebuild"] as const;
+type Recovery = (typeof RECOVERIES)[number];
+
+export type TopologySources = Pick<Look, "nodes" | "at" | "entry" | "pods"> & {
+  readonly storage: string | undefined;
+  /** Empty without raft; undefined if they were never listed. */
+  readonly members: readonly Member[] | undefined;
+  /** A leader has listed them just now, so what it says of their health counts. */
+  readonly isCurrent: boolean;
+  readonly progress: Partial<Progress["nodes"]>;
+};
+
+export function findTopology(sources: TopologySources): Topology {
+  const { storage, members = [], entry } = sources;
+  const ha = haOf(sources);
+  const seats = seatsOf(sources);
+  const counts = tally({ ha, seats });
+  const isAssumed = ha === "raft" && members.length === 0;
+  return { ...counts, storage, ha, entry, seats, isAssumed, recovery: recoveryOf(seats, counts.needed) };
+}
+
+/** The topology at one look of the diagnosis. */
+export function topologyOf(seen: Seen): Topology {
+  const { facts, last, nodes } = seen;
+  const isCurrent = "value" in facts.members;
+  const layout = last.layout?.value;
+  return findTopology({
+    ...seen,
+    storage: storageOf(nodes) ?? layout?.storage,
+    members: (isCurrent ? undefined : layout?.members) ?? last.members?.value,
+    isCurrent,
+    progress: last.progress?.value.nodes ?? {},
+  });
+}
+
+/** With `ha_storage`, raft chooses the leader while the data is elsewhere. */
+function haOf({ storage, members, nodes, entry }: TopologySources): Topology["ha"] {
+  if (members === undefined ? (storage ?? "raft") === "raft" : members.length > 0 || storage === "raft") return "raft";
+  const said = nodes.find(({ word }) => word?.leader !== undefined)?.word?.leader?.haEnabled;
+  return (said ?? (nodes.length > 1 || entry !== undefined)) ? "lock" : "none";
+}
+
+function seatsOf(sources: TopologySources): readonly Seat[] {
+  const { nodes, members = [], isCurrent, progress, at } = sources;
+  const listed =
+    members.length > 0
+      ? members.map((member) => ({ name: member.node ?? member.id, member }))
+      : nodes.map(({ name }) => ({ name, member: undefined }));
+  const waiting =
+    findWaitingPods(
+      sources,
+      listed.map(({ name }) => name),
+    )?.waiting ?? [];
+  return listed.map(({ name, member }) => {
+    const node = nodes.find((each) => each.name === name);
+    const part = waiting.includes(name) ? "waiting" : partOf(node);
+    const own = { isUnsealed: node && part === "unsealed", progress: progress[name] };
+    const health = isCurrent && member !== undefined ? judgeMember(member, own, at) : (HEALTH[part] ?? "lost");
+    return { name, voter: member?.voter ?? true, part, health };
+  });
+}
+
+const HEALTH: Partial<Record<Seat["part"], MemberHealth>> = { unsealed: "healthy", unseen: "doubtful" };
+
+function partOf(node: NodeView | undefined): Seat["part"] {
+  if (node === undefined) return "unseen";
+  if (node.kin === "stranger") return "empty";
+  if (node.contact === "closed") return "stopped";
+  if (node.contact !== "answers") return node.followsRaft === true ? "unsealed" : "unseen";
+  const { state } = node.word;
+  if (state === "sealed") return "sealed";
+  return state === "empty" || state === "removed" ? "empty" : "unsealed";
+}
+
+function recoveryOf(seats: readonly Seat[], needed: number): Recovery {
+  const suffices = (...parts: readonly Seat["part"][]): boolean =>
+    seats.filter(({ voter, part, health }) => voter && (health === "healthy" || parts.includes(part))).length >= needed;
+  if (suffices("unsealed")) return "none";
+  if (suffices("unsealed", "sealed", "waiting")) return "unseal";
+  return suffices("unsealed", "sealed", "waiting", "stopped", "unseen") ? "start" : "rebuild";
+}
+
+type Counted = Pick<Topology, "ha"> & { readonly seats: readonly Pick<Seat, "name" | "voter" | "health">[] };
+
+export function tally({ ha, seats }: Counted): Tally {
+  const voters = seats.filter(({ voter }) => voter);
+  const healthy = voters.filter(({ health }) => health === "healthy").length;
+  const needed = ha === "raft" ? quorum(voters.length) : 1;
+  return { voters: voters.length, healthy, needed, tolerance: healthy - needed };
+}
+
+/** The counts while a node is sealed or restarts. */
+export function whileAway({ ha, seats }: Counted, name: string): Tally {
+  return tally({ ha, seats: seats.map((seat) => (seat.name === name ? { ...seat, health: "lost" } : seat)) });
+}
+
+/** The counts after a member has left raft. */
+export function afterRemoval({ ha, seats }: Counted, name: string | undefined): Tally {
+  return tally({ ha, seats: seats.filter((seat) => seat.name !== name) });
+}
+
+/** The names of the voters that play one of these parts. */
+export function votersThatAre({ seats }: Topology, ...parts: readonly Seat["part"][]): readonly string[] {
+  return seats.filter(({ voter, part }) => voter && parts.includes(part)).map(({ name }) => name);
+}
+
+/** Whether these nodes can have a leader without the others. */
+export function canElect({ seats, needed }: Topology, names: readonly string[]): boolean {
+  return seats.filter(({ voter, name }) => voter && names.includes(name)).length >= needed;
+}
+
+/** "3 voters, 2 healthy", or "3 nodes on consul, 2 healthy". */
+export function describeVoters({ ha, storage = "other storage", voters, healthy }: Topology): string {
+  const plural = voters === 1 ? "" : "s";
+  return `${voters} ${ha === "raft" ? `voter${plural}` : `node${plural} on ${storage}`}, ${healthy} healthy`;
+}
+
+/** Why `peers.json` is no remedy for this cluster now; undefined if it may be. */
+export function objectToPeersJson(topology: Topology): string | undefined {
+  const { ha, storage, entry, recovery } = topology;
+  const sealed = votersThatAre(topology, "sealed");
+  if (ha !== "raft")
+    return `its data is in ${storage ?? "other"} storage and not in raft, so any one unsealed node can lead`;
+  if (recovery === "unseal") return `unsealing ${sealed.join(", ")} restores the quorum`;
+  return entry?.hidesNodes === true ? "sealwatch has one address, and cannot ask the nodes behind it" : undefined;
+}
+
+/** What cannot be seen through an address that hides the nodes. */
+export function describeEntry({ name, kind }: NonNullable<Topology["entry"]>): string {
+  return kind === "balancer"
+    ? `the nodes behind the load balancer or proxy ${name} cannot be asked`
+    : `no node but ${name} can be asked`;
+}
