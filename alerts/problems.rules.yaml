@@ -244,6 +244,20 @@ groups:
           summary: "{{ $labels.vault_node }} was elected to lead {{ $labels.vault_cluster }} and has not begun: until it does, no request is answered."
           description: "Next: Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. Is it the disk of {{ $labels.vault_node }} alone, and are two other nodes unsealed? Then end its process with SIGKILL: another node is elected. Do the same if the setup did complete: then it led, and hangs now. No restart now: {{ $labels.vault_node }} could come back sealed, and the next node would wait for the same audit device. No removal from raft now: {{ $labels.vault_node }} is busy, not lost. No `peers.json` now: {{ $labels.vault_node }} is busy, and the majority is there. No SIGHUP now: {{ $labels.vault_node }} would wait for the audit device once more."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultKmsKeyExpiresSoon
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="kms-key-expires"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultKmsKeyExpiresSoon", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="kms-key-expires"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "The KMS key of {{ $labels.vault_cluster }} expires soon: auto-unseal depends on it."
+          description: "Next: Have the key's owner extend it. On AWS, import the same key material with a later expiry; on Azure, run `az keyvault key set-attributes --expires`."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultLeaderWritesNothing
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="leader-writes-nothing"}) == 1

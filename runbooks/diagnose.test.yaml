@@ -78,3 +78,26 @@ tests:
     people: [{ at: follow, skip: a ticket is open for it }]
     expect:
       outcome: resolved
+
+  - name: an alert whose problem cannot be checked is not resolved, whatever a person confirms
+    inputs: { alert: VaultRequestsFail }
+    people: [{ at: follow, confirm: true }]
+    expect:
+      outcome: stopped
+      says: ["sealwatch cannot check the problem behind `VaultRequestsFail`."]
+
+  - name: an alert whose problem is skipped is not resolved
+    inputs: { alert: VaultKmsKeyDisabled }
+    cluster: { seal: awskms, kmsKey: { state: disabled } }
+    people: [{ at: mend, skip: the key's owner is asleep }]
+    expect:
+      outcome: stopped
+      says: [Do not restart any node., is still there]
+
+  - name: an alert is resolved once its problem is seen to be gone
+    inputs: { alert: VaultNodeSealed }
+    cluster: { faults: [{ seal: vault-2 }] }
+    changes: [{ when: mend, after: 20s, do: [{ unseal: vault-2 }] }]
+    expect:
+      path: [look, mend, gone]
+      outcome: resolved

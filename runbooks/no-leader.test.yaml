@@ -22,6 +22,16 @@ tests:
         - "No report from vault-1, vault-2."
         - "No answer from vault-2. Bring a lost node back with its data, or start the runbook lost-peer."
 
+  - name: a cluster that was sealed on purpose is left sealed
+    cluster:
+      runs: [{ runbook: acme-emergency, age: 5m, outcome: open, called: [vault.seal-cluster] }]
+      faults: [{ seal: [vault-0, vault-1] }]
+    expect:
+      path: [look, deliberate]
+      outcome: stopped
+      says: [Sealed on purpose by bob at, Do not unseal.]
+      saysNot: [Unseal them]
+
   - name: every node is empty, so nothing is initialised and the way back is told
     cluster: { faults: [{ empty: [vault-0, vault-1, vault-2] }] }
     expect:

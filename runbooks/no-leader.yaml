@@ -50,6 +50,13 @@ steps:
   - id: look
     title: Take a first look
     include: first-look
+  - id: deliberate
+    title: It was sealed on purpose
+    when: has(problems) && problems.on_purpose != "" && has(steps.look.leader) && !steps.look.leader.known
+    say: |-
+      ${problems.says}
+      ${problems.helps}
+    finish: stopped
   - id: views
     title: Which leader does each node name?
     check: vault.stability

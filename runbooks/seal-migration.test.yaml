@@ -210,6 +210,13 @@ tests:
   - name: a key that is about to be deleted is refused
     cluster: { kmsKey: { state: pending-deletion } }
     expect:
+      neverReaches: [prepare.configure]
+      outcome: stopped
+      says: [is scheduled for deletion]
+
+  - name: a key that cannot be read is refused
+    cluster: { kmsKey: { state: denied } }
+    expect:
       reaches: [key]
       neverReaches: [prepare.configure]
       outcome: stopped

@@ -12,14 +12,11 @@ tests:
       path:
         [
           look,
+          deliberate,
           answers,
           kube,
           has_data,
           seal,
-          reopened,
-          reopening,
-          emergency,
-          deliberate,
           summary,
           membership,
           queue,
@@ -216,16 +213,17 @@ tests:
   - name: an emergency seal is in force, so nothing is unsealed
     cluster:
       {
-        runs: [{ runbook: emergency-seal, age: 40m, outcome: open, called: [vault.seal-cluster] }],
+        runs: [{ runbook: acme-emergency, age: 40m, outcome: open, called: [vault.seal-cluster] }],
         faults: [{ seal: [vault-0, vault-1, vault-2] }],
       }
     expect:
-      reaches: [emergency]
+      reaches: [deliberate]
       neverReaches: [each.key_shares]
       outcome: stopped
       says:
-        - "STOP. An emergency seal is under way or in force: bob started it 40m ago (run earlier-0), and it is open."
-        - "reopen-after-seal opens the cluster again"
+        - Sealed on purpose by bob at
+        - Do not unseal.
+        - lift the seal with reopen-after-seal
       saysNot:
         - "operator unseal"
       cluster: { sealed: [vault-0, vault-1, vault-2] }
@@ -245,7 +243,7 @@ tests:
       neverReaches: [each.key_shares]
       outcome: stopped
       says:
-        - "which sealed it 2h ago and ended resolved."
+        - Ask bob (earlier-0).
 
   - name: an emergency seal that only scaled the StatefulSet to 0 counts too
     cluster:
@@ -261,7 +259,7 @@ tests:
       {
         runs:
           [
-            { runbook: emergency-seal, age: 1h, outcome: aborted },
+            { runbook: emergency-seal, age: 1h, outcome: open },
             { runbook: emergency-seal, age: 30d, outcome: resolved, called: [vault.seal-cluster] },
             { runbook: reopen-after-seal, age: 29d, outcome: resolved },
           ],
@@ -273,7 +271,7 @@ tests:
       reaches: ["each[0].key_shares", done]
       outcome: resolved
       says:
-        - "Run earlier-1 of bob sealed it 30d ago."
+        - No emergency seal is in force
 
   - name: an emergency seal is being re-opened right now
     cluster:
@@ -292,7 +290,7 @@ tests:
       reaches: [queue, each, "each[0].key_shares"]
       neverReaches: [membership]
       outcome: aborted
-      says: ["It was sealed on purpose, and carol re-opens it now (run earlier-0): do as they say."]
+      says: [carol is reopening it. Unseal only when earlier-1 asks for it.]
 
   - name: "the key is disabled: it goes into the runbook of the key service, and sees the node return"
     cluster: { seal: awskms, faults: [{ kms: down }, { stop: vault-2 }, { start: vault-2 }] }

@@ -44,16 +44,27 @@ names:
   says_removed: has(steps.has_data) && steps.has_data.removed
   # OpenBao does not tell a node that it was removed, and leaves it unsealed.
   serves_old_secrets: has(problems) && inputs.node in problems.nodes.stale_node
-  # These two compare with the run of emergency-seal that the step has found.
-  reopened_since: has(steps.reopened) && steps.reopened.found && steps.reopened.at >= result.at
-  reopening_since: >-
-    has(steps.reopening) && steps.reopening.found && steps.reopening.at >= result.at
-    && (steps.reopening.open || steps.reopening.outcome == "stopped")
-  being_reopened: has(steps.deliberate) && steps.deliberate.found && has(steps.reopening) && steps.reopening.open
+  spared: "has(steps.deliberate) ? steps.deliberate.nodes.sealed_on_purpose : []"
 steps:
   - id: look
     title: Take a first look
     include: first-look
+  - id: deliberate
+    title: Was it sealed on purpose?
+    check: cluster.problems
+    with: { node: "${inputs.node}" }
+    expect: result.on_purpose == "" || result.forbids.unseal == ""
+    shows:
+      both:
+        - when: result.on_purpose != ""
+          say: Yes.
+        - elseWhen: result.is.sealed_on_purpose == "unknown"
+          say: "Unknown: sealwatch cannot read its runs."
+        - else: Not through sealwatch.
+        - ${result.upgrade}
+    otherwise:
+      finish: stopped
+      say: ${result.on_purpose}
   - id: answers
     title: Does the node answer?
     check: vault.health
@@ -247,67 +258,6 @@ steps:
     otherwise:
       finish: resolved
       say: "`${inputs.node}` is not sealed any more, and a node leads."
-  - id: reopened
-    title: Was the cluster re-opened after an emergency?
-    check: run.latest
-    with: { runbook: reopen-after-seal, state: resolved }
-    shows:
-      - when: result.found
-        say: Yes, ${result.ago} ago, run ${result.run_id}.
-      - else: Never.
-  - id: reopening
-    title: Is it being re-opened?
-    check: run.latest
-    with: { runbook: reopen-after-seal }
-    shows:
-      - when: "!result.found"
-        say: No.
-      - elseWhen: result.open
-        say: Run ${result.run_id} of ${result.started_by}, ${result.ago} ago, is open.
-      - else: Run ${result.run_id} of ${result.started_by}, ${result.ago} ago, ended as ${result.outcome}.
-  - id: emergency
-    title: Is an emergency seal under way?
-    check: run.latest
-    with: { runbook: emergency-seal, state: open }
-    expect: "!result.found || reopened_since || reopening_since"
-    shows:
-      both:
-        - when: result.found
-          say: Run ${result.run_id} of ${result.started_by} is open, begun ${result.ago} ago.
-        - else: No run of emergency-seal is open.
-    otherwise:
-      finish: stopped
-      say:
-        - >-
-          STOP. An emergency seal is under way or in force: ${result.started_by} started it ${result.ago} ago (run
-          ${result.run_id}), and it is open.
-        - when: result.drill
-          say: That run is a drill.
-        - Unseal nothing, and restart nothing. Ask ${result.started_by}.
-        - When the incident is over, the runbook reopen-after-seal opens the cluster again.
-  - id: deliberate
-    title: Was it sealed on purpose?
-    check: run.latest
-    with: { runbook: emergency-seal, called: "vault.seal-cluster, kubernetes.scale-to-zero" }
-    expect: "!result.found || reopened_since || reopening_since"
-    shows:
-      both:
-        - when: result.found
-          say: Run ${result.run_id} of ${result.started_by} sealed it ${result.ago} ago.
-        - else: No run of emergency-seal sealed it.
-    otherwise:
-      finish: stopped
-      say:
-        - >-
-          STOP. This cluster was sealed on purpose: ${result.started_by} started the emergency seal (run
-          ${result.run_id}), which sealed it ${result.ago} ago and ended ${result.outcome}.
-        - when: result.drill
-          say: That run was a drill.
-        - Unseal nothing, and restart nothing. Ask ${result.started_by}.
-        - When the incident is over, the runbook reopen-after-seal opens the cluster again.
-        - >-
-          Was the cluster already opened by hand? Start reopen-after-seal all the same: it soon ends, and after that
-          this runbook does not stop here.
   - id: summary
     title: What this means
     say:
@@ -328,11 +278,11 @@ steps:
       - else: >-
           No node leads, so the cluster serves nothing. It needs ${count(nodes.quorum, "unsealed node")}, and has
           ${nodes.unsealed}.
-      - when: being_reopened
-        say: >-
-          It was sealed on purpose, and ${steps.reopening.started_by} re-opens it now (run ${steps.reopening.run_id}):
-          do as they say.
-      - elseWhen: has(steps.deliberate)
+      - when: has(steps.deliberate) && steps.deliberate.on_purpose != ""
+        say: ${steps.deliberate.on_purpose}
+      - elseWhen: spared.size() > 0
+        say: "Do not unseal ${spared}: sealed on purpose."
+      - elseWhen: has(steps.deliberate) && steps.deliberate.is.sealed_on_purpose != "unknown"
         say: No emergency seal is in force, as far as sealwatch knows; if you know of one, abort.
       - else: "sealwatch cannot tell whether it was sealed on purpose: ask in the channel before you unseal anything."
       - when: "!has(steps.seal)"
@@ -389,7 +339,9 @@ steps:
     title: Enter the key shares, node by node
     when: has(steps.queue)
     # The node that the run was started for comes first.
-    forEach: steps.queue.sealed_nodes.filter(n, n == inputs.node) + steps.queue.sealed_nodes.filter(n, n != inputs.node)
+    forEach: >-
+      steps.queue.sealed_nodes.filter(n, n == inputs.node)
+      + steps.queue.sealed_nodes.filter(n, n != inputs.node && !(n in spared))
     as: node
     steps:
       - id: now

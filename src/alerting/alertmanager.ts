@@ -32,13 +32,15 @@ type Creation =
   | { readonly outcome: "made"; readonly id: string }
   | { readonly outcome: "not-made" | "unknown"; readonly why: string };
 
-/** The silences of Alertmanager's API v2. `list` and `expire` throw `FailureError` if no address does as asked. */
+/** The silences and alerts of Alertmanager's API v2. `list` and `expire` throw `FailureError` if no address does as asked. */
 export type AlertmanagerClient = {
   /** Includes those that expired recently. */
   readonly list: () => Promise<readonly Silence[]>;
   /** Tries another address only if the last one certainly made no silence. */
   readonly create: (silence: Omit<Silence, "id" | "state">) => Promise<Creation>;
   readonly expire: (id: string) => Promise<void>;
+  /** Includes silenced and inhibited alerts. */
+  readonly alerts: (matcher: string) => Promise<z.infer<typeof Alerts>>;
   readonly accepts: Accepts;
   readonly close: () => Promise<void>;
 };
@@ -54,6 +56,10 @@ export function createAlertmanagerClient(options: AlertmanagerClientOptions): Al
   };
   return {
     list: async () => await demand({ what: "list the silences", method: "GET", path: "silences", answer: Silences }),
+    alerts: async (matcher) => {
+      const path = `alerts?filter=${encodeURIComponent(matcher)}`;
+      return await demand({ what: "list the alerts", method: "GET", path, answer: Alerts });
+    },
     create: async (silence) => {
       const body = JSON.stringify(toWire(silence));
       const result = await ask({ what: "make a silence", method: "POST", path: "silences", body, answer: Created });
@@ -184,6 +190,9 @@ const Id = z.string().regex(/^[\w-]{1,64}$/u);
 const Time = z.string().transform(Date.parse).pipe(z.number());
 /** Anyone who reaches Alertmanager can write these texts, and they get stored. */
 const Clean = z.string().default("").transform(redact);
+
+const Texts = z.record(z.string(), z.string());
+const Alerts = z.array(z.object({ labels: Texts, annotations: Texts, startsAt: Time }));
 
 const WireMatcher = z
   .object({ name: Clean, value: Clean, isRegex: z.boolean(), isEqual: z.boolean().default(true) })

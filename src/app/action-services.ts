@@ -1,6 +1,5 @@
 import { createExecCommands } from "../actions/programs.ts";
 import type { ActionServices, ExecCommand, Investigations } from "../actions/services.ts";
-import { createPrometheusClient, type PrometheusClient } from "../alerting/prometheus.ts";
 import { createDirectoryLists } from "../audit-log/directory-lists.ts";
 import { createSnapshotTarget, type SnapshotTarget } from "../backup/snapshot-target.ts";
 import { createStoredSnapshots } from "../backup/stored-snapshots.ts";
@@ -8,8 +7,8 @@ import type { BackupWatch } from "../backup/watch.ts";
 import { diskReaders } from "../config/readers.ts";
 import type { Config } from "../config/schema.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
-import type { Exec, Investigations as InvestigationsConfig, Prometheus } from "../config/sections/runbook-services.ts";
-import { readToken, type SecretEnvironment } from "../lib/files/read-secret.ts";
+import type { Exec, Investigations as InvestigationsConfig } from "../config/sections/runbook-services.ts";
+import { type SecretEnvironment } from "../lib/files/read-secret.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
 import type { RunStore } from "../runs/runner/ports.ts";
 import { createRunHistory } from "../runs/runner/run-history.ts";
@@ -19,6 +18,7 @@ import { createBackupAge, openPlace, type OpenBackupAge } from "./backups.ts";
 import { createHttpCalls } from "./http-calls.ts";
 import { createKeyServices } from "./kms-keys.ts";
 import { openLastGood } from "./last-good.ts";
+import { openPrometheus } from "./open-prometheus.ts";
 import { environmentOf, type PlacesEnvironment } from "./reporting-places.ts";
 import { systemClock, systemTimers } from "./system.ts";
 import { createWorkloads } from "./workloads.ts";
@@ -104,20 +104,6 @@ function openInvestigations({ directory }: InvestigationsConfig): Investigations
       return { ...found, madeAt: Date.parse(found.madeAt), unresolved: found.unresolved.length };
     },
   };
-}
-
-export function openPrometheus(
-  { url, token, caFile, timeout }: Prometheus,
-  environment: SecretEnvironment,
-  logger: Logger,
-): PrometheusClient {
-  return createPrometheusClient({
-    url,
-    logger,
-    timeoutMs: timeout,
-    ...(token === undefined ? {} : { readToken: async () => await readToken(token, environment) }),
-    ...(caFile === undefined ? {} : { caFile }),
-  });
 }
 
 type Places = { readonly age: OpenBackupAge | undefined; readonly snapshots: SnapshotTarget | undefined };

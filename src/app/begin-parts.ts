@@ -75,7 +75,7 @@ export function followSnapshots(served: Served): void {
   });
 }
 
-function storePart({ config, env, logger, store, seenBefore, holder }: PartContext): Part {
+function storePart({ config, env, logger, store, diagnosis, holder }: PartContext): Part {
   let close: (() => Promise<void> | void) | undefined;
   return {
     name: "store",
@@ -83,7 +83,7 @@ function storePart({ config, env, logger, store, seenBefore, holder }: PartConte
       const opened = await openStore(config.store, { env, logger });
       close = opened.close;
       store.use(opened);
-      await seenBefore.recall();
+      await diagnosis.memory.recall();
     },
     // The check writes, because a full disk or a read-only database shows only then.
     check: async () => {
@@ -91,7 +91,7 @@ function storePart({ config, env, logger, store, seenBefore, holder }: PartConte
       store.keepIdentities();
     },
     stop: async () => {
-      await seenBefore.flush();
+      await diagnosis.memory.flush();
       await close?.();
     },
   };
@@ -225,7 +225,7 @@ async function openBot(options: PartContext, slack: Slack, secrets: SlackBotConf
   const { openSlack } = await import("./open-slack.ts");
   const { store, slackMetrics: metrics, runs } = options;
   const core = { store: store.store, runs: await runs.load() };
-  return await openSlack({ ...options, slack, secrets, core, metrics });
+  return await openSlack({ ...options, diagnosis: options.diagnosis.forStatus, slack, secrets, core, metrics });
 }
 
 type RedrawParts = {

@@ -2,7 +2,7 @@ import { registryFor } from "../actions/registry.ts";
 import type { ActionServices } from "../actions/services.ts";
 import type { BackupWatch } from "../backup/watch.ts";
 import type { Config } from "../config/schema.ts";
-import { createDiagnosis, type Diagnosis } from "../diagnosis/diagnosis.ts";
+import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { Role } from "../people/access/person.ts";
 import type { RunbookFiles } from "../runbook/broken-runbook.ts";
@@ -16,7 +16,8 @@ import type { Store } from "../runs/store/store.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { openActionServices } from "./action-services.ts";
 import { loginDependencies, openClusters } from "./clusters.ts";
-import { createLookAtCluster } from "./diagnose.ts";
+import { diagnosisServices, twiceIf } from "./diagnose.ts";
+import { openDiagnosis } from "./open-diagnosis.ts";
 import { openStore } from "./open-store.ts";
 import { identifyAgain } from "./people.ts";
 import { createReadAccess } from "./read-access.ts";
@@ -50,8 +51,6 @@ export type CoreOptions = {
   readonly rereadConfig?: () => Promise<Config>;
   /** The name of this process in the store; default: a new one. */
   readonly holder?: string;
-  /** A diagnosis to share with the rest of the program; default: a new one. */
-  readonly diagnosis?: Diagnosis;
   /** The watches of backups, if this process has them. */
   readonly watches?: readonly BackupWatch[];
   readonly observeRuns?: RunObserver;
@@ -67,7 +66,14 @@ export async function openCore(options: CoreOptions): Promise<Core> {
     login: loginDependencies(env, logger),
     logger,
   });
-  const runs = openRuns(options, { store, clusters: clusters.byName });
+  const { forRuns, memory } = openDiagnosis({
+    config: () => ({ ...config, ...options.current?.() }),
+    env,
+    logger,
+    memories: store.diagnoses,
+    view: async (read) => await read(store),
+  });
+  const runs = openRuns(options, { store, clusters: clusters.byName, diagnosis: forRuns });
   return {
     store,
     clusters: clusters.byName,
@@ -75,6 +81,7 @@ export async function openCore(options: CoreOptions): Promise<Core> {
     runs,
     close: async () => {
       await runs.stop();
+      await memory.flush();
       await clusters.close();
       await store.close();
     },
@@ -84,7 +91,7 @@ export async function openCore(options: CoreOptions): Promise<Core> {
 /** Builds the run service. No run executes before `begin()`; `stop` also closes the actions' services. */
 export function openRuns(
   { config, env, catalog, files, logger, current = () => config, ...options }: CoreOptions,
-  { store, clusters }: Pick<Core, "store" | "clusters">,
+  { store, clusters, diagnosis }: Pick<Core, "store" | "clusters"> & { readonly diagnosis: Diagnosis },
 ): RunningService {
   const settings = {
     ...config,
@@ -120,7 +127,7 @@ export function openRuns(
     holder: options.holder ?? holderName(),
     ...registry,
     clusters,
-    services: joined(services, { ...diagnosisServices(options.diagnosis), restoreDrills, readAccess }),
+    services: joined(services, { ...diagnosing(diagnosis), restoreDrills, readAccess }),
     catalog,
     ...(files === undefined ? {} : { files }),
     compile: (runbook, included) => compileProgram(runbook, included, registry, registry.actions),
@@ -145,9 +152,13 @@ function breakGlassRoleIn({ breakGlass: { enabled, role } }: Config["access"]): 
   return enabled ? role : undefined;
 }
 
-function diagnosisServices(diagnosis: Diagnosis = createDiagnosis()): ActionServices {
-  const { lastProgress, lastProduct, lastServed } = diagnosis;
-  return { diagnose: createLookAtCluster(diagnosis, systemClock), lastProgress, lastProduct, lastServed };
+/** Without a memory, counters must be seen twice. */
+function diagnosing(diagnosis: Diagnosis): ActionServices {
+  const services = diagnosisServices(diagnosis, systemClock);
+  return {
+    ...services,
+    diagnose: twiceIf(({ unknown }) => unknown.some((each) => each.needsSecondLook), services.diagnose),
+  };
 }
 
 /** Copies property descriptors instead of spreading, so that the getters of `services` stay getters. */

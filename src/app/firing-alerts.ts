@@ -3,7 +3,7 @@ import { plain } from "../lib/plain-text.ts";
 import { redact } from "../lib/secret.ts";
 import type { Runbooks } from "../runbook/catalog/load.ts";
 import type { AlertFact } from "../runs/runner/ports.ts";
-import type { Store } from "../runs/store/store.ts";
+import type { StoreView } from "../runs/store/store.ts";
 import { alertId, KEYS } from "../slack/ids.ts";
 import { alertText } from "../slack/read-alerts.ts";
 import { mutingOf, readGroupSilences } from "../slack/silences/records.ts";
@@ -13,7 +13,7 @@ const LONGEST_TEXT = 400;
 
 /** The critical ones first, then the newest. It reads the same records as the cards in Slack, and agrees with them. */
 export async function readFiringAlerts(
-  { alerts, records }: Pick<Store, "alerts" | "records">,
+  { alerts, records }: Pick<StoreView, "alerts" | "records">,
   catalog: Runbooks,
 ): Promise<readonly FiringAlert[]> {
   const runbooks = [...catalog.values()].map(({ runbook, layer }) => ({ ...runbook, layer }));
@@ -30,6 +30,7 @@ export async function readFiringAlerts(
           cluster: alertText(labels, "vault_cluster"),
           node: alertText(labels, "vault_node"),
           summary: alertText(cleaned(annotations), "summary"),
+          runbook: alertText(labels, "runbook"),
           since: startsAt,
           mayHaveEnded: muting.unknown.has(fingerprint),
           answer: matchRunbook(labels, runbooks),
@@ -42,7 +43,7 @@ export async function readFiringAlerts(
     .toSorted((left, right) => rank(left) - rank(right) || right.since - left.since);
 }
 
-function cleaned(texts: AlertFact["labels"]): AlertFact["labels"] {
+export function cleaned(texts: AlertFact["labels"]): AlertFact["labels"] {
   const cut = (text: string): string =>
     text.length > LONGEST_TEXT ? `${text.slice(0, LONGEST_TEXT).toWellFormed()}…` : text;
   return Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, cut(redact(plain(text)))]));

@@ -51,18 +51,20 @@ export const ASK_MS = 12_000;
 export function createKeyServices(
   config: { readonly clusters: readonly WithKeys[] },
   environment: SecretEnvironment,
+  { timeoutMs = ASK_MS, isStateOnly = false }: { readonly timeoutMs?: number; readonly isStateOnly?: boolean } = {},
 ): KeyServices {
   // An opened key keeps its login, so a step that watches does not log in at every look.
   const opened = new WeakMap<KmsKey, Key>();
   const open = (settings: KmsKey): Key => {
-    const key = opened.get(settings) ?? openKey(settings, environment);
+    const key =
+      opened.get(settings) ?? openKey(isStateOnly ? { ...settings, roundTrip: false } : settings, environment);
     opened.set(settings, key);
     return key;
   };
   return {
     ask: async (cluster, { signal }) => {
       const { kmsKeys = [] } = config.clusters.find(({ name }) => name === cluster) ?? {};
-      const reading = { timers: systemTimers, signal, timeoutMs: ASK_MS };
+      const reading = { timers: systemTimers, signal, timeoutMs };
       const reports = await Promise.all(
         kmsKeys.map(open).map(async (key) => reportOn(key, await readKey(key, reading))),
       );

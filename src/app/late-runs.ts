@@ -73,11 +73,10 @@ async function loadRuns({ config, env, logger, reloadable, ...watching }: Watchi
       current: reloadable.config.current,
       logger,
       observeRuns: watching.runMetrics.observer,
-      diagnosis: watching.diagnosis,
       watches: watching.watches.all,
       holder,
     },
-    { store: watching.store.store, clusters: watching.clusters.byName },
+    { store: watching.store.store, clusters: watching.clusters.byName, diagnosis: watching.diagnosis.forRuns },
   );
 }
 

@@ -91,6 +91,7 @@ function openInsight({ core, clusters, diagnosis, reloadable, watches, collector
   return createSlackInsight({
     clusters: clusters.all,
     look: createLookAtCluster(diagnosis, systemClock, LOOK_MS),
+    lastOperations: diagnosis.lastOperations,
     backups: watches.all,
     collectors,
     isOn: (name) => usedCollectors(reloadable.config.current()).has(name),

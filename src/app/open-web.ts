@@ -57,7 +57,7 @@ const NO_SIGN_IN = "this sealwatch lets no person sign in; add `signIn` to its c
 
 function sourcesOf(served: Served): Sources {
   const { config, reloadable, clusters, diagnosis, store, runs, vitals } = served;
-  const look = createLookAtCluster(diagnosis, systemClock);
+  const look = createLookAtCluster(diagnosis.forStatus, systemClock);
   return {
     runs: {
       get: async (runId) => await (await runs.load()).get(runId),

@@ -9,7 +9,7 @@ import { reportRun } from "../runs/export/report.ts";
 import type { AlertStore, LoadedRun } from "../runs/runner/ports.ts";
 import { findIncident } from "../slack/read-alerts.ts";
 import type { ExportFormat } from "../web/sources.ts";
-import { openPrometheus } from "./action-services.ts";
+import { openPrometheus } from "./open-prometheus.ts";
 import type { Core } from "./core.ts";
 import { systemClock } from "./system.ts";
 

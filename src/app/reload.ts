@@ -15,6 +15,7 @@ import type { FollowedWebConfig } from "./web-access.ts";
 const RELOADABLE: readonly string[] = [
   "access",
   "clusters",
+  "thresholds",
   "exporter.collectors",
   "exporter.compatMetrics",
   "exporter.modules",

@@ -1,6 +1,8 @@
 import type { LookAtCluster } from "../actions/services.ts";
 import type { BackupWatch } from "../backup/watch.ts";
+import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import { committedIndexOf } from "../diagnosis/facts/progress.ts";
+import { operationSentences } from "../diagnosis/on-purpose.ts";
 import { tellCluster } from "../diagnosis/told-cluster.ts";
 import type { Collector, Family } from "../exporter/collector.ts";
 import { collect } from "../exporter/scrape.ts";
@@ -17,6 +19,7 @@ export type SlackInsightOptions = {
   readonly clusters: readonly VaultCluster[];
   /** Diagnoses a cluster; must answer within `LOOK_MS`. */
   readonly look: LookAtCluster;
+  readonly lastOperations?: Diagnosis["lastOperations"];
   /** The watches that the collector `backup` started. */
   readonly backups: readonly BackupWatch[];
   /** The exporter's own instances, because `lease-walk` holds the result of its last walk. */
@@ -66,6 +69,7 @@ export function createSlackInsight(options: SlackInsightOptions): Insight {
   };
   return {
     cluster: async (name) => (await looks(name)?.())?.told,
+    notices: async (name) => operationSentences(await options.lastOperations?.(name), clock.now()),
     leases: async (name) => (await counts(name)?.()) ?? noLeases(name, "no such cluster is configured"),
     drills,
     backups: async () => await Promise.all(backups.map(factsOf)),

@@ -1,24 +1,21 @@
 import type { AgentState } from "../backup/take/agent.ts";
 import type { Config } from "../config/schema.ts";
-import { createDiagnosis, type Diagnosis } from "../diagnosis/diagnosis.ts";
-import { createStoredMemory, type StoredMemory } from "../diagnosis/stored-memory.ts";
 import type { Collector } from "../exporter/collector.ts";
 import { createCallRecorder } from "../exporter/probe-history.ts";
 import { createCollectors } from "../exporter/registry.ts";
 import { createVitals, type Vitals } from "../exporter/vitals.ts";
 import type { Logger } from "../lib/logger.ts";
-import { buildName } from "../lib/package/files.ts";
 import type { RunMetrics } from "../runs/metrics.ts";
 import { createDrillRecords } from "../runs/store/drill-records.ts";
 import type { SlackMetrics } from "../slack/metrics.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
 import { createBackupWatches, type BackupWatches } from "./backups.ts";
 import { loginDependencies, openClusters, type Clusters } from "./clusters.ts";
-import { withBackups } from "./diagnose.ts";
 import { hardeningOptions } from "./hardening.ts";
 import { createKeyWatches, type KeyWatches } from "./kms-keys.ts";
 import { createLateStore, type LateStore } from "./late-store.ts";
 import { createExporter, openRunMetrics, openSlackMetrics, selfGauges, type Exporter } from "./metrics.ts";
+import { openDiagnosis, type Diagnoses, type DiagnosisOptions } from "./open-diagnosis.ts";
 import { createParts, partFamily, whyNoStore, type Parts } from "./parts.ts";
 import type { Reloadable } from "./reload.ts";
 import { scheduleFamilies, type ScheduleState } from "./schedule-metrics.ts";
@@ -53,8 +50,7 @@ export type Watching = WatchingOptions & {
   readonly kmsKeys: KeyWatches;
   readonly collectors: readonly Collector[];
   /** The one diagnosis that metrics, runs, Slack and the web pages share. */
-  readonly diagnosis: Diagnosis;
-  readonly seenBefore: StoredMemory;
+  readonly diagnosis: Diagnoses;
   readonly runMetrics: RunMetrics;
   readonly slackMetrics: SlackMetrics | undefined;
   /** `slack` is undefined until the bot has started. */
@@ -86,15 +82,12 @@ export function openWatching(options: WatchingOptions): Watching {
   const drills = createDrillRecords(store.store.records);
   const watches = createBackupWatches(config.clusters, { env, clusters: clusters.byName }, logger, drills);
   const kmsKeys = createKeyWatches(config.clusters, { env }, logger);
-  const seenBefore = rememberDiagnoses(store, logger);
-  const diagnosis = withBackups(createDiagnosis(seenBefore), (name) =>
-    watches.all.filter(({ cluster }) => cluster === name),
-  );
+  const diagnosis = diagnosisOf(options, store, { backups: watches.all, keys: kmsKeys.all });
   // All collectors, because a reload may enable any of them.
   const collectors = createCollectors({
     backups: watches.all,
     kmsKeys: kmsKeys.all,
-    diagnosis,
+    diagnosis: diagnosis.forScrapes,
     leaseWalk: {
       clusters: clusters.all,
       settings: config.exporter.leaseWalk,
@@ -127,11 +120,23 @@ export function openWatching(options: WatchingOptions): Watching {
     logger,
   });
   const metrics = { runMetrics, slackMetrics, schedules, snapshots, exporter, vitals };
-  return { ...options, ...metrics, parts, store, clusters, watches, kmsKeys, collectors, diagnosis, seenBefore, bot };
+  return { ...options, ...metrics, parts, store, clusters, watches, kmsKeys, collectors, diagnosis, bot };
 }
 
-function rememberDiagnoses({ store }: LateStore, logger: Logger): StoredMemory {
-  return createStoredMemory({ store: store.diagnoses, version: buildName(), timers: systemTimers, logger });
+function diagnosisOf(
+  { reloadable, env, logger }: WatchingOptions,
+  { store }: LateStore,
+  watches: Required<DiagnosisOptions>["watches"],
+): Diagnoses {
+  const config = reloadable.config.current;
+  return openDiagnosis({
+    config,
+    env,
+    logger,
+    watches,
+    memories: store.diagnoses,
+    view: async (read) => await read(store),
+  });
 }
 
 /** Applies a reloaded configuration to the watches of backups and keys, the clusters and the collectors. */

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { NOT_HOST_AND_PORT, readBindAddress } from "../lib/address.ts";
+import { ALERT_THRESHOLDS, type AlertThresholds } from "../lib/alert-thresholds.ts";
 import { Access } from "./sections/access.ts";
 import { Alertmanager } from "./sections/alertmanager.ts";
 import { Call } from "./sections/calls.ts";
@@ -45,7 +46,11 @@ export const Config = z.strictObject({
   clusters: z.array(Cluster).min(1),
   exporter: Exporter.prefault({}),
   alertmanager: Alertmanager.optional(),
-  prometheus: Prometheus.optional().describe("Prometheus server that runbook checks may query."),
+  prometheus: Prometheus.optional().describe("Prometheus server that runbook checks and `status` may query."),
+  thresholds: z
+    .partialRecord(z.enum(Object.keys(ALERT_THRESHOLDS) as (keyof AlertThresholds)[]), z.number().min(0))
+    .optional()
+    .describe("Limits of problems, named as in the alert rules; see [alerting.md](alerting.md#alerts-in-status)."),
   probes: z.array(Probe).default([]).describe("URLs that runbooks may request by name."),
   exec: z.array(Exec).default([]).describe("Programs that runbooks may run by name, without a shell."),
   calls: z.array(Call).default([]).describe("Checks and actions of your own; see [calls.md](calls.md)."),

@@ -8,6 +8,7 @@ import { DR_SECONDARY, isDrSecondary } from "../vault/endpoints/health.ts";
 import { callBudget } from "./call-budget.ts";
 import type { Dated, Fact, FactReads, SlowRead, Told } from "./fact.ts";
 import { FACTS, type FactName } from "./facts/index.ts";
+import type { Operations } from "./facts/operations.ts";
 import type { Progress } from "./facts/progress.ts";
 import { judge, type Judgement, type Memory } from "./judge.ts";
 import { findLead, leaderOf } from "./lead.ts";
@@ -30,6 +31,8 @@ export type Diagnosis = {
   /** Never throws: what cannot be read is reported as unknown. */
   readonly look: (reads: Reads) => Promise<Judgement>;
   readonly lastProgress: LastProgress;
+  /** The seals on purpose and the upgrade that the last look found. Makes no request. */
+  readonly lastOperations: (cluster: string) => Promise<Operations | undefined>;
   /** Vault or OpenBao, according to the last node that answered. Makes no request. */
   readonly lastProduct: (cluster: string) => Promise<Product>;
   /** The raft index of the last leader that was seen, and when that was. Makes no request. */
@@ -63,12 +66,6 @@ const ONE_LOOK: Failure = {
   message: "cannot tell it by one look: counters must be seen to move; look again in some seconds",
 };
 
-const NEVER: Failure = {
-  reason: "not-found",
-  retryable: false,
-  message: "this product does not tell it",
-};
-
 const TAKES_NO_TOKEN: Failure = {
   reason: "refused",
   retryable: false,
@@ -86,6 +83,7 @@ export function createDiagnosis(
   const slowReads = createSlowReads();
   return {
     lastProgress: async (cluster) => (await memory.load(cluster))?.last.progress?.value.nodes ?? {},
+    lastOperations: async (cluster) => (await memory.load(cluster))?.last.operations?.value,
     lastProduct: async (cluster) => (await memory.load(cluster))?.last.product?.value ?? "unknown",
     lastServed: async (cluster) => (await memory.load(cluster))?.last.servedIndex,
     look: async (reads) => {
@@ -98,7 +96,7 @@ export function createDiagnosis(
         readFacts({ ...reads, look, slowly: slowReads(cluster.name, clock) }, { before, denials }),
         rememberIdentity(reads, view),
       ]);
-      const seen: Seen = { ...look, facts, last: { ...before?.last, ...keptOf(facts) } };
+      const seen: Seen = { ...look, thresholds: reads.thresholds, facts, last: { ...before?.last, ...keptOf(facts) } };
       const judged = judge(problems, seen, before);
       // Of two concurrent looks, keep the one that began later. A memory far in the future comes from a wrong clock.
       const ahead = ((await memory.load(cluster.name))?.at ?? at) - at;
@@ -132,19 +130,35 @@ async function readFact(name: FactName, reads: FactReads, { before, denials }: R
   const denial = denials.get(key);
   if (denial !== undefined && at >= denial.at && at - denial.at < RETRY_DENIED_MS) return denied(denial.untold);
   const fact = FACTS[name] as Fact<unknown>;
-  if (fact.only !== undefined && isOther(fact.only, reads.look)) return { untold: NEVER, isNever: true };
+  const skipped = whyNotRead(fact, reads);
+  if (skipped !== undefined) return skipped;
   try {
     const value = await fact.read(reads, before?.last[name]);
     denials.delete(key);
     return fact.isFirst?.(value) === true ? { untold: ONE_LOOK, first: { value, at } } : { value, at };
   } catch (error) {
     const untold = toFailure(error);
-    if (fact.policy.length > 0 && REFUSALS.has(untold.reason) && isOnDrSecondary(reads.look))
+    if (needsToken(fact) && REFUSALS.has(untold.reason) && isOnDrSecondary(reads.look))
       return { untold: TAKES_NO_TOKEN };
     if (untold.reason !== "denied") return { untold };
     denials.set(key, { at, untold });
     return denied(untold);
   }
+}
+
+function whyNotRead({ only, collector }: Fact<unknown>, { look, collectors }: FactReads): Told<never> | undefined {
+  if (only !== undefined && isOther(only, look))
+    return { untold: notRead(`${only === "vault" ? "OpenBao" : "Vault"} does not report it`), isNever: true };
+  if (collector === undefined || collectors?.has(collector) === true) return undefined;
+  return { untold: notRead(`collector ${collector} is off`), isOff: true };
+}
+
+function needsToken({ policy, collector }: Fact<unknown>): boolean {
+  return policy.length > 0 || collector !== undefined;
+}
+
+function notRead(message: string): Failure {
+  return { reason: "not-found", retryable: false, message };
 }
 
 function isOnDrSecondary({ nodes }: Look): boolean {

@@ -18,6 +18,8 @@ export type Told<T> =
       readonly first?: Dated<T>;
       /** This product never reports the fact, so there is nothing to fix. */
       readonly isNever?: true;
+      /** Its collector is off. */
+      readonly isOff?: true;
     };
 
 /**
@@ -40,6 +42,8 @@ export type Fact<T> = {
   readonly native?: readonly string[];
   /** Set if only one product reports the fact. */
   readonly only?: Exclude<Product, "unknown">;
+  /** The collector whose requests and policy it shares. It is read only while that is in use. */
+  readonly collector?: string;
   /** Throws `FailureError` if the fact cannot be read. */
   readonly read: (reads: FactReads, before: Dated<T> | undefined) => Promise<T>;
   /** True if the value is only a baseline for the next look. Default: one look is enough. */

@@ -1,6 +1,8 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { FactName, Facts } from "./facts/index.ts";
+import type { FiringAlerts } from "./firing.ts";
 import { leaderOf, type Lead } from "./lead.ts";
+import { yieldToSeals } from "./on-purpose.ts";
 import type { NodeView } from "./picture.ts";
 import { fill, type Finding, type Problem, type Remedy, type Seen } from "./problem.ts";
 
@@ -17,6 +19,8 @@ export type FoundProblem = Pick<Problem, "name" | "severity" | "alert" | "runboo
   /** The remedies that would do harm now, each with the reason. */
   readonly forbids: readonly { readonly remedy: Remedy; readonly why: string }[];
   readonly forbidsAt?: Problem["forbidsAt"];
+  /** A consequence of a seal on purpose. Its alert still fires. */
+  readonly isIntended?: true;
 };
 
 /** What is wrong with a cluster, and what could not be determined. */
@@ -33,6 +37,12 @@ export type Judgement = {
   readonly consequences: readonly FoundProblem[];
   /** Problems that can be neither confirmed nor ruled out, each with the reason. */
   readonly unknown: readonly UnknownProblem[];
+  /** Problems that were not looked for, because their collector is off. */
+  readonly unchecked?: readonly UnknownProblem[];
+  /** What people are doing to the cluster through sealwatch. */
+  readonly operations?: Facts["operations"] | undefined;
+  /** Only in looks that show the cluster's status to people. */
+  readonly alerts?: FiringAlerts;
 };
 
 export type UnknownProblem = {
@@ -42,6 +52,7 @@ export type UnknownProblem = {
   readonly needsSecondLook: boolean;
   /** This product never reports it, so there is nothing to fix. */
   readonly isNeverTold?: true;
+  readonly isOff?: true;
 };
 
 /** What one look passes on to the next. Plain JSON. */
@@ -80,9 +91,13 @@ export function judge(
       nodes: seen.nodes,
       lead: seen.lead,
       members: seen.last.members,
-      problems: found.filter((each) => !isConsequence(each)),
-      consequences: found.filter(isConsequence),
-      unknown,
+      ...yieldToSeals(seen, {
+        problems: found.filter((each) => !isConsequence(each)),
+        consequences: found.filter(isConsequence),
+      }),
+      unknown: unknown.filter(({ isOff }) => isOff !== true),
+      unchecked: unknown.filter(({ isOff }) => isOff === true),
+      operations: seen.last.operations?.value,
     },
     memory: {
       at: seen.at,
@@ -103,13 +118,15 @@ function examine(problem: Problem, seen: Seen): Verdict {
   for (const name of problem.needs) {
     const fact = seen.facts[name];
     if ("untold" in fact) {
-      const { untold, first, isNever } = fact;
-      const never = isNever === undefined ? {} : { isNeverTold: isNever };
+      const { untold, first, isNever, isOff } = fact;
+      const never = { ...(isNever && { isNeverTold: isNever }), ...(isOff && { isOff }) };
       return { findings: [], untold: { why: untold.message, needsSecondLook: first !== undefined, ...never } };
     }
     told[name] = fact.value;
   }
-  return { findings: problem.find({ ...seen, ...(told as Facts) }) };
+  const findings = problem.find({ ...seen, ...(told as Facts) });
+  const why = findings.length === 0 ? problem.doubt?.(seen) : undefined;
+  return why === undefined ? { findings } : { findings, untold: { why, needsSecondLook: false } };
 }
 
 function toFound(
@@ -117,7 +134,8 @@ function toFound(
   finding: Finding,
   { seen, since: known }: { readonly seen: Seen; readonly since: Memory["since"] },
 ): FoundProblem {
-  const { name, severity, alert, forbids = {}, forbidsAt, settlesMs } = problem;
+  const { name, severity, alert, forbidsAt, settlesMs } = problem;
+  const { says, helps, forbids = {} } = { ...problem, ...finding };
   const { node, detail, runbook = problem.runbook } = finding;
   const names = { cluster: seen.cluster, node };
   const since = Math.min(seen.at, finding.since ?? known[keyOf(name, node)] ?? seen.at);
@@ -129,8 +147,8 @@ function toFound(
     node,
     since,
     isSettled: seen.at - since >= settlesMs,
-    says: fill(problem.says, names),
-    helps: fill(problem.helps, names),
+    says: fill(says, names),
+    helps: fill(helps, names),
     detail,
     forbids: Object.entries(forbids).map(([remedy, why]) => ({ remedy: remedy as Remedy, why: fill(why, names) })),
     ...(forbidsAt === undefined ? {} : { forbidsAt }),

@@ -1,3 +1,4 @@
+import { ALERT_THRESHOLDS, type AlertThresholds } from "../lib/alert-thresholds.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import type { Dated, Told } from "./fact.ts";
 import type { FactName, Facts } from "./facts/index.ts";
@@ -25,12 +26,18 @@ export const REMEDY_WORDS: Readonly<Record<Remedy, string>> = {
  */
 export type Seen = Look & {
   readonly lead: Lead;
+  /** Those that differ from the defaults. */
+  readonly thresholds?: Partial<AlertThresholds> | undefined;
   readonly facts: { readonly [F in FactName]: Told<Facts[F]> };
   readonly last: { readonly [F in FactName]?: Dated<Facts[F]> };
 };
 
-/** One occurrence of a problem. */
-export type Finding = {
+export function thresholdsOf({ thresholds }: Pick<Seen, "thresholds">): AlertThresholds {
+  return { ...ALERT_THRESHOLDS, ...thresholds };
+}
+
+/** One occurrence of a problem. It may replace the problem's sentences and prohibitions with more exact ones. */
+export type Finding = Partial<Pick<Problem, "says" | "helps" | "forbids">> & {
   /** Undefined if it concerns the whole cluster. */
   readonly node?: string;
   /** Numbers and names from this look, shown after the sentence. */
@@ -66,6 +73,13 @@ export type Problem = {
   readonly runbook?: string;
   /** The alert that reports it; absent if it is not urgent. */
   readonly alert?: string;
+  /**
+   * The alert's rule reads a collector's metrics, with labels and words of its own. It may be tuned or hold older
+   * values, so the problem's absence does not refute the alert.
+   */
+  readonly hasOwnRule?: true;
+  /** Why finding nothing proves nothing at this look; undefined if it does. */
+  readonly doubt?: (seen: Seen) => string | undefined;
   /** How long a healthy cluster can look like this, for example during an election. */
   readonly settlesMs: number;
   /** If one of these facts cannot be read, the problem is unknown and `find` is not called. */

@@ -1,10 +1,13 @@
 import type { BackupWatch } from "../backup/watch.ts";
-import type { Clock } from "../lib/clock.ts";
+import type { KeyReport } from "../kms/report.ts";
+import type { AlertThresholds } from "../lib/alert-thresholds.ts";
+import type { Clock, Timestamp } from "../lib/clock.ts";
 import type { CallOptions } from "../vault/call.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { VaultNode } from "../vault/node.ts";
 import type { Deadline } from "./call-budget.ts";
 import type { NodeProbe } from "./probe-nodes.ts";
+import type { RecordedRun } from "./recorded-run.ts";
 
 /** One series of Vault's own metrics. `name` lacks the prefix (`vault_`, `openbao_`) and the host name. */
 export type NativeSample = {
@@ -15,24 +18,36 @@ export type NativeSample = {
   readonly value: number;
 };
 
-/** What a look may read from a cluster until its deadline. Each read is made on first use and shared by all callers. */
-export type Reads = Deadline & {
-  readonly cluster: VaultCluster;
-  readonly clock: Clock;
+/** What a process knows of a cluster without asking its nodes. */
+export type Sources = {
   /** The cluster's backup destinations; absent in a process that does not list them. */
-  readonly backups?: () => readonly BackupWatch[];
-  /** What every node reports without a token, including nodes of other clusters. */
-  readonly everyProbe: () => Promise<readonly NodeProbe[]>;
-  /**
-   * The active node, found once per cluster and scrape. Throws reason `no-leader`, or `wrong-cluster` if the node that
-   * claims to be active belongs to another cluster: it must NOT get our token or answer for our cluster.
-   */
-  readonly active: () => Promise<VaultNode>;
-  /**
-   * The active node's own metrics, for the names declared in `native`. Standbys are not asked, because a former leader
-   * keeps reporting its old values. Throws like any call.
-   */
-  readonly native: () => Promise<readonly NativeSample[]>;
-  /** Like `native`, but with its own timeout and not cached, for an active node that is slower than a look can wait. */
-  readonly slowNative: (call: Required<CallOptions>) => Promise<readonly NativeSample[]>;
+  readonly backups?: (() => readonly BackupWatch[]) | undefined;
+  /** Absent if no KMS key is configured. */
+  readonly keys?: ((deadline: Deadline) => Promise<readonly KeyReport[]>) | undefined;
+  /** The runs that are open or have ended since then; absent without a store. */
+  readonly runs?: ((since: Timestamp) => Promise<readonly RecordedRun[]>) | undefined;
+  /** The collectors in use; default: none. */
+  readonly collectors?: ReadonlySet<string> | undefined;
+  readonly thresholds?: Partial<AlertThresholds> | undefined;
 };
+
+/** What a look may read from a cluster until its deadline. Each read is made on first use and shared by all callers. */
+export type Reads = Deadline &
+  Sources & {
+    readonly cluster: VaultCluster;
+    readonly clock: Clock;
+    /** What every node reports without a token, including nodes of other clusters. */
+    readonly everyProbe: () => Promise<readonly NodeProbe[]>;
+    /**
+     * The active node, found once per cluster and scrape. Throws reason `no-leader`, or `wrong-cluster` if the node that
+     * claims to be active belongs to another cluster: it must NOT get our token or answer for our cluster.
+     */
+    readonly active: () => Promise<VaultNode>;
+    /**
+     * The active node's own metrics, for the names declared in `native`. Standbys are not asked, because a former leader
+     * keeps reporting its old values. Throws like any call.
+     */
+    readonly native: () => Promise<readonly NativeSample[]>;
+    /** Like `native`, but with its own timeout and not cached, for an active node that is slower than a look can wait. */
+    readonly slowNative: (call: Required<CallOptions>) => Promise<readonly NativeSample[]>;
+  };

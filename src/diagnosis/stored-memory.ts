@@ -3,6 +3,7 @@ import type { Timers } from "../lib/clock.ts";
 import type { Logger } from "../lib/logger.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { DiagnosisMemory } from "./diagnosis.ts";
+import { Operations } from "./facts/operations.ts";
 import type { Memory } from "./judge.ts";
 
 /** Stores one text per cluster. */
@@ -20,8 +21,9 @@ export type StoredMemory = DiagnosisMemory & {
 };
 
 type StoredMemoryOptions = {
-  readonly store: DiagnosisStore;
-  /** sealwatch's version. Facts may change their shape between versions, so another version's memory is ignored. */
+  /** Without `save`, looks are remembered in this process only. */
+  readonly store: Pick<DiagnosisStore, "list"> & Partial<DiagnosisStore>;
+  /** sealwatch's version. Of another version's memory only the lasting facts are used. */
   readonly version: string;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -44,7 +46,7 @@ export function createStoredMemory({ store, version, timers, logger }: StoredMem
     const memory = held.get(cluster);
     if (memory === undefined || memory === stored.get(cluster)) return;
     try {
-      await store.save(cluster, writeMemory(memory, version));
+      await store.save?.(cluster, writeMemory(memory, version));
       stored.set(cluster, memory);
     } catch (error) {
       // The next look retries, and the store reports its own failures.
@@ -55,7 +57,7 @@ export function createStoredMemory({ store, version, timers, logger }: StoredMem
     load: (cluster) => held.get(cluster),
     save: (cluster, memory) => {
       held.set(cluster, memory);
-      if (waiting.has(cluster) || !isDue(memory, stored.get(cluster))) return;
+      if (store.save === undefined || waiting.has(cluster) || !isDue(memory, stored.get(cluster))) return;
       waiting.set(
         cluster,
         timers.after(AFTER_SCRAPE_MS, () => void write(cluster)),
@@ -65,7 +67,9 @@ export function createStoredMemory({ store, version, timers, logger }: StoredMem
       try {
         for (const { cluster, memory: text } of await store.list()) {
           const memory = readMemory(text, version);
-          if (memory !== undefined) held.set(cluster, join(memory, held.get(cluster)));
+          if (memory === undefined || memory.at === stored.get(cluster)?.at) continue;
+          stored.set(cluster, memory);
+          held.set(cluster, join(memory, held.get(cluster)));
         }
       } catch (error) {
         logger.warn("cannot read what was seen of the clusters before", { why: toFailure(error).message });
@@ -81,11 +85,21 @@ function isDue(memory: Memory, stored: Memory | undefined): boolean {
   return now !== before;
 }
 
-/** Merges the stored memory with a look that was made before the store was open. */
+/** Merges the stored memory with this process's own looks. */
 function join(before: Memory, now: Memory | undefined): Memory {
   if (now === undefined) return before;
+  if (before.at > now.at) return join(now, before);
   const since = Object.entries(now.since).map(([key, at]) => [key, Math.min(at, before.since[key] ?? at)] as const);
-  return { ...now, last: { ...before.last, ...now.last }, since: Object.fromEntries(since) };
+  const facts = [...Object.entries(before.last), ...Object.entries(now.last)].toSorted(
+    ([, left], [, right]) => left.at - right.at,
+  );
+  // What the operations say depends on all earlier looks, so a look that could not read the store does not replace them.
+  const { operations } = now.last.operations?.value.unread === undefined ? now.last : before.last;
+  return {
+    ...now,
+    last: { ...Object.fromEntries(facts), ...(operations && { operations }) },
+    since: Object.fromEntries(since),
+  };
 }
 
 const Dated = z.object({ value: z.unknown(), at: z.number() });
@@ -101,11 +115,33 @@ export function writeMemory(memory: Memory, version: string): string {
   return JSON.stringify({ version, ...memory });
 }
 
-/** Undefined if the text is invalid or was written by another version. */
+const Member = z.looseObject({
+  id: z.string(),
+  node: z.string().optional(),
+  address: z.string(),
+  voter: z.boolean(),
+  leader: z.boolean(),
+});
+
+/** Facts that cannot be read again during an outage. They survive an upgrade of sealwatch if they have this shape. */
+const LASTING: ReadonlyMap<string, z.ZodType> = new Map(
+  Object.entries({
+    members: z.array(Member),
+    operations: Operations,
+    product: z.enum(["vault", "openbao"]),
+    servedIndex: z.number(),
+  }),
+);
+
+/** Undefined if the text is invalid. */
 export function readMemory(text: string, version: string): Memory | undefined {
   try {
     const { version: writer, ...memory } = Stored.parse(JSON.parse(text));
-    return writer === version ? memory : undefined;
+    if (writer === version) return memory;
+    const lasting = Object.entries(memory.last).filter(
+      ([name, { value }]) => LASTING.get(name)?.safeParse(value).success === true,
+    );
+    return { at: memory.at, since: memory.since, last: Object.fromEntries(lasting) };
   } catch {
     return undefined;
   }

@@ -1,6 +1,8 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
+import { alertsBeyond, type Firing } from "./firing.ts";
 import type { FoundProblem, Judgement, UnknownProblem } from "./judge.ts";
+import { ON_PURPOSE, upgradeSentence } from "./on-purpose.ts";
 import type { NodeView, Word } from "./picture.ts";
 import { REMEDY_WORDS } from "./problem.ts";
 
@@ -10,6 +12,8 @@ export type ToldCluster = {
   readonly at: Timestamp;
   /** `well`, `well, as far as is known`, `serves, with 1 warning`, or `NOT well`. */
   readonly state: string;
+  /** An alert in `firing` is a page or a ticket. */
+  readonly isAlerting?: boolean;
   /** Every node is unsealed, one leads, and no problem is critical. */
   readonly serves: boolean;
   /** The worst first. */
@@ -18,10 +22,20 @@ export type ToldCluster = {
   readonly notNow: string;
   /** What could not be determined, one line per reason. */
   readonly unknown: readonly string[];
+  /** What this product or configuration never shows, in one line; empty if there is nothing. */
+  readonly notChecked?: string;
+  /** The firing alerts that no problem stands for, such as those on trends. */
+  readonly firing?: readonly ToldAlert[];
+  /** Names the upgrade that is in progress. */
+  readonly upgrade?: string | undefined;
   readonly nodes: readonly ToldNode[];
 };
 
+export type ToldAlert = Firing & { readonly says: string };
+
 export type ToldProblem = Pick<FoundProblem, "severity" | "node" | "says" | "detail" | "helps" | "runbook"> & {
+  /** Its sentences name a person and a run. */
+  readonly isOnPurpose?: true;
   /** Such as "for 1m 22s". */
   readonly age: string;
   /** `helps` plus the runbook's name, for places that cannot link to it. */
@@ -41,9 +55,11 @@ export type ToldNode = {
 };
 
 export function tellCluster(judgement: Judgement): ToldCluster {
-  const { cluster, at, problems, consequences, unknown } = judgement;
+  const { cluster, at, problems, consequences } = judgement;
   const nodes = judgement.nodes.map(tellNode);
-  const notKnown = unknownLines(unknown);
+  const notKnown = unknownLines([...unknownWorthSaying(judgement), ...unreadAlerts(judgement)]);
+  const firing = alertsBeyond(judgement.alerts?.firing ?? [], [...problems, ...consequences]).map(tellAlert);
+  const upgrade = judgement.operations?.upgrade;
   const isServing =
     nodes.filter(({ state }) => state === "active").length === 1 &&
     nodes.every(({ state }) => state === "active" || state === "standby") &&
@@ -51,13 +67,43 @@ export function tellCluster(judgement: Judgement): ToldCluster {
   return {
     cluster,
     at,
-    state: isServing ? servingWords(problems.length, notKnown) : "NOT well",
+    state: isServing ? servingWords(problems.length + firing.filter(isWarning).length, notKnown) : "NOT well",
     serves: isServing,
     problems: problems.map((problem) => tellProblem(problem, at)),
     notNow: forbiddenWords([...problems, ...consequences]),
     unknown: notKnown,
+    notChecked: notCheckedLine(judgement),
+    firing,
+    isAlerting: firing.some(isWarning),
+    upgrade: upgrade && upgradeSentence(upgrade, at),
     nodes,
   };
+}
+
+/** That a cluster which was sealed on purpose tells nothing is no news, and the errors' advice is to unseal it. */
+export function unknownWorthSaying({ problems, unknown, lead }: Judgement): readonly UnknownProblem[] {
+  return lead.by !== "itself" && problems.some(({ name }) => name === ON_PURPOSE) ? [] : unknown;
+}
+
+function unreadAlerts({ alerts }: Judgement): readonly UnknownProblem[] {
+  return alerts?.unread === undefined ? [] : [{ name: "firing alerts", why: alerts.unread, needsSecondLook: false }];
+}
+
+function notCheckedLine({ unknown, unchecked = [], alerts, lead }: Judgement): string {
+  const byCause = Map.groupBy([...unknown.filter(({ isNeverTold }) => isNeverTold), ...unchecked], ({ why }) => why);
+  const parts = [...byCause].map(([why, of]) => `${of.map(({ name }) => name).join(", ")} (${why})`);
+  if (alerts?.isOff === true) parts.push("trends (no Alertmanager or Prometheus configured)");
+  return parts.length === 0 || lead.by !== "itself" ? "" : `not checked: ${parts.join("; ")}`;
+}
+
+function tellAlert(alert: Firing): ToldAlert {
+  const { name, node, summary, mayHaveEnded = false } = alert;
+  const title = `${name}${node === undefined ? "" : ` on ${node}`}${mayHaveEnded ? " (may have ended)" : ""}`;
+  return { ...alert, says: summary === undefined ? title : `${title}: ${summary}` };
+}
+
+function isWarning({ severity }: Firing): boolean {
+  return severity !== "info" && severity !== "none";
 }
 
 function servingWords(warnings: number, notKnown: readonly string[]): string {
@@ -68,7 +114,8 @@ function servingWords(warnings: number, notKnown: readonly string[]): string {
 function tellProblem(problem: FoundProblem, at: Timestamp): ToldProblem {
   const { severity, node, says, detail, helps, runbook } = problem;
   const told = { severity, node, says, detail, helps, ...(runbook === undefined ? {} : { runbook }) };
-  return { ...told, age: problemAge(problem, at), advice: problemAdvice(problem) };
+  const marked = problem.name === ON_PURPOSE && ({ isOnPurpose: true } as const);
+  return { ...told, ...marked, age: problemAge(problem, at), advice: problemAdvice(problem) };
 }
 
 const WORDS: Readonly<Partial<Record<ToldNode["state"], string>>> = {
@@ -111,7 +158,7 @@ function problemAge({ since, isSettled }: Pick<FoundProblem, "since" | "isSettle
 
 /** What helps, with the runbook's name if there is one. */
 export function problemAdvice({ helps, runbook }: Pick<FoundProblem, "helps" | "runbook">): string {
-  return runbook === undefined ? helps : `${helps} (runbook ${runbook})`;
+  return runbook === undefined || helps.endsWith(` ${runbook}.`) ? helps : `${helps} (runbook ${runbook})`;
 }
 
 /** What must not be done while these problems last, and why; empty if nothing is forbidden. */

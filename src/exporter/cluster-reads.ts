@@ -13,11 +13,12 @@ import { nativeSamples, samplesWithin } from "./native/samples.ts";
 /** What several collectors want of one cluster. Each read is made once per scrape, when the first of them asks. */
 export type ClusterReads = Omit<CollectContext, "note">;
 
-type ReadOptions = Deadline & {
-  readonly clock: Clock;
-  /** Names of Vault's own metrics, without the prefix, that `native` returns. */
-  readonly native: readonly string[];
-};
+type ReadOptions = Deadline &
+  Pick<Reads, "collectors"> & {
+    readonly clock: Clock;
+    /** Names of Vault's own metrics, without the prefix, that `native` returns. */
+    readonly native: readonly string[];
+  };
 
 /** Creates the reads of one scrape, or of any other look at a cluster. No node is called yet. */
 export function createReads(cluster: VaultCluster, { native: names, ...limits }: ReadOptions): ClusterReads {
@@ -81,6 +82,8 @@ function shareReads(node: VaultNode): VaultNode {
     },
     raftConfiguration: async (options) =>
       await once("raft configuration", undefined, async () => await node.raftConfiguration(options)),
+    irrevocableLeases: async (options) =>
+      await once("irrevocable leases", undefined, async () => await node.irrevocableLeases(options)),
     autopilotState: async (options) =>
       await once("autopilot state", undefined, async () => await node.autopilotState(options)),
   };

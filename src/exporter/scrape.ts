@@ -92,7 +92,8 @@ export function prepareReads(
   const { passthrough: config, collectors, clock, signal, timeoutMs, rules = createRulesCache() } = options;
   const wanted = collectors.flatMap(({ native = [] }) => native);
   const shared = { clock, signal, timeoutMs };
-  const clusters = options.clusters.map((cluster) => createReads(cluster, { ...shared, native: wanted }));
+  const used = { native: wanted, collectors: new Set(collectors.map(({ name }) => name)) };
+  const clusters = options.clusters.map((cluster) => createReads(cluster, { ...shared, ...used }));
   if (config === undefined || config.mode === "off")
     return { reads: clusters, native: undefined, nativeFamilies: () => [] };
   const reserved = collectors

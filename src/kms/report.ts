@@ -9,6 +9,7 @@ import { failuresOf, type KeyReading } from "./read.ts";
 export type KeyReport = KeyIdentity & {
   readonly condition: KeyCondition;
   readonly deletionAt: Timestamp | undefined;
+  readonly expiresAt?: Timestamp | undefined;
   readonly roundTrip: "worked" | "failed" | "not-tried";
   /** sealwatch could not read or try all that the configuration asks for. */
   readonly hasFailure: boolean;
@@ -35,6 +36,7 @@ export function reportOn({ name, provider, id }: KeyIdentity, reading: KeyReadin
     id,
     condition,
     deletionAt: description?.deletionAt,
+    expiresAt: description?.expiresAt,
     roundTrip: typeof roundTrip === "object" ? "failed" : (roundTrip ?? "not-tried"),
     hasFailure: failures.length > 0,
     says: sentences.map((sentence) => `${sentence}.`).join(" "),

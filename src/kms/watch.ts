@@ -3,6 +3,7 @@ import type { Failure } from "../lib/failure.ts";
 import type { LogFacts, Logger } from "../lib/logger.ts";
 import type { Key, Provider } from "./key.ts";
 import { failuresOf, readKey, type KeyReading } from "./read.ts";
+import { reportOn, type KeyReport } from "./report.ts";
 
 /** Reads one key of one cluster periodically, independently of scrapes. */
 export type KeyWatch = {
@@ -11,6 +12,7 @@ export type KeyWatch = {
   readonly provider: Provider;
   /** The last read only: after a failure the state is unknown, not as it was. Empty until the first has ended. */
   readonly reading: () => KeyReading;
+  readonly report: () => KeyReport;
   /** All that went wrong in that read. */
   readonly failures: () => readonly Failure[];
   /** Begins the first read; a second call does nothing. */
@@ -55,6 +57,7 @@ export function createKeyWatch({ cluster, key, refreshMs, timers, logger }: Watc
     key: key.name,
     provider: key.provider,
     reading: () => reading,
+    report: () => reportOn(key, reading),
     failures: () => failuresOf(reading),
     start: () => {
       if (!isBegun) void look();

@@ -20,7 +20,7 @@ const StepPath = z
     "a step like remove or rolling[0].restart",
   );
 
-/** An earlier run, as `run.latest` finds it. */
+/** An earlier run, as `run.latest` and the diagnosis find it. */
 const EarlierRun = z.strictObject({
   runbook: Words.describe("Id of its runbook."),
   age: Duration.describe("How long before the test it began, and made its calls."),

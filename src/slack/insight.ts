@@ -58,6 +58,8 @@ export type DrillFacts = {
 export type Insight = {
   /** The cluster's current state; cached for five seconds. */
   readonly cluster: (name: string) => Promise<ToldCluster | undefined>;
+  /** Who has sealed the cluster on purpose or is upgrading it, as of the last look. Waits for no node. */
+  readonly notices?: (cluster: string) => Promise<readonly string[]>;
   readonly backups: () => Promise<readonly BackupFacts[]>;
   readonly leases: (cluster: string) => Promise<LeaseFacts>;
   readonly drills: () => Promise<readonly DrillFacts[]>;

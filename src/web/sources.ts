@@ -41,6 +41,8 @@ export type FiringAlert = {
   readonly cluster: string | undefined;
   readonly node: string | undefined;
   readonly summary: string | undefined;
+  /** Its label of that name. */
+  readonly runbook?: string | undefined;
   readonly since: Timestamp;
   /** It is or was under a silence, so it may have ended without a notification. */
   readonly mayHaveEnded: boolean;

@@ -75,10 +75,10 @@ describe("the alerts", () => {
   });
 
   it("say each problem in its own words", () => {
-    const unsaid = PROBLEMS.filter(({ alert, says, helps }) => {
+    const unsaid = PROBLEMS.filter(({ alert, says, helps, hasOwnRule }) => {
       const text = Object.values(rules.find((rule) => rule.alert === alert)?.annotations ?? {}).join(" ");
       const plain = text.replaceAll(/\{\{ \S+vault_(cluster|node) \}\}/gu, "{$1}");
-      return alert !== undefined && !(plain.includes(says) && plain.includes(helps));
+      return alert !== undefined && hasOwnRule !== true && !(plain.includes(says) && plain.includes(helps));
     });
 
     expect(unsaid.map(({ name }) => name)).toEqual([]);

@@ -9,6 +9,7 @@ import { silentLogger as logger } from "../../src/lib/logger.ts";
 import { buildName } from "../../src/lib/package/files.ts";
 import { call } from "../cli/captured-io.ts";
 import { startClusterFiles } from "../cli/cluster-files.ts";
+import { member } from "../diagnosis/seen.ts";
 
 const MINUTE = 60_000;
 
@@ -30,6 +31,21 @@ describe("what a terminal takes from the server's store", () => {
     expect(readdirSync(files.directory)).toEqual(before);
     if (isRunning) await server.close();
     expect(out).toMatch(/No node leads prod: it answers no request\.\n +for 10m/u);
+  });
+
+  it("is the voters, for a run as for status, even if another version stored them", async () => {
+    await using files = await startClusterFiles();
+    const server = await openStore({ path: files.store }, { env: {}, logger });
+    const value = [member("vault-0"), member("vault-1", { voter: false }), member("vault-2", { voter: false })];
+    const at = Date.now() - MINUTE;
+    await server.diagnoses.save("prod", writeMemory({ at, last: { members: { value, at } }, since: {} }, "0.9.0"));
+    await server.close();
+    for (const { name } of files.cluster.nodes) files.cluster.seal(name);
+
+    for (const command of [["status"], ["run", "first-look", "cluster=prod"]])
+      expect((await call([...command, "--config", files.config])).out).toContain(
+        "1 more must be unsealed, of vault-0)",
+      );
   });
 
   it("is the cluster's id, by which a stranger is known", async () => {

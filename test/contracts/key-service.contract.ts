@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { expect, it } from "@jest/globals";
 import { systemTimers } from "../../src/app/system.ts";
-import { judgeKey } from "../../src/cli/doctor/kms-keys.ts";
+import { judgeKmsKeys } from "../../src/cli/doctor/kms-keys.ts";
 import { createKmsKeyCollector } from "../../src/exporter/collectors/kms-key.ts";
 import type { Key } from "../../src/kms/key.ts";
 import { readKey } from "../../src/kms/read.ts";
@@ -10,6 +10,7 @@ import { createKeyWatch } from "../../src/kms/watch.ts";
 import { silentLogger, type LogFacts } from "../../src/lib/logger.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { serveHttp } from "../backup/fault-server.ts";
+import { judged } from "../diagnosis/seen.ts";
 import { fakeCluster } from "../exporter/fake-cluster.ts";
 import { outcomeOf } from "../exporter/scrape.ts";
 
@@ -53,7 +54,7 @@ export function keyServiceContract({ keyThatIs, never = [], hasRoundTrip = true,
 
     const roundTrip = hasRoundTrip ? "worked" : "not-tried";
     expect(report).toMatchObject({ condition: "enabled", roundTrip, command: undefined });
-    expect([log, verdict.level, metrics.reason]).toEqual([[], "ok", undefined]);
+    expect([log, verdict?.level, metrics.reason]).toEqual([[], "ok", undefined]);
     expect(metrics.samples).toContain('state="enabled"} 1');
   });
 
@@ -78,7 +79,7 @@ export function keyServiceContract({ keyThatIs, never = [], hasRoundTrip = true,
     const { report, log, verdict, metrics } = await see("forbidden");
 
     expect(report).toMatchObject({ condition: "enabled", roundTrip: "failed" });
-    expect([log, verdict.level, metrics.reason]).toEqual([
+    expect([log, verdict?.level, metrics.reason]).toEqual([
       [expect.objectContaining({ reason: "denied" })],
       "warning",
       "denied",
@@ -99,7 +100,9 @@ async function watchOnce(key: Key) {
   }
   const report = reportOn(key, watch.reading());
   const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "sealed" }] });
-  return { report, log, verdict: judgeKey(report), metrics: await outcomeOf(cluster, createKmsKeyCollector([watch])) };
+  const judgement = judged({ facts: { kmsKeys: { keys: [report], unread: undefined } } });
+  const [verdict] = judgeKmsKeys({ judgement }, [report]);
+  return { report, log, verdict, metrics: await outcomeOf(cluster, createKmsKeyCollector([watch])) };
 }
 
 export async function readOnce(key: Key) {

@@ -4,6 +4,7 @@ import { createStoredMemory, readMemory, writeMemory } from "../../src/diagnosis
 import { silentLogger as logger } from "../../src/lib/logger.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { createManualTime, T0 } from "../runs/runner/manual-time.ts";
+import { member } from "./seen.ts";
 
 const MEMBERS = { value: [], at: T0 };
 
@@ -92,7 +93,6 @@ describe("what looks leave to the next ones", () => {
   });
 
   it.each([
-    { name: "of another version", text: writeMemory(memoryAt(0), "2") },
     { name: "of another form", text: '{"version":"1","at":"today"}' },
     { name: "that is no JSON", text: "{" },
   ])("takes a memory $name for none", async ({ text }) => {
@@ -102,5 +102,18 @@ describe("what looks leave to the next ones", () => {
     await memory.recall();
     expect(memory.load("prod")).toBeUndefined();
     expect(memory.load("staging")).toEqual(memoryAt(0));
+  });
+});
+
+describe("the memory of another version", () => {
+  const members = { value: [member("vault-0"), member("vault-3", { voter: false })], at: 1 };
+  const lastOf = (last: object) => readMemory(JSON.stringify({ version: "0", at: 1, since: {}, last }), "1")?.last;
+
+  it("keeps raft's members, and no counters", () => {
+    expect(lastOf({ members, writes: { value: {}, at: 1 } })).toEqual({ members });
+  });
+
+  it("drops members of another shape", () => {
+    expect(lastOf({ members: { value: ["vault-0"], at: 1 } })).toEqual({});
   });
 });

@@ -23,9 +23,10 @@ const PROGRAM = `
     if (host !== "127.0.0.1") throw new Error("a test tried to reach " + host);
     return connect.apply(this, all);
   };
-  const { judgeKmsKeys } = await import("./src/cli/doctor/kms-keys.ts");
+  const { createKeyServices } = await import("./src/app/kms-keys.ts");
   const { Cluster } = await import("./src/config/sections/cluster.ts");
-  for (const { seen } of await judgeKmsKeys(Cluster.parse(JSON.parse(process.env.CLUSTER)), process.env)) console.log(seen);
+  const cluster = Cluster.parse(JSON.parse(process.env.CLUSTER));
+  for (const { says } of await createKeyServices({ clusters: [cluster] }, process).ask(cluster.name, new AbortController())) console.log(says);
 `;
 
 const GCP_KEY = "projects/acme/locations/global/keyRings/vault/cryptoKeys/unseal";

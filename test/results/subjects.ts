@@ -11,6 +11,7 @@ export const RUNBOOKS = readdirSync(builtinRunbooks).flatMap((name) => /^[^.]+(?
 
 /** The alerts that cannot be provoked on the freely available servers, and why. */
 export const WITHOUT_SCENE: Readonly<Record<string, string>> = {
+  VaultKmsKeyExpiresSoon: "only a key in Azure, or one imported into AWS, expires",
   VaultLeasesNearQuota: "only Vault Enterprise has lease count quotas",
   VaultSealBackendFailing: "only Vault Enterprise starts with two seals",
 };

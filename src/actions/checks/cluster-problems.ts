@@ -1,6 +1,8 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
+import { isBehind } from "../../diagnosis/firing.ts";
 import type { FoundProblem, Judgement } from "../../diagnosis/judge.ts";
+import { ON_PURPOSE, upgradeSentence } from "../../diagnosis/on-purpose.ts";
 import { REMEDIES } from "../../diagnosis/problem.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { forbiddenWords, problemSentence } from "../../diagnosis/told-cluster.ts";
@@ -27,7 +29,7 @@ export const clusterProblems = defineCheck({
       .string()
       .optional()
       .describe("With a node's name, `forbids` considers only problems that affect this node or the whole cluster."),
-    alert: z.string().optional().describe("The name of an alert, for `alert_beyond`."),
+    alert: z.string().optional().describe("The name of an alert, for `alert_is` and `alert_beyond`."),
   }),
   output: z.object({
     count: z
@@ -55,8 +57,15 @@ export const clusterProblems = defineCheck({
     alert_beyond: z
       .boolean()
       .describe(
-        "Whether `alert` names an alert that is no problem's own, so that this check can neither confirm nor refute it; false without `alert`.",
+        "Whether `alert` names an alert that this check does not confirm and cannot refute, such as one on a trend; false without `alert`.",
       ),
+    alert_is: z
+      .enum([...Verdict.options, ""])
+      .describe("Whether a problem behind `alert` is present; empty if it has none that is looked for."),
+    on_purpose: z
+      .string()
+      .describe("Who sealed the cluster or `node` on purpose, and what to do; empty if no such seal is in force."),
+    upgrade: z.string().describe("A sentence that names the upgrade in progress; empty if there is none."),
   }),
   policy: DIAGNOSIS_POLICY,
   read: async ({ cluster, services, signal }, { node, alert = "" }) => {
@@ -66,22 +75,50 @@ export const clusterProblems = defineCheck({
       advice: "run sealwatch status",
     });
     if (node !== undefined) cluster.node(node);
-    return { ...toOutput(await diagnose(cluster, { signal }), node), alert_beyond: isBeyond(alert.trim()) };
+    const judgement = await diagnose(cluster, { signal });
+    return {
+      ...toOutput(judgement, node),
+      ...aboutAlert(judgement, alert.trim()),
+      ...aboutOperations(judgement, node),
+    };
   },
 });
 
-function isBeyond(alert: string): boolean {
-  return alert !== "" && PROBLEMS.every((problem) => problem.alert !== alert);
+function aboutAlert({ problems, consequences, unknown, unchecked = [] }: Judgement, alert: string) {
+  const behind = PROBLEMS.filter(
+    (problem) =>
+      isBehind(alert, problem) && problem.name !== ON_PURPOSE && unchecked.every(({ name }) => name !== problem.name),
+  );
+  const isIn = (list: readonly { readonly name: string }[]): boolean =>
+    list.some(({ name }) => behind.some((problem) => problem.name === name));
+  if (behind.length === 0) return { alert_is: "", alert_beyond: alert !== "" } as const;
+  if (isIn([...problems, ...consequences])) return { alert_is: "there", alert_beyond: false } as const;
+  const isRefutable = behind.some((problem) => problem.alert === alert && problem.hasOwnRule !== true);
+  return { alert_is: isIn(unknown) ? "unknown" : "not-there", alert_beyond: !isRefutable } as const;
+}
+
+function aboutOperations({ problems, operations, at }: Judgement, node: string | undefined) {
+  const seals = problems.filter(
+    (found) => found.name === ON_PURPOSE && (node === undefined || (found.node ?? node) === node),
+  );
+  return {
+    on_purpose: seals.map(({ says, helps }) => `${says} ${helps}`).join("\n"),
+    upgrade: operations?.upgrade === undefined ? "" : upgradeSentence(operations.upgrade, at),
+  };
 }
 
 function toOutput(judgement: Judgement, node: string | undefined) {
-  const { problems: all, consequences, unknown } = judgement;
+  const { problems: all, consequences, unknown, unchecked = [] } = judgement;
   const every = [...all, ...consequences];
   // A problem without an alert, such as an old version, may last for months. No run should wait for it to end.
   const found = all.filter(({ alert }) => alert !== undefined);
   const of = (wanted: string): readonly FoundProblem[] => every.filter(({ name }) => name === wanted);
   const verdict = (name: string): z.infer<typeof Verdict> =>
-    of(name).length > 0 ? "there" : unknown.some((each) => each.name === name) ? "unknown" : "not-there";
+    of(name).length > 0
+      ? "there"
+      : [...unknown, ...unchecked].some((each) => each.name === name)
+        ? "unknown"
+        : "not-there";
   const critical = found.filter(({ severity }) => severity === "critical");
   return {
     count: found.length,

@@ -14,7 +14,13 @@ export function withInhibitions(example: string, problems: readonly Problem[]): 
     (cause.explains ?? []).flatMap((name) => {
       const target = problems.find((problem) => problem.name === name);
       // An alert that is written by hand has its inhibitions by hand, too.
-      if (cause.alert === undefined || BY_HAND.has(cause.alert) || target?.alert === undefined) return [];
+      if (
+        cause.alert === undefined ||
+        cause.hasOwnRule === true ||
+        BY_HAND.has(cause.alert) ||
+        target?.alert === undefined
+      )
+        return [];
       // A generated alert ends when its problem is explained, unless a missing fact keeps it firing.
       if (!BY_HAND.has(target.alert) && target.needs.length === 0) return [];
       const isOfNodes = hasNodeLabel(cause) && hasNodeLabel(target);

@@ -1,4 +1,9 @@
+import { THRESHOLD } from "../../alerting/rule-files.ts";
+import { isBehind } from "../../diagnosis/firing.ts";
+import { ALERTS_OF_A_SEAL } from "../../diagnosis/on-purpose.ts";
 import { fill, REMEDY_WORDS, type Problem, type Remedy } from "../../diagnosis/problem.ts";
+import { sealedOnPurpose } from "../../diagnosis/problems/sealed-on-purpose.ts";
+import { ALERT_THRESHOLDS } from "../../lib/alert-thresholds.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { generatedNote } from "./markdown.ts";
 
@@ -13,14 +18,6 @@ export const BY_HAND: ReadonlySet<string> = new Set([
   "VaultQuorumAtRisk",
 ]);
 
-/** Alerts that single out a case of another alert, with the problems whose words they use. */
-const NARROWER_ALERTS: Readonly<Record<string, readonly string[]>> = {
-  VaultCertificateEndsInDays: ["certificate-ends-soon"],
-  VaultCertificateEndsInHours: ["certificate-ends-soon"],
-  VaultClusterSealed: ["majority-sealed"],
-  VaultClusterUnreachable: ["majority-lost", "unseen-leader"],
-};
-
 /** The runbook for a problem that has none of its own. */
 const ANY_PROBLEM = "diagnose";
 
@@ -30,7 +27,7 @@ const SHORTEST_MS = 30_000;
 /** Writes `alerts/problems.rules.yaml`: a rule for each problem whose alert is not written by hand. */
 export function problemAlerts(problems: readonly Problem[], takesNode: (runbook: string) => boolean): string {
   const rules = problems
-    .filter(({ alert }) => alert !== undefined && !BY_HAND.has(alert))
+    .filter(({ alert, hasOwnRule }) => alert !== undefined && hasOwnRule !== true && !BY_HAND.has(alert))
     .map((problem) => ruleOf(problem, takesNode));
   return `# ${generatedNote("src/diagnosis/problems").replaceAll(/^<!-- | -->$/gu, "")}
 # The words are those of sealwatch status, doctor, Slack and the runbooks. See seal.rules.yaml for what all files here have in common.
@@ -86,7 +83,7 @@ export function withProblemWords(file: string, problems: readonly Problem[]): st
 
 function ruleWithWords(rule: string, problems: readonly Problem[]): string {
   const [, told = ""] = /^ +- alert: (\w+)/u.exec(rule) ?? [];
-  const own = problems.filter(({ name, alert }) => alert === told || NARROWER_ALERTS[told]?.includes(name) === true);
+  const own = problems.filter((problem) => problem.hasOwnRule !== true && isBehind(told, problem));
   const labels = rule.includes("max by (vault_cluster, vault_node")
     ? ["vault_cluster", "vault_node"]
     : ["vault_cluster"];
@@ -97,8 +94,36 @@ function ruleWithWords(rule: string, problems: readonly Problem[]): string {
       const words = inTemplate(part === "says" ? problem.says : adviceOf(problem), "{{ $found.Labels.vault_node }}");
       return `{{ if eq $found.Labels.problem "${problem.name}" }}${words}{{ end }}`;
     });
-    return `${mark}{{ with ${query} | query }}{{ $found := first . }}${cases.join("")}{{ else -}}`;
+    if (!ALERTS_OF_A_SEAL.has(told))
+      return `${mark}{{ with ${query} | query }}{{ $found := first . }}${cases.join("")}{{ else -}}`;
+    return `${mark}{{ $all := ${query} | query }}${onPurpose(part)}{{ else if $all }}{{ $found := first $all }}${cases.join("")}{{ else -}}`;
   });
+}
+
+/** Names an upgrade, and opens an `if` whose first branch replaces the advice while the alert's nodes are sealed on purpose. */
+function onPurpose(part: string): string {
+  const series = (matchers: string): string =>
+    `sealwatch_operation_start_timestamp_seconds{vault_cluster=%[1]q,${matchers}}`;
+  const sealed = (node: string): string => series(`operation=~'seal|reopen',vault_node${node}`);
+  const ofNode = `printf "${sealed("=''")} or ${sealed("=%[2]q")}" $labels.vault_cluster $labels.vault_node`;
+  const open = `{{ $seals := ${ofNode} | query }}{{ if $seals }}{{ $seal := first $seals }}`;
+  const reopening = '{{ if eq $seal.Labels.operation "reopen" }}';
+  if (part === "helps") {
+    const spared = `{{ if not $labels.vault_node }}{{ range printf "max by (vault_node) (${sealed("!=''")})" $labels.vault_cluster | query }}Do not unseal {{ .Labels.vault_node }}: it was sealed on purpose. For the other nodes: {{ end }}{{ end }}`;
+    return `${spared}${open}${reopening}Unseal only when {{ $seal.Labels.run }} asks for it.{{ else }}Do not unseal. ${sealedOnPurpose.helps}{{ end }}`;
+  }
+  const upgrade = `{{ with printf "${series("operation='upgrade'")}" $labels.vault_cluster | query }}Upgrade in progress ({{ . | first | label "run" }}). {{ end }}`;
+  const time = '{{ $seal.Value | humanizeTimestamp | reReplaceAll ":[0-9.]+ [+]0000" "" }}';
+  return `${upgrade}${open}{{ or $seal.Labels.vault_node $labels.vault_cluster }} was sealed on purpose${reopening}, and {{ $seal.Labels.run }} is reopening it.{{ else }} at ${time} ({{ $seal.Labels.run }}). Do not unseal.{{ end }}`;
+}
+
+/** Writes the thresholds that alerts share with their problems into a rule file. */
+export function withThresholds(file: string): string {
+  const shared = new Map(Object.entries(ALERT_THRESHOLDS));
+  return file.replaceAll(
+    THRESHOLD,
+    (mark, value: string, name: string) => `${shared.get(name) ?? value}${mark.slice(value.length)}`,
+  );
 }
 
 function inTemplate(text: string, node = "{{ $labels.vault_node }}"): string {

@@ -1,32 +1,21 @@
-import { createKeyServices } from "../../app/kms-keys.ts";
-import type { ClusterConfig } from "../../config/sections/cluster.ts";
+import { isUnread } from "../../diagnosis/facts/kms-keys.ts";
 import type { KeyReport } from "../../kms/report.ts";
 import { OWN_VIEW } from "../../lib/key-condition.ts";
-import type { Env } from "../settings.ts";
-import { ok, problem, warning, type Verdict } from "../verdict.ts";
+import { ok, warning, type Verdict } from "../verdict.ts";
+import type { ClusterExam } from "./examine.ts";
+import { tellProblems } from "./rule.ts";
 
-/** Asks the service of each of `kmsKeys`, from this machine. */
-export async function judgeKmsKeys(config: ClusterConfig, env: Env): Promise<readonly Verdict[]> {
-  const { signal } = new AbortController();
-  return (await createKeyServices({ clusters: [config] }, { env }).ask(config.name, { signal })).map(judgeKey);
+/** The diagnosis judges the keys. This adds whether sealwatch can read and try them from this machine. */
+export function judgeKmsKeys(exam: Pick<ClusterExam, "judgement">, reports: readonly KeyReport[]): readonly Verdict[] {
+  const others = reports.filter((report) => report.condition === "enabled" || isUnread(report));
+  const found = tellProblems(exam, "kms-keys").map((verdict) => ({ ...verdict, seen: `${verdict.seen} ${OWN_VIEW}` }));
+  return [...found, ...others.map(judgeAccess)];
 }
 
-const NO_RESTART = "restart no node: it may not unseal again";
-
-/** What keeps sealwatch from asking is only a warning, because the server and the nodes may have other logins. */
-export function judgeKey({ condition, says, command, hasFailure }: KeyReport): Verdict {
+/** Only a warning, because the server and the nodes may have other logins. */
+function judgeAccess({ condition, says, hasFailure }: KeyReport): Verdict {
   const seen = `${says} ${OWN_VIEW}`;
-  switch (condition) {
-    case "pending-deletion":
-    case "disabled":
-    case "missing":
-    case "unavailable": {
-      const fix = command === undefined ? "wake the key's owner" : `unless the key's owner means this, run: ${command}`;
-      return { ...problem(seen, fix), notNow: NO_RESTART };
-    }
-    default:
-      if (hasFailure)
-        return warning(seen, "if `sealwatch serve` runs on another machine or with another identity, run doctor there");
-      return condition === "enabled" ? ok(seen) : warning(seen, "look at the key with its service's own tools");
-  }
+  if (hasFailure)
+    return warning(seen, "if `sealwatch serve` runs on another machine or with another identity, run doctor there");
+  return condition === "enabled" ? ok(seen) : warning(seen, "look at the key with its service's own tools");
 }

@@ -14,7 +14,15 @@ export type Rule = {
 /** Which rule reports which problems of the diagnosis. The rule `problems` reports all others. */
 export const BY_RULE = {
   reachable: ["silent-node", "stopped-node", "unreached-node", "unasked-node", "refusing-node"],
-  sealed: ["sealed-node", "majority-sealed", "rejected-shares", "unlike-shares", "empty-node", "empty-cluster"],
+  sealed: [
+    "sealed-on-purpose",
+    "sealed-node",
+    "majority-sealed",
+    "rejected-shares",
+    "unlike-shares",
+    "empty-node",
+    "empty-cluster",
+  ],
   identity: ["foreign-node", "changed-cluster", "several-clusters"],
   leader: [
     "no-leader",
@@ -46,6 +54,7 @@ export const BY_RULE = {
     "certificate-unknown-authority",
     "client-certificate-refused",
   ],
+  "kms-keys": ["kms-key-disabled", "kms-key-pending-deletion", "kms-key-expires"],
   clock: ["clocks-apart"],
   version: ["mixed-versions", "unfixed-version"],
   telemetry: ["no-telemetry", "gauges-with-host"],
@@ -95,10 +104,14 @@ function tell(
       })),
     ...consequences
       .filter(({ name }) => isWanted(name))
-      .map((found) =>
-        make(found)(problemSentence(found), `fix its cause first: ${causesOf(found, problems)}`, found.node),
-      ),
+      .map((found) => make(found)(problemSentence(found), adviceOn(found, problems), found.node)),
   ];
+}
+
+function adviceOn(consequence: FoundProblem, problems: readonly FoundProblem[]): string {
+  const causes = causesOf(consequence, problems);
+  const isOnPurpose = causes === "" && problems.some(({ name }) => name === "sealed-on-purpose");
+  return isOnPurpose ? "expected while it is sealed on purpose" : `fix its cause first: ${causes}`;
 }
 
 function causesOf({ name }: FoundProblem, problems: readonly FoundProblem[]): string {

@@ -1,5 +1,5 @@
 import { loginDependencies, openClusters } from "../../app/clusters.ts";
-import { createTerminalDiagnosis } from "../../app/diagnose.ts";
+import { peekClusters } from "../../app/diagnose.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";
 import { silentLogger as logger } from "../../lib/logger.ts";
@@ -13,7 +13,7 @@ export async function withCluster(
   { config, store, env }: Options,
   use: (cluster: VaultCluster) => Promise<void>,
 ): Promise<void> {
-  const { identityMemory, recalled } = createTerminalDiagnosis({ store, clusters: [config] }, env);
+  const { identityMemory, recalled } = peekClusters({ store, clusters: [config] }, env);
   const clusters = openClusters([config], { env, identityMemory, login: loginDependencies(env, logger), logger });
   try {
     await Promise.all([recalled, clusters.discover()]);

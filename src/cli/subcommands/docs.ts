@@ -23,7 +23,7 @@ import { dashboardFiles } from "../docgen/dashboards/index.ts";
 import { withInhibitions } from "../docgen/inhibitions.ts";
 import { wrapProse } from "../docgen/markdown.ts";
 import { metricsPage } from "../docgen/metrics-page.ts";
-import { problemAlerts, withProblemWords } from "../docgen/problem-alerts.ts";
+import { problemAlerts, withProblemWords, withThresholds } from "../docgen/problem-alerts.ts";
 import { problemsPage } from "../docgen/problems-page.ts";
 import { referencePage } from "../docgen/reference-page.ts";
 import { runbooksPage } from "../docgen/runbooks-page.ts";
@@ -77,13 +77,13 @@ function mintingFiles(): readonly (readonly [string, string])[] {
   ];
 }
 
-/** The hand-written rules that take their sentences from the problems. */
+/** The hand-written rules that take their sentences or thresholds from the problems. */
 async function rulesByHand(): Promise<readonly (readonly [string, string])[]> {
   const names = (await readdir(join(packageRoot, "alerts"))).filter((name) => name.endsWith(".rules.yaml"));
   const rules = await Promise.all(names.map(async (name) => ({ name, text: await readAlerts(name) })));
   return rules
-    .filter(({ text }) => text.includes("{{/* helps */}}"))
-    .map(({ name, text }) => [`alerts/${name}`, withProblemWords(text, PROBLEMS)]);
+    .filter(({ text }) => text.includes("{{/* helps */}}") || text.includes("# threshold "))
+    .map(({ name, text }) => [`alerts/${name}`, withThresholds(withProblemWords(text, PROBLEMS))]);
 }
 
 async function readAlerts(name: string): Promise<string> {

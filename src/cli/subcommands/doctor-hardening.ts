@@ -1,5 +1,5 @@
 import { loginDependencies, openClusters } from "../../app/clusters.ts";
-import { createTerminalDiagnosis } from "../../app/diagnose.ts";
+import { peekClusters } from "../../app/diagnose.ts";
 import { readHardening } from "../../app/hardening.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock } from "../../app/system.ts";
@@ -40,7 +40,7 @@ export async function doctorHardening(cli: Cli, settings: ConfigSettings, flags:
   );
   const tell = (message: string, facts?: LogFacts): void =>
     io.err(`${String(facts?.["cluster"] ?? "sealwatch")}: ${message}: ${String(facts?.["why"] ?? "")}`);
-  const { identityMemory, recalled } = createTerminalDiagnosis({ store: settings.config.store, clusters: wanted }, env);
+  const { identityMemory, recalled } = peekClusters({ store: settings.config.store, clusters: wanted }, env);
   const logger = { ...silentLogger, warn: tell, error: tell };
   const clusters = openClusters(wanted, { env, identityMemory, login: loginDependencies(env, silentLogger), logger });
   try {

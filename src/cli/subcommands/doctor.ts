@@ -1,5 +1,6 @@
 import { loginDependencies, openClusters } from "../../app/clusters.ts";
 import { createTerminalDiagnosis } from "../../app/diagnose.ts";
+import { createKeyServices } from "../../app/kms-keys.ts";
 import type { Settings } from "../../app/load-settings.ts";
 import { probePostgres, probeStoreFile } from "../../app/open-store.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
@@ -9,6 +10,7 @@ import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { DEFAULT_STORE_PATH, type Postgres, type StoreConfig } from "../../config/sections/store.ts";
 import { usedCollectors } from "../../exporter/modules.ts";
 import { createCollectors } from "../../exporter/registry.ts";
+import type { KeyReport } from "../../kms/report.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { LeftOut } from "../../lib/finding.ts";
 import { silentLogger, type LogFacts } from "../../lib/logger.ts";
@@ -35,7 +37,10 @@ export async function doctor(io: Io, settings: Settings, { cluster, env, json }:
   }
   const tell = (message: string, facts?: LogFacts): void =>
     io.err(`${String(facts?.["cluster"] ?? "sealwatch")}: ${message}: ${String(facts?.["why"] ?? "")}`);
-  const { identityMemory, look } = createTerminalDiagnosis({ store: settings.config.store, clusters: wanted }, env);
+  const { ask } = createKeyServices({ clusters: wanted }, { env });
+  const keys = new Map(wanted.map(({ name }) => [name, ask(name, new AbortController())]));
+  const keysOf = async (name: string): Promise<readonly KeyReport[]> => (await keys.get(name)) ?? [];
+  const { identityMemory, look } = createTerminalDiagnosis({ ...settings.config, clusters: wanted }, env, keysOf);
   const clusters = openClusters(wanted, {
     env,
     identityMemory,
@@ -49,7 +54,7 @@ export async function doctor(io: Io, settings: Settings, { cluster, env, json }:
       const opened = clusters.byName.get(config.name);
       return opened === undefined
         ? []
-        : await judgeCluster(io, settings, { config, cluster: opened, diagnose: look }, env);
+        : await judgeCluster(io, settings, { config, cluster: opened, diagnose: look, keys: keysOf(config.name) }, env);
     };
     const rows = [...(await Promise.all(wanted.map(judge))).flat(), ...(await judgeProgram(settings, env))];
     if (json) io.out(JSON.stringify(rows, undefined, 2));
@@ -63,12 +68,14 @@ export async function doctor(io: Io, settings: Settings, { cluster, env, json }:
 async function judgeCluster(
   io: Io,
   settings: Settings,
-  examined: Pick<ExaminationOptions, "config" | "cluster" | "diagnose">,
+  {
+    keys,
+    ...examined
+  }: Pick<ExaminationOptions, "config" | "cluster" | "diagnose"> & { readonly keys: Promise<readonly KeyReport[]> },
   env: Env,
 ): Promise<readonly ReportRow[]> {
   const { name: cluster } = examined.config;
   const backups = examineBackups(examined, settings.config.store, env);
-  const keys = judgeKmsKeys(examined.config, env);
   const names = examined.cluster.nodes.map(({ name }) => name);
   const kubernetes = judgeKubernetes(createWorkloads(settings.config, env)(cluster), names, settings);
   const nodes = await examineCluster({
@@ -85,7 +92,7 @@ async function judgeCluster(
   return [
     ...rules.flatMap(({ name, judge }) => judge(exam).map((verdict) => toRow(cluster, name, verdict))),
     ...logins.map((verdict) => toRow(cluster, "snapshots", verdict)),
-    ...(await keys).map((verdict) => toRow(cluster, "kms-keys", verdict)),
+    ...judgeKmsKeys(exam, await keys).map((verdict) => toRow(cluster, "kms-keys", verdict)),
     ...(await kubernetes).map((verdict) => toRow(cluster, "kubernetes", verdict)),
   ];
 }

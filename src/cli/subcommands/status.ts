@@ -83,6 +83,9 @@ async function watch(
       "serves",
       "problems",
       "unknown",
+      "firing",
+      "alert",
+      "upgrade",
       "nodes",
       "problem",
       "node",
@@ -106,7 +109,7 @@ function reportsOf(judged: Judged): readonly StatusReport[] {
 function linesOf(judged: Judged, { styled }: Io): readonly string[] {
   return judged.flatMap(({ told }) => {
     const [head = "", ...rest] = renderStatus(told);
-    const colour = told.serves ? (told.problems.length === 0 ? "green" : "yellow") : "red";
+    const colour = told.serves ? (told.problems.length === 0 && told.isAlerting !== true ? "green" : "yellow") : "red";
     return [styled === true ? styleText(["bold", colour], head, { validateStream: false }) : head, ...rest];
   });
 }
@@ -120,7 +123,18 @@ export type StatusReport = {
   readonly problems: readonly ProblemReport[];
   /** Problems that could not be checked. */
   readonly unknown: readonly { readonly problem: string; readonly why: string }[];
+  /** Problems that were not looked for, because their collector is off. */
+  readonly unchecked: StatusReport["unknown"];
+  /** The firing alerts that no problem stands for; null if none is known and no source of alerts could be read. */
+  readonly firing: readonly AlertReport[] | null;
+  /** The id of the run that is upgrading the cluster. */
+  readonly upgrade: string | null;
   readonly nodes: readonly NodeStatus[];
+};
+
+type AlertReport = Readonly<Record<"severity" | "node" | "summary" | "runbook", string | null>> & {
+  readonly alert: string;
+  readonly since: number | null;
 };
 
 type ProblemReport = {
@@ -164,8 +178,24 @@ export function toReport(judgement: Judgement, told: ToldCluster): StatusReport 
       runbook: runbook ?? null,
     })),
     unknown: unknown.map(({ name, why }) => ({ problem: name, why })),
+    unchecked: (judgement.unchecked ?? []).map(({ name, why }) => ({ problem: name, why })),
+    firing: alertReports(judgement, told),
+    upgrade: judgement.operations?.upgrade?.run ?? null,
     nodes: told.nodes.map(toNodeStatus),
   };
+}
+
+function alertReports({ alerts }: Judgement, { firing = [] }: ToldCluster): StatusReport["firing"] {
+  if (firing.length === 0 && (alerts === undefined || alerts.isOff === true || alerts.unread !== undefined))
+    return null;
+  return firing.map(({ name: alert, severity = null, node = null, summary = null, runbook = null, since = null }) => ({
+    alert,
+    severity,
+    node,
+    summary,
+    runbook,
+    since,
+  }));
 }
 
 function toNodeStatus({ name: node, state, version, detail }: ToldNode): NodeStatus {
@@ -180,13 +210,17 @@ function isSilence(state: ToldNode["state"]): state is Silence {
 
 const MARKS = { critical: "PROBLEM", warning: "WARNING" } as const;
 
-export function renderStatus({ cluster, state, problems, notNow, unknown, nodes }: ToldCluster): readonly string[] {
+export function renderStatus(told: ToldCluster): readonly string[] {
+  const { cluster, state, problems, notNow, unknown, nodes, upgrade, firing = [], notChecked = "" } = told;
   return [
     `${cluster}: ${state}`,
+    ...(upgrade === undefined ? [] : [`  ${upgrade}`]),
     ...problems.flatMap(problemLines),
     ...(notNow === "" ? [] : [`  NOT NOW  ${notNow}`]),
+    ...firing.map(({ says, runbook }) => `  FIRING   ${says}${runbook === undefined ? "" : ` (runbook ${runbook})`}`),
     ...unknown.map((line) => `  ${line}`),
     ...table(nodes.map(({ name, word, version, detail }) => [`  ${name}`, word, version, detail])),
+    ...(notChecked === "" ? [] : [`  ${notChecked}`]),
   ];
 }
 

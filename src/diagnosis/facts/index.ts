@@ -2,12 +2,17 @@ import type { Fact } from "../fact.ts";
 import { auditDevices, auditing } from "./audit.ts";
 import { backups } from "./backups.ts";
 import { ceremonies } from "./ceremonies.ts";
+import { failingSeals, leaseQuotas, license, replication } from "./enterprise.ts";
+import { kmsKeys } from "./kms-keys.ts";
+import { machines } from "./machines.ts";
 import { addresses, members } from "./members.ts";
+import { operations } from "./operations.ts";
 import { leaderless, progress } from "./progress.ts";
 import { answers, limits, revocations } from "./requests.ts";
 import { keyService, shares } from "./seal.ts";
 import { servedIndex } from "./served.ts";
 import { gaugeNames, product } from "./server.ts";
+import { irrevocable, keyringSince, leaseCount } from "./upkeep.ts";
 import { writes } from "./writes.ts";
 
 export const FACTS = {
@@ -17,13 +22,23 @@ export const FACTS = {
   auditing,
   backups,
   ceremonies,
+  failingSeals,
   gaugeNames,
+  irrevocable,
+  keyringSince,
   keyService,
+  kmsKeys,
   leaderless,
+  leaseCount,
+  leaseQuotas,
+  license,
   limits,
+  machines,
   members,
+  operations,
   product,
   progress,
+  replication,
   revocations,
   servedIndex,
   shares,

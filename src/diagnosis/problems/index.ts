@@ -12,6 +12,8 @@ import { changedCluster } from "./changed-cluster.ts";
 import { clientCertificateRefused } from "./client-certificate-refused.ts";
 import { clocksApart } from "./clocks-apart.ts";
 import { cutOffStandby } from "./cut-off-standby.ts";
+import { diskFull } from "./disk-full.ts";
+import { diskLow } from "./disk-low.ts";
 import { emptyCluster } from "./empty-cluster.ts";
 import { emptyNode } from "./empty-node.ts";
 import { failingTakeovers } from "./failing-takeovers.ts";
@@ -19,11 +21,21 @@ import { foreignNode } from "./foreign-node.ts";
 import { gaugesWithHost } from "./gauges-with-host.ts";
 import { hangingLeader } from "./hanging-leader.ts";
 import { hangingTakeover } from "./hanging-takeover.ts";
+import { irrevocableLeases } from "./irrevocable-leases.ts";
 import { keyServiceAway } from "./key-service-away.ts";
+import { keyringOld } from "./keyring-old.ts";
+import { kmsKeyDisabled } from "./kms-key-disabled.ts";
+import { kmsKeyExpires } from "./kms-key-expires.ts";
+import { kmsKeyPendingDeletion } from "./kms-key-pending-deletion.ts";
 import { leaderWritesNothing } from "./leader-writes-nothing.ts";
+import { leaseQuotaNear } from "./lease-quota-near.ts";
+import { licenseExpires } from "./license-expires.ts";
+import { licenseTerminates } from "./license-terminates.ts";
 import { majorityLost } from "./majority-lost.ts";
 import { majoritySealed } from "./majority-sealed.ts";
+import { manyLeases } from "./many-leases.ts";
 import { manyTokensEnded } from "./many-tokens-ended.ts";
+import { memoryLow } from "./memory-low.ts";
 import { misplacedMember } from "./misplaced-member.ts";
 import { missingKey } from "./missing-key.ts";
 import { mixedVersions } from "./mixed-versions.ts";
@@ -35,9 +47,13 @@ import { quorumAtRisk } from "./quorum-at-risk.ts";
 import { refusingNode } from "./refusing-node.ts";
 import { rejectedShares } from "./rejected-shares.ts";
 import { removedNode } from "./removed-node.ts";
+import { replicationBroken } from "./replication-broken.ts";
+import { replicationLagging } from "./replication-lagging.ts";
 import { requestLimit } from "./request-limit.ts";
 import { requestsFail } from "./requests-fail.ts";
+import { sealBackendFails } from "./seal-backend-fails.ts";
 import { sealedNode } from "./sealed-node.ts";
+import { sealedOnPurpose } from "./sealed-on-purpose.ts";
 import { severalClusters } from "./several-clusters.ts";
 import { silentNode } from "./silent-node.ts";
 import { slowRequests } from "./slow-requests.ts";
@@ -70,6 +86,8 @@ export const PROBLEMS: readonly Problem[] = [
   clientCertificateRefused,
   clocksApart,
   cutOffStandby,
+  diskFull,
+  diskLow,
   emptyCluster,
   emptyNode,
   failingTakeovers,
@@ -77,11 +95,21 @@ export const PROBLEMS: readonly Problem[] = [
   gaugesWithHost,
   hangingLeader,
   hangingTakeover,
+  irrevocableLeases,
+  keyringOld,
   keyServiceAway,
+  kmsKeyDisabled,
+  kmsKeyExpires,
+  kmsKeyPendingDeletion,
   leaderWritesNothing,
+  leaseQuotaNear,
+  licenseExpires,
+  licenseTerminates,
   majorityLost,
   majoritySealed,
+  manyLeases,
   manyTokensEnded,
+  memoryLow,
   misplacedMember,
   missingKey,
   mixedVersions,
@@ -93,9 +121,13 @@ export const PROBLEMS: readonly Problem[] = [
   refusingNode,
   rejectedShares,
   removedNode,
+  replicationBroken,
+  replicationLagging,
   requestLimit,
   requestsFail,
+  sealBackendFails,
   sealedNode,
+  sealedOnPurpose,
   severalClusters,
   silentNode,
   slowRequests,

@@ -1,12 +1,6 @@
-import { callBudget } from "../../diagnosis/call-budget.ts";
-import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
-import { disksForData, sysHostInfo, type HostInfo } from "../../vault/endpoints/server.ts";
-import type { VaultNode } from "../../vault/node.ts";
-import { gauge, orNoted, withSamples, type CollectContext, type Collector, type Sample } from "../collector.ts";
-
-const SHARE = 0.4;
-/** Limits the series of a node: a machine that also runs containers may have hundreds of mounts. */
-const MAX_DISKS = 20;
+import { MAX_DISKS, readMachines, type Machine } from "../../diagnosis/facts/machines.ts";
+import { sysHostInfo } from "../../vault/endpoints/server.ts";
+import { gauge, withSamples, type Collector, type Sample } from "../collector.ts";
 
 const NODE = ["vault_node"];
 const DISK = ["vault_node", "mountpoint"];
@@ -32,8 +26,6 @@ const diskAvailable = gauge(
   DISK,
 );
 
-type Machine = HostInfo & { readonly node: string };
-
 /** Only the active node must answer. A standby that does not has no samples. */
 export const host: Collector = {
   name: "host",
@@ -41,7 +33,8 @@ export const host: Collector = {
   families: [memoryTotal, memoryAvailable, diskUsed, diskAvailable],
   policy: [{ path: sysHostInfo.path, capabilities: ["read"] }],
   async collect(context) {
-    const machines = await readMachines(context);
+    const { machines, failure } = await readMachines(context);
+    if (failure !== undefined) context.note(failure);
     const samples = (read: (machine: Machine) => readonly Sample[]) => machines.flatMap(read);
     return [
       withSamples(memoryTotal, samples(ofMemory("totalBytes"))),
@@ -51,31 +44,6 @@ export const host: Collector = {
     ];
   },
 };
-
-async function readMachines(context: CollectContext): Promise<readonly Machine[]> {
-  const standbys = (await context.probes()).filter(answersAsStandby);
-  const readActive = async () => await readMachine(context, await context.active());
-  const [active, ...others] = await Promise.all([
-    orNoted(context, readActive()),
-    ...standbys.map(async ({ node }) => await readMachine(context, node).catch(() => undefined)),
-  ]);
-  // With `disable_standby_reads`, OpenBao passes the call on to the leader, and only the host name shows it.
-  const own = others.filter((machine, index) => {
-    const knowsNoLeader = standbys[index]?.leader?.leaderAddress === "";
-    return active === undefined ? knowsNoLeader : machine?.hostname !== active.hostname;
-  });
-  return [active, ...own].filter((machine) => machine !== undefined);
-}
-
-/** A plain standby of HashiCorp's Vault would only redirect. */
-function answersAsStandby({ health }: NodeProbe): boolean {
-  return health !== undefined && health.standby && !health.sealed && health.performanceStandby !== false;
-}
-
-async function readMachine(context: CollectContext, node: VaultNode): Promise<Machine> {
-  const info = await node.read(sysHostInfo, callBudget(context, SHARE));
-  return { ...info, node: node.name, disks: disksForData(info).slice(0, MAX_DISKS) };
-}
 
 function ofMemory(field: "totalBytes" | "availableBytes") {
   return ({ node, memory }: Machine): readonly Sample[] =>

@@ -1,6 +1,8 @@
 import { createDiagnosis, DIAGNOSIS_NATIVE, DIAGNOSIS_POLICY, type Diagnosis } from "../../diagnosis/diagnosis.ts";
+import type { Operation, Operations } from "../../diagnosis/facts/operations.ts";
+import { sealsInForce } from "../../diagnosis/on-purpose.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
-import { gauge, withSamples, type Collector } from "../collector.ts";
+import { gauge, withSamples, type Collector, type Sample } from "../collector.ts";
 
 const problem = gauge(
   "sealwatch_problem",
@@ -13,15 +15,24 @@ const judged = gauge(
   ["problem"],
 );
 
+const operation = gauge(
+  "sealwatch_operation_start_timestamp_seconds",
+  "Unix time when a run sealed the cluster or vault_node on purpose (seal), began to reopen it (reopen) or began an upgrade (upgrade). No sample once that is over.",
+  ["operation", "vault_node", "run"],
+);
+
 export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()): Collector {
   return {
     name: "problems",
     help: "What is wrong with the cluster, in the same words as everywhere in sealwatch.",
-    families: [problem, judged],
+    families: [problem, judged, operation],
     policy: DIAGNOSIS_POLICY,
     native: DIAGNOSIS_NATIVE,
     async collect(context) {
-      const { problems, unknown } = await diagnosis.look(context);
+      const judgement = await diagnosis.look(context);
+      // An outage on purpose still alerts, and the rules find it by these problems.
+      const problems = [...judgement.problems, ...judgement.consequences.filter(({ isIntended }) => isIntended)];
+      const unknown = [...judgement.unknown, ...(judgement.unchecked ?? [])];
       return [
         withSamples(
           problem,
@@ -37,7 +48,22 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
             value: Number(unknown.every((each) => each.name !== name)),
           })),
         ),
+        withSamples(operation, operationSamples(judgement.operations)),
       ];
     },
   };
+}
+
+/** Without people's names: `/metrics` may be open to those who cannot read runs. */
+function operationSamples(operations: Operations | undefined): readonly Sample[] {
+  const sample = (kind: string, { run, at }: Operation, node = ""): Sample => ({
+    labels: { operation: kind, vault_node: node, run },
+    value: Math.floor(at / 1000),
+  });
+  return [
+    ...sealsInForce(operations).map((seal) =>
+      sample(seal.reopening ? "reopen" : "seal", seal.reopening ?? seal, seal.node),
+    ),
+    ...(operations?.upgrade === undefined ? [] : [sample("upgrade", operations.upgrade)]),
+  ];
 }

@@ -1,4 +1,5 @@
 import { callBudget } from "../../diagnosis/call-budget.ts";
+import { LEASE_NATIVE, leaseQuotasIn } from "../../diagnosis/facts/enterprise.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
 import { exemptPaths, rateLimitQuota, rateLimitQuotas, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -37,7 +38,6 @@ const violations = {
 } as const;
 
 const LEASE_QUOTA = "Vault Enterprise only. Of more than 100 quotas, the fullest.";
-const LEASE_NATIVE = { held: "quota_lease_count_counter", limit: "quota_lease_count_max" };
 const leasesHeld = gauge(
   "sealwatch_quota_leases",
   `Leases that count against a lease-count quota, from the active node's own vault_${LEASE_NATIVE.held}. ${LEASE_QUOTA}`,
@@ -138,18 +138,9 @@ function violationFamily(native: readonly NativeSample[]): Family {
   );
 }
 
-/** A quota is shown only if Vault reports both of its numbers. */
 function leaseQuotaFamilies(native: readonly NativeSample[]): readonly Family[] {
-  const byQuota = (wanted: string) =>
-    new Map(native.filter(({ name }) => name === wanted).map(({ labels, value }) => [labels["name"] ?? "", value]));
-  const limits = byQuota(LEASE_NATIVE.limit);
-  const fullest = [...byQuota(LEASE_NATIVE.held)]
-    .flatMap(([quota, held]) => {
-      const limit = limits.get(quota);
-      return limit === undefined ? [] : [{ labels: { quota }, held, limit }];
-    })
-    .sort((left, right) => right.held / right.limit - left.held / left.limit)
-    .slice(0, MAX_QUOTAS);
-  const samples = (field: "held" | "limit") => fullest.map(({ labels, [field]: value }) => ({ labels, value }));
+  const fullest = leaseQuotasIn(native).slice(0, MAX_QUOTAS);
+  const samples = (field: "held" | "limit") =>
+    fullest.map(({ quota, [field]: value }) => ({ labels: { quota }, value }));
   return [withSamples(leasesHeld, samples("held")), withSamples(leaseLimit, samples("limit"))];
 }

@@ -1,15 +1,14 @@
 import type { Action, Check } from "../../actions/action.ts";
 import type { ActionServices, PastRun } from "../../actions/services.ts";
-import { createLookAtCluster, withBackups } from "../../app/diagnose.ts";
 import { createSnapshotTarget } from "../../backup/snapshot-target.ts";
-import { createDiagnosis } from "../../diagnosis/diagnosis.ts";
-import { wait, type Clock, type Timers } from "../../lib/clock.ts";
+import { wait, type Timers } from "../../lib/clock.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import type { RunStore } from "../../runs/runner/ports.ts";
 import { createRunService, type RunningService } from "../../runs/runner/run-service.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { createVaultCluster } from "../../vault/create-cluster.ts";
 import type { ClusterSetting, Rehearsed } from "../test-file.ts";
+import { stagedDiagnosis } from "./diagnosis.ts";
 import { createInProcessTransport } from "./in-process-transport.ts";
 import { stagedKeyServices } from "./key-service.ts";
 import { stagedWorkload } from "./kubernetes.ts";
@@ -80,7 +79,7 @@ export function createInstance({ stage, rehearsed, number }: InstanceOptions): I
     services: {
       ...servicesOf(stage, setting),
       ...virtualServices(stage, { own, setting }, timers, life),
-      ...diagnosisAt(stage.time.clock),
+      ...stagedDiagnosis(stage, setting, TEST_START),
     },
     checks: new Map([...checks].map(([key, check]) => [key, countedCheck(check, life)])),
     actions: new Map([...actions].map(([key, action]) => [key, countedAction(action, life)])),
@@ -108,17 +107,6 @@ function mortalTimers({ time }: Stage, life: Life): Timers {
 /** A run begins with the product known, as on a server that saw the cluster before its faults. Checks ask the nodes. */
 function knownAtStart(cluster: VaultCluster, { events }: Stage, { product = "openbao" }: ClusterSetting): VaultCluster {
   return { ...cluster, product: async (options) => (events.length === 0 ? product : await cluster.product(options)) };
-}
-
-/** The simulated clusters have no backups. */
-function diagnosisAt(clock: Clock): Pick<ActionServices, "diagnose" | "lastProgress" | "lastProduct" | "lastServed"> {
-  const diagnosis = withBackups(createDiagnosis(), () => []);
-  return {
-    diagnose: createLookAtCluster(diagnosis, clock),
-    lastProgress: diagnosis.lastProgress,
-    lastProduct: diagnosis.lastProduct,
-    lastServed: diagnosis.lastServed,
-  };
 }
 
 const HEALTH = {

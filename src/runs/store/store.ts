@@ -81,3 +81,10 @@ export function cannotOpen(where: string, why: string, advice: string): FailureE
     message: `cannot open the store in ${where}: ${why}; ${advice}`,
   });
 }
+
+/** The part of the store that a diagnosis reads besides its memory. */
+export type StoreView = {
+  readonly runs: Pick<RunStore, "list" | "read">;
+  readonly alerts: Pick<AlertStore, "firing">;
+  readonly records: Pick<RecordStore, "get">;
+};

@@ -2,7 +2,7 @@ import type { ToldCluster, ToldNode } from "../../diagnosis/told-cluster.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { Bot } from "../bot.ts";
-import { clusterState, isServing, problemLine } from "../draw/cluster-words.ts";
+import { clusterState, firingLines, isServing, problemLine, upgradeLines } from "../draw/cluster-words.ts";
 import { context, type Content } from "../draw/content.ts";
 import { bold, code, line } from "../draw/mrkdwn.ts";
 import { refusalLines } from "../refused-channels.ts";
@@ -11,6 +11,7 @@ import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.
 
 /** With more clusters than this, advice and healthy nodes are left out. */
 const IN_FULL = 3;
+const MOST_ALERTS = 5;
 const BUDGET = 8000;
 const LONGEST = 380;
 const STORE_WITHIN_MS = 500;
@@ -56,17 +57,22 @@ function oldestOf(found: readonly { readonly told: ToldCluster | undefined }[]):
 
 function clusterLines(name: string, told: ToldCluster | undefined, inFull: boolean): readonly string[] {
   if (told === undefined) return [`${bold(name)} :grey_question: could not be checked; see sealwatch's log`];
-  const { problems, notNow, unknown, nodes } = told;
+  const { problems, notNow, unknown, nodes, firing = [], notChecked = "" } = told;
   const shown = inFull ? nodes : nodes.filter((node) => !isServing(node));
   return [
     `${bold(name)} ${clusterState(told)}`,
+    ...upgradeLines(told),
     ...problems.flatMap((problem) => [
       `${problemLine(problem, true)} _${line(problem.age)}_`,
       ...(inFull ? [`→ ${line(problem.advice, LONGEST)}`] : []),
     ]),
     ...(notNow === "" ? [] : [`:no_entry: *not now:* ${line(notNow, LONGEST)}`]),
+    ...(inFull && firing.length <= MOST_ALERTS
+      ? firing.map(({ says }) => `:bell: *Firing:* ${line(says, LONGEST)}`)
+      : firingLines(told)),
     ...(inFull ? unknown.map((text) => `:grey_question: ${line(text, LONGEST)}`) : []),
     ...shown.map(nodeLine),
+    ...(inFull && notChecked !== "" ? [`_${line(notChecked, LONGEST)}_`] : []),
   ];
 }
 

@@ -47,6 +47,8 @@ export type AlertCard = {
   readonly others?: readonly OfferedRunbook[];
   /** Set if the alert has a runbook that cannot be started: why, as mrkdwn. */
   readonly broken?: string | undefined;
+  /** What people are doing to its cluster on purpose. */
+  readonly notices?: readonly string[];
   /** Runs of this group, newest first. */
   readonly runs: readonly AnyRun[];
   /** Undefined if silences cannot be made from Slack. */
@@ -63,12 +65,13 @@ export function alertMessages(card: AlertCard): readonly Wanted[] {
 }
 
 export function alertCard(card: AlertCard): Content {
-  const { group } = card;
+  const { group, notices = [] } = card;
   const resolved = group.status === "resolved";
   const muting = mutingOf(group, card.silences);
   const state = stateOf(group, muting);
   const blocks: readonly Block[] = [
     header(alertNames(group)),
+    ...notices.slice(0, SHOWN_ALERTS).map((text) => section(`:construction: *${line(text, SUMMARY)}*`)),
     section(`${stateWords(group, state, muting)}\n${where(group)}`),
     ...nodeBlocks(group, muting),
     ...descriptions(card).map(section),
@@ -89,7 +92,8 @@ export function alertCard(card: AlertCard): Content {
   return { text: alertCardText(group, state), blocks };
 }
 
-function isUnattended({ group, runbook, runs }: AlertCard, muting: Muting): boolean {
+function isUnattended({ group, runbook, runs, notices = [] }: AlertCard, muting: Muting): boolean {
+  if (notices.length > 0) return false;
   const isPressing = group.status === "firing" && !isInfo(group) && stateOf(group, muting) !== "Silenced";
   return isPressing && runbook !== undefined && !runs.some(({ status }) => status === "open");
 }

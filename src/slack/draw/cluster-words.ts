@@ -6,15 +6,30 @@ const SHOWN_NODES = 7;
 const LONGEST = 350;
 
 /** A cluster's state in the same words as in the terminal and on the web page. */
-export function clusterState({ state, serves, problems }: Pick<ToldCluster, "state" | "serves" | "problems">): string {
+export function clusterState({
+  state,
+  serves,
+  problems,
+  isAlerting = false,
+}: Pick<ToldCluster, "state" | "serves" | "problems" | "isAlerting">): string {
   if (!serves) return `:rotating_light: ${bold(state)}`;
-  return `${problems.length === 0 ? ":white_check_mark:" : ":warning:"} ${line(state)}`;
+  return `${problems.length === 0 && !isAlerting ? ":white_check_mark:" : ":warning:"} ${line(state)}`;
 }
 
 /** Leave the detail out of messages that are kept up to date: its numbers change all the time, each causing an edit. */
 export function problemLine({ severity, says, detail }: ToldProblem, withDetail = false): string {
   const sign = severity === "critical" ? ":rotating_light:" : ":warning:";
   return `${sign} ${line(withDetail && detail !== undefined ? `${says} (${detail})` : says, LONGEST)}`;
+}
+
+/** Names only: the numbers in a summary change all the time. */
+export function firingLines({ firing = [] }: ToldCluster): readonly string[] {
+  const names = [...new Set(firing.map(({ name }) => name))];
+  return names.length === 0 ? [] : [`:bell: Firing: ${line(names.join(", "), LONGEST)}`];
+}
+
+export function upgradeLines({ upgrade }: ToldCluster): readonly string[] {
+  return upgrade === undefined ? [] : [`:construction: ${line(upgrade, LONGEST)}`];
 }
 
 /** A cluster's state, its first problems, and its nodes. */
@@ -27,6 +42,7 @@ export function clusterWords(told: ToldCluster): string {
     clusterState(told),
     ...problems.slice(0, SHOWN_PROBLEMS).map((problem) => problemLine(problem)),
     ...(left > 0 ? [`and ${left} more`] : []),
+    ...firingLines(told),
     [...shown.map(nodeWords), ...more].join(", "),
   ]
     .filter((text) => text !== "")

@@ -7,7 +7,7 @@ import type { Gate } from "../../runs/engine/run.ts";
 import { viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
 import type { Catalog } from "../bot.ts";
 import { brokenRunbooks } from "../draw/broken-runbooks.ts";
-import { clusterState, problemLine } from "../draw/cluster-words.ts";
+import { clusterState, firingLines, problemLine, upgradeLines } from "../draw/cluster-words.ts";
 import { buttons, context, header, section, type Block } from "../draw/content.ts";
 import { bold, code, line, link, mentions, time } from "../draw/mrkdwn.ts";
 import { markWords, stepTitle } from "../draw/run-words.ts";
@@ -160,7 +160,7 @@ function phaseWords(phase: string): string {
 /** Clusters with problems come first, each with its worst problem. */
 function clusterLines(clusters: HomeState["clusters"]): readonly string[] {
   const isWell = ({ told }: HomeState["clusters"][number]): boolean =>
-    told?.serves === true && told.problems.length === 0;
+    told?.serves === true && told.problems.length === 0 && told.isAlerting !== true;
   return [...clusters.filter((each) => !isWell(each)), ...clusters.filter(isWell)].map(({ name, told }) => {
     if (told === undefined) return `:grey_question: ${bold(name)} its state is unknown`;
     const [worst, ...others] = told.problems;
@@ -170,6 +170,8 @@ function clusterLines(clusters: HomeState["clusters"]): readonly string[] {
       ...(worst === undefined
         ? []
         : [`${problemLine(worst)}${others.length > 0 ? ` · and ${others.length} more` : ""}`]),
+      ...firingLines(told),
+      ...upgradeLines(told),
     ].join("\n");
   });
 }

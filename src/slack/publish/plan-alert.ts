@@ -12,6 +12,7 @@ import { alertMessages, alertNames, earlierCard, firingSign, type AlertCard } fr
 import { say, type Wanted } from "../draw/content.ts";
 import { line, time } from "../draw/mrkdwn.ts";
 import { alertId, KEYS } from "../ids.ts";
+import type { Insight } from "../insight.ts";
 import { findIncident, INFO_SEVERITIES, valuesOf } from "../read-alerts.ts";
 import { readGroupSilences, type GroupSilences, type Silencer } from "../silences/records.ts";
 import type { Rank } from "./lanes.ts";
@@ -25,6 +26,7 @@ export type AlertPlanner = {
   readonly alerts: AlertStore;
   readonly records: RecordStore;
   readonly runs: Pick<RunService, "get">;
+  readonly insight?: Pick<Insight, "notices">;
   readonly groups: RunGroups;
   readonly match: MatchAlert;
   /** The runbook for an alert group, and others that also list it. */
@@ -50,7 +52,7 @@ export async function planAlert(planner: AlertPlanner, groupKey: string, at?: Ti
   const silences = planner.silencer && readGroupSilences(await planner.records.get(KEYS.silenced(id)));
   const drawing = { group, id, records, silences, runs: await readRuns(planner, groupKey) };
   const card = records.get(KEYS.alertCard(id, group.incidentAt));
-  const current = currentMessages(planner, drawing);
+  const current = currentMessages(planner, drawing, await readNotices(planner, group));
   const severity = severityOf(group);
   const calls = await planMessages(planner.sender, {
     subject: `alert:${groupKey}`,
@@ -65,6 +67,14 @@ export async function planAlert(planner: AlertPlanner, groupKey: string, at?: Ti
   return { calls, againAt: undefined, root: posted ?? (current.length === 0 ? undefined : "missing") };
 }
 
+async function readNotices({ insight }: AlertPlanner, group: AlertGroup): Promise<readonly string[]> {
+  const clusters = group.status === "firing" ? valuesOf(group, "vault_cluster") : [];
+  const notices = clusters.map(async (cluster) =>
+    ((await insight?.notices?.(cluster)) ?? []).map((text) => (clusters.length > 1 ? `${cluster}: ${text}` : text)),
+  );
+  return (await Promise.all(notices)).flat();
+}
+
 type Drawing = {
   readonly group: AlertGroup;
   readonly id: string;
@@ -74,7 +84,11 @@ type Drawing = {
 };
 
 /** The current card also lists open runs of earlier incidents, to show that someone is working on it. */
-function currentMessages({ offered, externalUrl }: AlertPlanner, drawing: Drawing): readonly Wanted[] {
+function currentMessages(
+  { offered, externalUrl }: AlertPlanner,
+  drawing: Drawing,
+  notices: readonly string[],
+): readonly Wanted[] {
   const { group, id, records, silences } = drawing;
   const runs = drawing.runs.filter((run) => run.status === "open" || findIncident(group, run.startedAt) === group);
   const isKnown = records.has(KEYS.alertCard(id, group.incidentAt));
@@ -82,7 +96,7 @@ function currentMessages({ offered, externalUrl }: AlertPlanner, drawing: Drawin
   const again = againMessages(group, id, records);
   // Post "fires again" before editing the card: only the card's "resolved" shows that this reply is still due.
   if (again.some(({ key }) => records.get(key)?.ts === undefined)) return again;
-  return [...again, ...alertMessages({ group, id, ...offered(group), runs, silences, externalUrl })];
+  return [...again, ...alertMessages({ group, id, ...offered(group), runs, silences, notices, externalUrl })];
 }
 
 /** Earlier cards are only edited: one that was never sent, or was deleted, is not posted. */

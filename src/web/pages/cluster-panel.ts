@@ -8,16 +8,22 @@ export type ShownCluster = { readonly told: ToldCluster; readonly measures: Meas
 
 /** `marked` is the node to highlight. */
 export function clusterPanel({ told, measures }: ShownCluster, reader: Reader, marked?: string): Html {
-  const { cluster, state, serves, problems, notNow, unknown, nodes, at } = reader.mayRead ? told : summaryOf(told);
-  const tone = !serves ? "bad" : told.problems.length > 0 ? "warn" : "ok";
+  const shown = reader.mayRead ? told : summaryOf(told);
+  const { cluster, state, serves, problems, notNow, unknown, nodes, at, upgrade, firing = [], notChecked = "" } = shown;
+  const tone = !serves ? "bad" : told.problems.length > 0 || told.isAlerting === true ? "warn" : "ok";
   return html`<p><span class="chip ${tone}">${state}</span></p>
+    ${upgrade !== undefined && html`<p><b>${upgrade}</b></p>`}
     ${problems.map((problem) => problemText(problem, cluster))}
     ${notNow !== "" && html`<p><b>Not now:</b> ${inline(notNow)}</p>`}
+    ${firing.length > 0 && html`<p><b>Firing:</b> ${[...new Set(firing.map(({ name }) => name))].join(", ")}</p>`}
     ${unknown.map((line) => html`<p class="soft">${inline(line)}</p>`)}
     <ul class="rows">${nodes.map((node) => nodeRow(node, node.name === marked))}</ul>
+    ${notChecked !== "" && html`<p class="soft">${notChecked}</p>`}
     <p class="soft">As of ${clockTag(at, at)}.</p>
     ${measures !== undefined && measuresPanel(measures, reader)}`;
 }
+
+const WITHOUT_NAMES = { says: "Sealed on purpose. Do not unseal.", helps: "Sign in to see who sealed it." };
 
 /** Without addresses, versions and error messages. Most warnings are left out: they may name a version with a known hole. */
 function summaryOf(told: ToldCluster): ToldCluster {
@@ -25,7 +31,10 @@ function summaryOf(told: ToldCluster): ToldCluster {
     ...told,
     problems: told.problems
       .filter(({ severity, runbook }) => severity === "critical" || runbook === "sealed-node")
-      .map((problem) => ({ ...problem, detail: undefined })),
+      .map((problem) => ({ ...problem, ...(problem.isOnPurpose && WITHOUT_NAMES), detail: undefined })),
+    upgrade: told.upgrade && "Upgrade in progress.",
+    firing: [],
+    notChecked: "",
     unknown: told.unknown.length === 0 ? [] : ["Some problems could not be checked."],
     nodes: told.nodes.map((node) => ({ ...node, address: "", version: "", detail: "" })),
   };

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import type { StatusReport } from "../../../src/cli/subcommands/status.ts";
-import { DIAGNOSIS_POLICY } from "../../../src/diagnosis/diagnosis.ts";
 import { renderPolicyRule } from "../../../src/lib/vault-policy.ts";
 import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
+import { STATUS_POLICY } from "../../support/status-policy.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { call } from "../captured-io.ts";
 
@@ -23,7 +23,7 @@ describeWith(["vault", "openssl"], "sealwatch status on a real HashiCorp Vault",
     const nodes = vault.nodes.map(({ name, address }) => ({ name, address }));
     const cluster = { name: "prod", tls: { caFile: vault.caFile }, nodes, token: { env: "TOKEN" } };
     await writeFile(config, stringify({ store: { path: join(directory.path, "s.db") }, clusters: [cluster] }));
-    const env = { TOKEN: await vault.createToken(DIAGNOSIS_POLICY.map(renderPolicyRule).join("\n")) };
+    const env = { TOKEN: await vault.createToken(STATUS_POLICY.map(renderPolicyRule).join("\n")) };
     status = async () => {
       const { code, out } = await call(["status", "--json", "--config", config], env);
       const [report] = JSON.parse(out) as readonly StatusReport[];

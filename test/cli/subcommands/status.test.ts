@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it } from "@jest/globals";
 import type { NodeStatus } from "../../../src/cli/subcommands/status.ts";
-import { DIAGNOSIS_POLICY } from "../../../src/diagnosis/diagnosis.ts";
+import { STATUS_POLICY } from "../../support/status-policy.ts";
 import { call } from "../captured-io.ts";
 import { startClusterFiles } from "../cluster-files.ts";
 
@@ -19,6 +19,7 @@ describe("sealwatch status", () => {
       expect.stringMatching(/^ {2}vault-0 {2}active {3}\S+ {2}seal shamir$/u),
       expect.stringMatching(/^ {2}vault-1 {2}standby {2}\S+ {2}seal shamir$/u),
       expect.stringMatching(/^ {2}vault-2 {2}standby {2}\S+ {2}seal shamir$/u),
+      expect.stringContaining("not checked: requests-fail (OpenBao does not report it); disk-full"),
     ]);
     const paths = new Set(files.cluster.calls.map(({ method, path }) => `${method} ${path}`));
     expect([...paths].sort()).toEqual(
@@ -74,7 +75,7 @@ describe("sealwatch status", () => {
 
   it("uses the token where there is one, and then knows whether writes end", async () => {
     await using files = await startClusterFiles();
-    files.cluster.policy("s.canary000000000000000000", DIAGNOSIS_POLICY);
+    files.cluster.policy("s.canary000000000000000000", STATUS_POLICY);
     const { code, out } = await call(["status", "--config", files.config], {
       VAULT_TOKEN: "s.canary000000000000000000",
     });

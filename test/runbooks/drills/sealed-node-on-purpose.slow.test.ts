@@ -34,12 +34,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
     const carried = await carryOut(world, { command: "runbook sealed-node prod vault-1" }, {});
 
     expect(emergency.ended.run).toMatchObject({ result: "resolved" });
-    expect(stopped.join()).toContain("STOP. An emergency seal is under way or in force: erin started it");
+    expect(stopped.join()).toContain("Sealed on purpose by erin at");
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(wordsOf(carried.ended)).toContain(
-      "STOP. This cluster was sealed on purpose: erin started the emergency seal",
-    );
-    expect(stepsOf(carried.ended)).toMatchObject({ emergency: "done", deliberate: "unexpected", each: "pending" });
+    expect(wordsOf(carried.ended)).toContain("Sealed on purpose by erin at");
+    expect(stepsOf(carried.ended)).toMatchObject({ deliberate: "unexpected", each: "pending" });
     // OpenBao 2.7.2 now and then ends when it is sealed; what runs must be sealed, without a share entered.
     for (const node of cluster.nodes.filter(({ pid }) => pid !== undefined))
       expect((await cluster.call(node, "GET", "sys/seal-status", undefined, "")).body).toMatchObject({

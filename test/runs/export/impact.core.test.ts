@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
-import { openPrometheus } from "../../../src/app/action-services.ts";
+import { openPrometheus } from "../../../src/app/open-prometheus.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { readImpact } from "../../../src/runs/export/impact.ts";
 import { call } from "../../cli/captured-io.ts";

@@ -1,10 +1,10 @@
 import { claimOf, type NodeView } from "../../../diagnosis/picture.ts";
-import { unknownLines } from "../../../diagnosis/told-cluster.ts";
+import { tellCluster, unknownLines, unknownWorthSaying } from "../../../diagnosis/told-cluster.ts";
 import { sameServer } from "../../../lib/address.ts";
 import { matchRaftMembers } from "../../../lib/raft.ts";
 import { ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { valueOf, type ClusterExam, type NodeExam } from "../examine.ts";
-import { tellOtherProblems, tellProblems, type Rule } from "../rule.ts";
+import { BY_RULE, tellOtherProblems, tellProblems, type Rule } from "../rule.ts";
 
 /** Every configured node answers. */
 export const reachable: Rule = {
@@ -171,16 +171,26 @@ export const version: Rule = {
   },
 };
 
-/** Only a running server can diagnose these. In doctor, the rule `backups` covers them. */
-const OF_BACKUPS: ReadonlySet<string> = new Set(["stale-backup", "broken-backup"]);
+/** The rules `backups` and `kms-keys` say why these are unknown. */
+const COVERED: ReadonlySet<string> = new Set(["stale-backup", "broken-backup", ...BY_RULE["kms-keys"]]);
 
 /** All problems that no other rule reports, and those that could not be checked. */
 export const problems: Rule = {
   name: "problems",
   judge: (exam) => {
-    const unknown = exam.judgement.unknown.filter(({ name }) => !OF_BACKUPS.has(name));
+    const unknown = unknownWorthSaying(exam.judgement).filter(({ name }) => !COVERED.has(name));
     const doubts = unknownLines(unknown).map((line) => warning(...splitAdvice(line, "try again in a moment")));
-    const found = [...tellOtherProblems(exam), ...doubts];
-    return found.length > 0 ? found : [ok("no other problems")];
+    const { firing = [], upgrade, notChecked = "" } = tellCluster(exam.judgement);
+    const alerts = firing.map(({ says, runbook }) =>
+      warning(
+        `firing: ${says}`,
+        runbook === undefined ? "read the alert's description" : `start the runbook ${runbook}`,
+      ),
+    );
+    const upgrading = upgrade === undefined ? [] : [warning(upgrade, "finish or abort that run")];
+    const found = [...upgrading, ...tellOtherProblems(exam), ...alerts, ...doubts];
+    return found.length > 0
+      ? found
+      : [ok(notChecked === "" ? "no other problems" : `no other problems; ${notChecked}`)];
   },
 };

@@ -31,12 +31,16 @@ export async function peekPostgresRecords<T>(
 ): Promise<T> {
   const database = openDatabase(options);
   try {
-    const found = await database.ask(READING, { text: "SELECT WHERE to_regclass('sealwatch.records') IS NOT NULL" });
-    const table = found.length > 0 ? "sealwatch.records" : "(SELECT key, digest AS value FROM sealwatch.messages)";
-    return await read(getFrom(database, table));
+    return await read(await readOnlyRecords(database));
   } finally {
     await database.close();
   }
+}
+
+export async function readOnlyRecords(database: Database): Promise<RecordStore["get"]> {
+  const found = await database.ask(READING, { text: "SELECT WHERE to_regclass('sealwatch.records') IS NOT NULL" });
+  const table = found.length > 0 ? "sealwatch.records" : "(SELECT key, digest AS value FROM sealwatch.messages)";
+  return getFrom(database, table);
 }
 
 function getFrom(database: Database, table: string): RecordStore["get"] {

@@ -1,0 +1,143 @@
+import type { KeyServices } from "../actions/services.ts";
+import type { BackupWatch } from "../backup/watch.ts";
+import type { Config } from "../config/schema.ts";
+import { createDiagnosis, type Diagnosis } from "../diagnosis/diagnosis.ts";
+import type { FiringAlerts } from "../diagnosis/firing.ts";
+import type { Reads, Sources } from "../diagnosis/reads.ts";
+import { createStoredMemory, type DiagnosisStore, type StoredMemory } from "../diagnosis/stored-memory.ts";
+import { usedCollectors } from "../exporter/modules.ts";
+import type { KeyWatch } from "../kms/watch.ts";
+import { abortable } from "../lib/abortable.ts";
+import type { Logger } from "../lib/logger.ts";
+import { buildName } from "../lib/package/files.ts";
+import { createRecordedRuns } from "../runs/runner/recorded-runs.ts";
+import { systemClock, systemTimers } from "./system.ts";
+import { lateStore, type ViewStore } from "./view-store.ts";
+
+export type DiagnosisOptions = {
+  /** Read at every look, because a reload may change it. */
+  readonly config: () => Config;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly logger: Logger;
+  readonly memories: Pick<DiagnosisStore, "list"> & Partial<DiagnosisStore>;
+  readonly view: ViewStore;
+  /** Only the server has watches. Any other process follows the memory that the server stores. */
+  readonly watches?: { readonly backups: readonly BackupWatch[]; readonly keys: readonly KeyWatch[] };
+  /** For a command that asks for the keys anyway. */
+  readonly askKeys?: KeyServices["ask"] | undefined;
+};
+
+/** One diagnosis with one memory, for three kinds of caller. */
+export type Diagnoses = {
+  /** Uses what the watches saw last, and hardly waits for the store. */
+  readonly forScrapes: Diagnosis;
+  /** Adds the firing alerts. */
+  readonly forStatus: Diagnosis;
+  /** Asks the KMS at every look, because a restart may follow. */
+  readonly forRuns: Diagnosis;
+  readonly memory: StoredMemory;
+};
+
+const SCRAPE_STORE_MS = 250;
+const STORE_MS = 2000;
+const RECALL_MS = 1000;
+const RECALL_EVERY_MS = 15_000;
+
+/** The diagnosis of every process: the server, `status`, `doctor` and a run in the terminal. Opens nothing. */
+export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
+  const { config, memories: store, logger, watches } = options;
+  const memory = createStoredMemory({ store, version: buildName(), timers: systemTimers, logger });
+  const diagnosis = createDiagnosis(watches === undefined ? following(memory) : memory);
+  const [runsOf, keysOf] = [runSource(options), keySource(options)];
+  const create = (storeMs: number, isFresh: () => boolean): Diagnosis =>
+    withSources(diagnosis, ({ cluster: { name }, collectors }) => ({
+      backups: backupsOf(options, name),
+      keys: keysOf(name, isFresh()),
+      runs: runsOf(name, storeMs),
+      collectors: collectors ?? usedCollectors(config()),
+      thresholds: config().thresholds,
+    }));
+  // Without their collector, the watches of keys do not run.
+  const shown = create(STORE_MS, () => !usedCollectors(config()).has("kms-key"));
+  const look: Diagnosis["look"] = async (reads) => {
+    const [judgement, alerts] = await Promise.all([shown.look(reads), readAlerts(options, reads.cluster.name)]);
+    return { ...judgement, alerts };
+  };
+  return {
+    forScrapes: create(SCRAPE_STORE_MS, () => false),
+    forStatus: { ...shown, look },
+    forRuns: create(STORE_MS, () => true),
+    memory,
+  };
+}
+
+export function withSources(diagnosis: Diagnosis, of: (reads: Reads) => Sources): Diagnosis {
+  return { ...diagnosis, look: async (reads) => await diagnosis.look({ ...reads, ...of(reads) }) };
+}
+
+function following(memory: StoredMemory): StoredMemory {
+  let last: { readonly at: number; readonly recalled: Promise<void> } | undefined;
+  return {
+    ...memory,
+    load: async (cluster) => {
+      const at = systemClock.now();
+      if (last === undefined || Math.abs(at - last.at) > RECALL_EVERY_MS)
+        last = { at, recalled: briefly(memory.recall()) };
+      await last.recalled;
+      return await memory.load(cluster);
+    },
+  };
+}
+
+/** A subcommand goes on without a store that is missing, unreadable for this user, or slow. */
+export async function briefly(reading: Promise<unknown>): Promise<void> {
+  await abortable(reading, AbortSignal.timeout(RECALL_MS)).catch(() => undefined);
+}
+
+function backupsOf({ config, watches }: DiagnosisOptions, name: string): Sources["backups"] {
+  if (watches !== undefined) return () => watches.backups.filter(({ cluster }) => cluster === name);
+  return config().clusters.some((each) => each.name === name && each.backups.length > 0) ? undefined : () => [];
+}
+
+function runSource({ view }: DiagnosisOptions): (cluster: string, withinMs: number) => Sources["runs"] {
+  const read = createRecordedRuns();
+  return (cluster, withinMs) => async (since) => {
+    const reading = view(async ({ runs }) => await read(runs, cluster, since));
+    return (await abortable(reading, AbortSignal.timeout(withinMs), lateStore)) ?? [];
+  };
+}
+
+function keySource({
+  config,
+  env,
+  watches,
+  askKeys,
+}: DiagnosisOptions): (cluster: string, isFresh: boolean) => Sources["keys"] {
+  const settings = {
+    get clusters() {
+      return config().clusters;
+    },
+  };
+  let services: KeyServices | undefined;
+  return (name, isFresh) => {
+    if (!config().clusters.some((each) => each.name === name && (each.kmsKeys ?? []).length > 0)) return undefined;
+    return async ({ signal, timeoutMs }) => {
+      if (askKeys !== undefined) return await askKeys(name, { signal });
+      if (watches !== undefined && !isFresh)
+        return watches.keys.filter(({ cluster }) => cluster === name).map(({ report }) => report());
+      services ??= (await import("./kms-keys.ts")).createKeyServices(
+        settings,
+        { env },
+        { timeoutMs, isStateOnly: true },
+      );
+      return await services.ask(name, { signal });
+    };
+  };
+}
+
+async function readAlerts({ config, env, view }: DiagnosisOptions, cluster: string): Promise<FiringAlerts> {
+  const { alertmanager, prometheus } = config();
+  if (alertmanager === undefined && prometheus === undefined) return { firing: [], isOff: true };
+  const { readClusterAlerts } = await import("./cluster-alerts.ts");
+  return await readClusterAlerts({ alertmanager, prometheus, env, view }, cluster);
+}

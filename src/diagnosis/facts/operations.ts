@@ -1,0 +1,131 @@
+import { z } from "zod";
+import { toFailure } from "../../lib/failure.ts";
+import { leadsSince } from "../../lib/leadership.ts";
+import { defineFact, type FactReads } from "../fact.ts";
+import { viewOf } from "../lead.ts";
+import type { NodeView } from "../picture.ts";
+import type { RecordedRun } from "../recorded-run.ts";
+
+const Operation = z.object({ run: z.string(), by: z.string(), at: z.number() });
+
+export type Operation = z.infer<typeof Operation>;
+
+const Seal = Operation.extend({
+  /** Absent for the whole cluster. */
+  node: z.string().optional(),
+  until: z.number(),
+  /** The open run that leads people through unsealing. */
+  reopening: Operation.optional(),
+});
+
+export type Seal = z.infer<typeof Seal>;
+
+export const Operations = z.object({
+  /** Those in force, newest first. They stay when their run is pruned or the store is unavailable. */
+  seals: z.array(Seal),
+  /** Seals that have ended and whose run is still being read. */
+  lifted: z.array(z.string()),
+  upgrade: Operation.optional(),
+  /** Runs that had ended by then are accounted for. */
+  readAt: z.number(),
+  /** Why the runs could not be read at this look. */
+  unread: z.string().optional(),
+});
+
+export type Operations = z.infer<typeof Operations>;
+
+type Look = FactReads["look"];
+
+const NONE: Operations = { seals: [], lifted: [], readAt: 0 };
+const SEALING: ReadonlySet<string> = new Set(["vault.seal-cluster", "vault.seal-node", "kubernetes.scale-to-zero"]);
+const REOPENING: ReadonlySet<string> = new Set(["reopen-after-seal", "rebuild-from-snapshot"]);
+const UPGRADING: ReadonlySet<string> = new Set(["upgrade", "rollback-upgrade"]);
+
+/** Another process, with another clock, may have recorded a run. */
+const OVERLAP_MS = 600_000;
+
+/** What people did to the cluster through sealwatch, as far as it still matters. */
+export const operations = defineFact<Operations>({
+  policy: [],
+  read: async ({ look, runs }, before) => {
+    const last = before?.value ?? NONE;
+    const since = isAllOpen(look) ? look.at : Math.min(last.readAt, look.at);
+    try {
+      return followOperations(look, (await runs?.(since - OVERLAP_MS)) ?? [], last);
+    } catch (error) {
+      const ended = last.seals.filter((seal) => isUnsealedAgain(seal, look, true));
+      const seals = last.seals.filter((seal) => !ended.includes(seal));
+      return { ...last, seals, lifted: [...last.lifted, ...ended.map(idOf)], unread: toFailure(error).message };
+    }
+  },
+});
+
+function followOperations(look: Look, runs: readonly RecordedRun[], last: Operations): Operations {
+  const recorded = runs.flatMap(sealsOf);
+  const older = last.seals.filter((seal) => runs.every(({ id }) => id !== seal.run));
+  const open = runs.filter(({ outcome }) => outcome === "");
+  const seals = [...recorded, ...older]
+    .filter((seal) => !last.lifted.includes(idOf(seal)) && !runs.some((run) => hasLifted(run, seal)))
+    .filter(
+      (seal) =>
+        !isUnsealedAgain(
+          seal,
+          look,
+          open.some(({ id }) => id === seal.run),
+        ),
+    )
+    .map((seal) => ({ ...seal, reopening: operationOf(open.find((run) => reopens(run, seal))) }))
+    .toSorted((left, right) => right.at - left.at);
+  const lifted = recorded.map(idOf).filter((id) => seals.every((seal) => idOf(seal) !== id));
+  return { seals, lifted, upgrade: operationOf(open.find(isUpgrade)), readAt: look.at };
+}
+
+function sealsOf({ id: run, startedBy: by, calls }: RecordedRun): readonly Seal[] {
+  return calls.filter(({ action }) => SEALING.has(action)).map(({ node, at, until }) => ({ run, by, at, node, until }));
+}
+
+function idOf({ run, at }: Seal): string {
+  return `${run} ${at}`;
+}
+
+function operationOf(run: RecordedRun | undefined): Operation | undefined {
+  return run && { run: run.id, by: run.startedBy, at: run.startedAt };
+}
+
+/** A copy of the runbook under another name is recognised by its check. */
+function isUpgrade({ entered, checks }: RecordedRun): boolean {
+  return entered.some(({ runbook }) => UPGRADING.has(runbook)) || checks.includes("vault.upgrade-order");
+}
+
+/** A rollback stops the cluster and starts it again in one run. */
+function reopens({ id, entered }: RecordedRun, seal: Seal): boolean {
+  return entered.some(({ runbook, at }) =>
+    runbook === "rollback-upgrade" ? id === seal.run : REOPENING.has(runbook) && at >= seal.at,
+  );
+}
+
+function hasLifted(run: RecordedRun, seal: Seal): boolean {
+  const isScaledUp = run.calls.some(({ action, at }) => action === "kubernetes.scale-up" && at >= seal.at);
+  return (isScaledUp && seal.node === undefined) || (run.outcome === "resolved" && reopens(run, seal));
+}
+
+/**
+ * An unsealed node does not end a cluster's seal, because Vault cannot seal its last standbys. Nor does a leader that
+ * the call has missed, while the run is still at work on it.
+ */
+function isUnsealedAgain({ node, until }: Seal, look: Look, isRunOpen: boolean): boolean {
+  const { at, nodes, lead } = look;
+  if (at < until) return false;
+  if (node !== undefined) return isAllOpen(look) || nodes.some((view) => view.name === node && isOpen(view));
+  if (lead.by !== "itself") return false;
+  const electedAt = leadsSince({ leader: viewOf(nodes, lead.node)?.word?.leader }) ?? 0;
+  return !isRunOpen || electedAt > until || isAllOpen(look);
+}
+
+export function isOpen({ word }: NodeView): boolean {
+  return word?.state === "active" || word?.state === "standby" || word?.state === "unsealed";
+}
+
+export function isAllOpen({ nodes, lead, expectedNodes }: Look): boolean {
+  return lead.by === "itself" && nodes.length >= expectedNodes && nodes.every(isOpen);
+}

@@ -1,0 +1,47 @@
+import type { Timestamp } from "../lib/clock.ts";
+import { ALERTS_OF_A_SEAL, ON_PURPOSE } from "./on-purpose.ts";
+
+/** An alert that fires for a cluster, or for sealwatch itself. Its texts are untrusted. */
+export type Firing = {
+  readonly name: string;
+  readonly severity: string | undefined;
+  readonly node: string | undefined;
+  readonly summary: string | undefined;
+  readonly runbook: string | undefined;
+  readonly since: Timestamp | undefined;
+  /** It was silenced, so it may have ended without a notification. */
+  readonly mayHaveEnded?: boolean;
+};
+
+export type FiringAlerts = {
+  readonly firing: readonly Firing[];
+  /** Why others may be firing too. */
+  readonly unread?: string | undefined;
+  /** Neither Alertmanager nor Prometheus is configured. */
+  readonly isOff?: true;
+};
+
+/** Alerts that single out a case of another alert, with the problems whose words they use. */
+export const NARROWER_ALERTS: Readonly<Record<string, readonly string[]>> = {
+  VaultCertificateEndsInDays: ["certificate-ends-soon"],
+  VaultCertificateEndsInHours: ["certificate-ends-soon"],
+  VaultClusterSealed: ["majority-sealed"],
+  VaultClusterUnreachable: ["majority-lost", "unseen-leader"],
+};
+
+type Named = { readonly name: string; readonly alert?: string; readonly node?: string | undefined };
+
+export function isBehind(alert: string, problem: Named): boolean {
+  const narrower = Object.hasOwn(NARROWER_ALERTS, alert) ? NARROWER_ALERTS[alert] : undefined;
+  return problem.alert === alert || narrower?.includes(problem.name) === true;
+}
+
+/** The alerts that none of these problems stands for, pages first. */
+export function alertsBeyond(firing: readonly Firing[], found: readonly Named[]): readonly Firing[] {
+  const standsFor = ({ name, node }: Firing, problem: Named): boolean =>
+    (node === undefined || problem.node === undefined || node === problem.node) &&
+    (isBehind(name, problem) || (problem.name === ON_PURPOSE && ALERTS_OF_A_SEAL.has(name)));
+  return firing
+    .filter((alert) => !found.some((problem) => standsFor(alert, problem)))
+    .toSorted((left, right) => Number(right.severity === "critical") - Number(left.severity === "critical"));
+}

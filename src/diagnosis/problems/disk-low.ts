@@ -1,0 +1,17 @@
+import { fullDisks } from "../facts/machines.ts";
+import { defineProblem, thresholdsOf } from "../problem.ts";
+
+export const diskLow = defineProblem({
+  name: "disk-low",
+  severity: "warning",
+  says: "A disk of {node} ({cluster}) is filling up.",
+  helps:
+    "Rotate audit logs, move old snapshots away or enlarge the volume. Do not delete anything in Vault's data directory.",
+  runbook: "disk-full",
+  alert: "VaultDiskLow",
+  hasOwnRule: true,
+  settlesMs: 0,
+  needs: ["machines"],
+  doubt: ({ last }) => last.machines?.value.failure?.message,
+  find: (seen) => fullDisks(seen.machines, thresholdsOf(seen).diskLowPercent),
+});

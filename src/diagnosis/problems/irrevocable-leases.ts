@@ -1,0 +1,17 @@
+import { defineProblem, thresholdsOf } from "../problem.ts";
+
+export const irrevocableLeases = defineProblem({
+  name: "irrevocable-leases",
+  severity: "warning",
+  says: "{cluster} cannot revoke some leases, so their credentials may still work.",
+  helps: "Read their errors, repair the backend, and revoke them again.",
+  runbook: "irrevocable-leases",
+  alert: "VaultLeasesIrrevocable",
+  hasOwnRule: true,
+  settlesMs: 0,
+  needs: ["irrevocable"],
+  find: (seen) =>
+    seen.irrevocable.some((count) => count > thresholdsOf(seen).irrevocableLeases)
+      ? [{ detail: `${seen.irrevocable.reduce((sum, count) => sum + count, 0)} irrevocable` }]
+      : [],
+});

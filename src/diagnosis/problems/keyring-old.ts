@@ -1,0 +1,18 @@
+import { DAY_MS } from "../../lib/alert-thresholds.ts";
+import { defineProblem, thresholdsOf } from "../problem.ts";
+
+export const keyringOld = defineProblem({
+  name: "keyring-old",
+  severity: "warning",
+  says: "The encryption key of {cluster} is due for rotation.",
+  helps: "Rotate it. That needs no key shares and no restart.",
+  runbook: "rotate-keyring",
+  alert: "VaultKeyringOld",
+  hasOwnRule: true,
+  settlesMs: 0,
+  needs: ["keyringSince"],
+  find: (seen) => {
+    const days = (seen.at - seen.keyringSince) / DAY_MS;
+    return days > thresholdsOf(seen).keyringAgeDays ? [{ detail: `${Math.floor(days)} days old` }] : [];
+  },
+});

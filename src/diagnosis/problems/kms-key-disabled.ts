@@ -1,0 +1,22 @@
+import { doubtOfKeys, keyFindings } from "../facts/kms-keys.ts";
+import { defineProblem } from "../problem.ts";
+
+export const kmsKeyDisabled = defineProblem({
+  name: "kms-key-disabled",
+  severity: "critical",
+  says: "The KMS key of {cluster} is disabled or unavailable: a node that restarts cannot unseal.",
+  helps: "Do not restart any node. Have the key's owner restore the same key: a new key of that name decrypts nothing.",
+  runbook: "kms-unavailable",
+  alert: "VaultKmsKeyDisabled",
+  hasOwnRule: true,
+  settlesMs: 0,
+  needs: ["kmsKeys"],
+  forbids: { restart: "a node that restarts now cannot unseal" },
+  forbidsAt: "every-node",
+  doubt: doubtOfKeys,
+  find: ({ kmsKeys: { keys, unread } }) =>
+    keyFindings(
+      keys.filter(({ condition }) => ["disabled", "unavailable", "missing"].includes(condition)),
+      unread,
+    ),
+});

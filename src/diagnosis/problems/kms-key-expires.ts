@@ -1,0 +1,24 @@
+import { DAY_MS } from "../../lib/alert-thresholds.ts";
+import { formatMinute } from "../../lib/iso-time.ts";
+import { doubtOfKeys } from "../facts/kms-keys.ts";
+import { defineProblem, thresholdsOf } from "../problem.ts";
+
+export const kmsKeyExpires = defineProblem({
+  name: "kms-key-expires",
+  severity: "warning",
+  says: "The KMS key of {cluster} expires soon: auto-unseal depends on it.",
+  helps:
+    "Have the key's owner extend it. On AWS, import the same key material with a later expiry; on Azure, run `az keyvault key set-attributes --expires`.",
+  runbook: "diagnose",
+  alert: "VaultKmsKeyExpiresSoon",
+  settlesMs: 0,
+  needs: ["kmsKeys"],
+  doubt: doubtOfKeys,
+  find: (seen) => {
+    const soon = seen.at + thresholdsOf(seen).kmsKeyExpiryDays * DAY_MS;
+    const details = seen.kmsKeys.keys.flatMap(({ name, condition, expiresAt = Infinity }) =>
+      condition === "enabled" && expiresAt < soon ? [`${name} on ${formatMinute(expiresAt)} UTC`] : [],
+    );
+    return details.length === 0 ? [] : [{ detail: details.join(", ") }];
+  },
+});

@@ -1,0 +1,19 @@
+import { defineProblem, thresholdsOf } from "../problem.ts";
+
+export const leaseQuotaNear = defineProblem({
+  name: "lease-quota-near",
+  severity: "warning",
+  says: "A lease count quota of {cluster} is nearly used up: at its limit, logins and new credentials are refused.",
+  helps: "Find what holds the leases. If all are needed, raise the quota's `max_leases`.",
+  runbook: "lease-explosion",
+  alert: "VaultLeasesNearQuota",
+  hasOwnRule: true,
+  settlesMs: 0,
+  needs: ["leaseQuotas"],
+  find: (seen) => {
+    const details = seen.leaseQuotas
+      .filter(({ held, limit }) => (100 * held) / limit > thresholdsOf(seen).leaseQuotaPercent)
+      .map(({ quota, held, limit }) => `${quota}: ${held} of ${limit}`);
+    return details.length === 0 ? [] : [{ detail: details.join("; ") }];
+  },
+});

@@ -1,0 +1,21 @@
+import { DAY_MS } from "../../lib/alert-thresholds.ts";
+import { formatMinute } from "../../lib/iso-time.ts";
+import { defineProblem, thresholdsOf } from "../problem.ts";
+
+export const licenseExpires = defineProblem({
+  name: "license-expires",
+  severity: "warning",
+  says: "The licence of {cluster} expires soon or has expired.",
+  helps: "Install a new licence on every node, and run `vault write -f sys/config/reload/license` at each.",
+  runbook: "diagnose",
+  alert: "VaultLicenseEndsSoon",
+  hasOwnRule: true,
+  settlesMs: 0,
+  needs: ["license"],
+  find: (seen) => {
+    const { expiresAt = Infinity } = seen.license;
+    return expiresAt - seen.at < thresholdsOf(seen).licenseWarningDays * DAY_MS
+      ? [{ detail: `on ${formatMinute(expiresAt)} UTC` }]
+      : [];
+  },
+});

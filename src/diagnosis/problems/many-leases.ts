@@ -1,0 +1,14 @@
+import { defineProblem, thresholdsOf } from "../problem.ts";
+
+export const manyLeases = defineProblem({
+  name: "many-leases",
+  severity: "warning",
+  says: "{cluster} holds very many leases: each takes memory, and a new active node must load them all.",
+  helps: "Find the mount and role that hold the most. Stop their source before you revoke any.",
+  runbook: "lease-explosion",
+  alert: "VaultLeasesMany",
+  hasOwnRule: true,
+  settlesMs: 0,
+  needs: ["leaseCount"],
+  find: (seen) => (seen.leaseCount > thresholdsOf(seen).leases ? [{ detail: `${seen.leaseCount} leases` }] : []),
+});

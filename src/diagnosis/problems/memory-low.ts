@@ -1,0 +1,20 @@
+import { defineProblem, thresholdsOf } from "../problem.ts";
+
+export const memoryLow = defineProblem({
+  name: "memory-low",
+  severity: "warning",
+  says: "The machine of {node} ({cluster}) is running out of memory.",
+  helps: "Find the process that holds the memory. If it is Vault, check the number of leases.",
+  runbook: "diagnose",
+  alert: "VaultMemoryLow",
+  hasOwnRule: true,
+  settlesMs: 900_000,
+  needs: ["machines"],
+  doubt: ({ last }) => last.machines?.value.failure?.message,
+  find: (seen) =>
+    seen.machines.machines.flatMap(({ node, memory }) => {
+      if (memory === undefined) return [];
+      const used = 100 - (100 * memory.availableBytes) / memory.totalBytes;
+      return used > thresholdsOf(seen).memoryUsedPercent ? [{ node, detail: `${Math.round(used)} % in use` }] : [];
+    }),
+});

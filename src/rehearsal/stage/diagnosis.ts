@@ -1,0 +1,38 @@
+import type { ActionServices } from "../../actions/services.ts";
+import { diagnosisServices } from "../../app/diagnose.ts";
+import { withSources } from "../../app/open-diagnosis.ts";
+import { createDiagnosis } from "../../diagnosis/diagnosis.ts";
+import type { RecordedRun } from "../../diagnosis/recorded-run.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import { createRecordedRuns } from "../../runs/runner/recorded-runs.ts";
+import type { ClusterSetting } from "../test-file.ts";
+import { stagedKeyServices } from "./key-service.ts";
+import type { Stage } from "./stage.ts";
+
+/** Knows the test's KMS key, its earlier runs and the run itself. A simulated cluster has no backups or collectors. */
+export function stagedDiagnosis(
+  { name, cluster, store, time }: Stage,
+  { runs = [] }: ClusterSetting,
+  testStart: Timestamp,
+): ActionServices {
+  const { ask } = stagedKeyServices(cluster.kmsKey, testStart);
+  const read = createRecordedRuns();
+  const earlier = runs.map(({ runbook, age, outcome, called = [], by }, index): RecordedRun => {
+    const at = testStart - age;
+    return {
+      id: `earlier-${index}`,
+      startedBy: by,
+      startedAt: at,
+      outcome: outcome === "open" ? "" : outcome,
+      entered: [{ runbook, at }],
+      checks: [],
+      calls: called.map((action) => ({ action, at, until: at })),
+    };
+  });
+  const diagnosis = withSources(createDiagnosis(), () => ({
+    backups: () => [],
+    keys: async (deadline) => await ask(name, deadline),
+    runs: async (since) => [...(await read(store.runs, name, since)), ...earlier],
+  }));
+  return diagnosisServices(diagnosis, time.clock);
+}

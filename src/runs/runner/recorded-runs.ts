@@ -1,0 +1,78 @@
+import type { RecordedCall, RecordedRun } from "../../diagnosis/recorded-run.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import { stepAtPath } from "../../runbook/steps.ts";
+import type { RunEvent } from "../engine/events.ts";
+import type { ListedRun, RunStore } from "./ports.ts";
+
+/** Of a cluster's open runs, and again of its finished ones. */
+const MAX_RUNS = 200;
+
+type Runs = Pick<RunStore, "list" | "read">;
+type Known = { readonly version: number; readonly run: RecordedRun | undefined };
+
+/** Reads the runs of a cluster that are open or have ended since then. Events are read only if the run has changed. */
+export function createRecordedRuns(): (
+  store: Runs,
+  cluster: string,
+  since: Timestamp,
+) => Promise<readonly RecordedRun[]> {
+  const byCluster = new Map<string, ReadonlyMap<string, Known>>();
+  return async (store, cluster, since) => {
+    // In this order, a run that ends between the two lists is in both.
+    const open = await store.list({ cluster, open: true, limit: MAX_RUNS });
+    const finished = await store.list({ cluster, open: false, limit: MAX_RUNS });
+    const known = new Map<string, Known>();
+    for (const listed of [...open, ...finished]) {
+      const { id, version, summary } = listed;
+      if ((summary.finishedAt ?? Infinity) < since) continue;
+      const before = byCluster.get(cluster)?.get(id);
+      known.set(id, before?.version === version ? before : { version, run: await readRun(store, listed) });
+    }
+    byCluster.set(cluster, known);
+    return [...known.values()].flatMap(({ run }) => run ?? []);
+  };
+}
+
+async function readRun(store: Runs, { id, summary }: ListedRun): Promise<RecordedRun | undefined> {
+  const events = (await store.read(id)).map(({ event }) => event);
+  const [first] = events;
+  if (first?.type !== "RunStarted" || first.dryRun === true) return undefined;
+  const { runbook, included = {} } = first;
+  const includes = events.flatMap((event) => {
+    const step = event.type === "IncludeBegun" ? stepAtPath({ runbook, included }, event.step) : undefined;
+    return step !== undefined && "include" in step ? [{ runbook: step.include, at: event.at }] : [];
+  });
+  return {
+    id,
+    startedBy: summary.startedBy,
+    startedAt: summary.startedAt,
+    outcome: summary.finishedAt === undefined ? "" : summary.state,
+    entered: [{ runbook: runbook.id, at: first.at }, ...includes],
+    checks: [...new Set(events.flatMap((event) => (event.type === "CheckRequested" ? [event.call.name] : [])))],
+    calls: events.flatMap((event, index) =>
+      event.type === "StepAttempted" ? callOf(event, events.slice(index + 1)) : [],
+    ),
+  };
+}
+
+const FAILED: ReadonlySet<RunEvent["type"]> = new Set(["StepFailed", "StepStuck"]);
+const ENDED: ReadonlySet<RunEvent["type"]> = new Set([
+  ...FAILED,
+  "StepSucceeded",
+  "OutcomeUnknown",
+  "PlanRequested",
+  "RunFinished",
+]);
+
+/** The engine fails a call without probing for its effect only if the server has refused it. */
+function callOf(
+  { plan: { call }, attempt, at }: Extract<RunEvent, { type: "StepAttempted" }>,
+  later: readonly RunEvent[],
+): readonly RecordedCall[] {
+  const next = later.find(({ type }) => type === "ProbeBegun" || ENDED.has(type));
+  if (next !== undefined && FAILED.has(next.type)) return [];
+  const deadline = next?.type === "ProbeBegun" ? next.deadline : attempt.deadline;
+  const { node } = call.with;
+  const until = later.find(({ type }) => ENDED.has(type))?.at ?? deadline;
+  return [{ action: call.name, node: typeof node === "string" ? node : undefined, at, until }];
+}

@@ -1,0 +1,113 @@
+import { describe, expect, it } from "@jest/globals";
+import { renderStatus } from "../../../src/cli/subcommands/status.ts";
+import type { FactReads } from "../../../src/diagnosis/fact.ts";
+import { operations } from "../../../src/diagnosis/facts/operations.ts";
+import type { Judgement } from "../../../src/diagnosis/judge.ts";
+import type { RecordedRun } from "../../../src/diagnosis/recorded-run.ts";
+import { tellCluster } from "../../../src/diagnosis/told-cluster.ts";
+import { judged, NOW, seen, type Sketch } from "../seen.ts";
+
+const AT = NOW - 120_000;
+const SENTENCE = "Sealed on purpose by alice at 03:00 UTC. Do not unseal.";
+const sealed = { state: "sealed" } as const;
+const ALL: Sketch = { nodes: { "vault-0": sealed, "vault-1": sealed, "vault-2": sealed } };
+const ONE: Sketch = { nodes: { "vault-2": sealed } };
+const TWO: Sketch = { nodes: { "vault-0": sealed, "vault-2": sealed }, lead: { by: "nobody" } };
+const STOPPED: Sketch = { nodes: { "vault-0": "closed", "vault-1": "unreached", "vault-2": "closed" } };
+
+const run = (differs: Partial<RecordedRun>): RecordedRun => ({
+  id: "run-1",
+  startedBy: "alice",
+  startedAt: AT,
+  outcome: "",
+  entered: [],
+  checks: [],
+  calls: [],
+  ...differs,
+});
+const calling = (action: string, node?: string): RecordedRun =>
+  run({ calls: [{ action, node, at: AT, until: AT + 1000 }] });
+const reopening = (outcome: string, at = NOW): RecordedRun =>
+  run({ id: "run-2", startedBy: "carol", outcome, entered: [{ runbook: "reopen-after-seal", at }] });
+const SEAL = calling("vault.seal-cluster");
+
+/** Without runs, the store cannot be read. */
+async function look(
+  sketch: Sketch,
+  recorded: readonly RecordedRun[] | undefined,
+  before?: Judgement,
+): Promise<Judgement> {
+  const runs = async () => recorded ?? (await Promise.reject(new Error("the store is down")));
+  const reads = { look: seen(sketch), runs } as unknown as FactReads;
+  const value = await operations.read(reads, before?.operations && { value: before.operations, at: NOW });
+  return judged({ ...sketch, facts: { operations: value } });
+}
+
+const status = async (...given: Parameters<typeof look>): Promise<string> =>
+  renderStatus(tellCluster(await look(...given))).join("\n");
+
+describe("a seal on purpose", () => {
+  it.each([
+    ["every node is sealed", ALL, [SEAL]],
+    ["Vault's last standby stays unsealed", TWO, [SEAL]],
+    ["the call has missed the leader", ONE, [SEAL]],
+    ["the pods are gone", STOPPED, [calling("kubernetes.scale-to-zero")]],
+    ["its run was aborted", ALL, [{ ...SEAL, outcome: "aborted" }]],
+    ["the reopening was given up", ALL, [reopening("aborted"), SEAL]],
+    ["an earlier seal was reopened", ALL, [SEAL, reopening("resolved", AT - 1)]],
+  ])("is the only problem when %s", async (_name, sketch, runs) => {
+    expect((await look(sketch, runs)).problems.map(({ says }) => says)).toEqual([SENTENCE]);
+  });
+
+  it.each([
+    ["the run has sealed nothing", ALL, [calling("vault.step-down")]],
+    ["it was reopened", ALL, [reopening("resolved"), SEAL]],
+    ["it was scaled up", ALL, [calling("kubernetes.scale-up"), calling("kubernetes.scale-to-zero")]],
+    ["the cluster has a leader after the run", ONE, [{ ...SEAL, outcome: "resolved" }]],
+  ])("is not in force when %s", async (_name, sketch, runs) => {
+    expect(await status(sketch, runs)).not.toContain("on purpose");
+  });
+
+  it.each([SEAL, calling("vault.seal-node", "vault-2")])(
+    "ends for good once the nodes were seen unsealed",
+    async (seal) => {
+      const open = await look({}, [seal], await look(ALL, [seal]));
+      expect(await status(ALL, [seal], await look(ALL, [seal], open))).not.toContain("on purpose");
+    },
+  );
+
+  it("is not ended by a look during the call", async () => {
+    const during = run({ calls: [{ action: "vault.seal-cluster", at: AT, until: NOW + 1 }] });
+    expect(await status(ALL, [SEAL], await look({}, [during]))).toContain(SENTENCE);
+  });
+
+  it("outlasts its run and the store", async () => {
+    const before = await look(ALL, [SEAL]);
+    for (const runs of [[], undefined]) expect(await status(ALL, runs, before)).toContain(SENTENCE);
+  });
+
+  it("is unknown without the store, unless nothing is sealed", async () => {
+    expect(await status(ALL, undefined)).toContain("not known: sealed-on-purpose");
+    expect(await status({}, undefined)).not.toContain("sealed-on-purpose");
+  });
+
+  it("leaves unsealing to the run that reopens", async () => {
+    expect((await look(ALL, [reopening(""), SEAL])).problems).toMatchObject([
+      { helps: "Unseal only when run-2 asks for it.", forbids: [] },
+    ]);
+  });
+
+  it("of one node does not cover another", async () => {
+    const text = await status(TWO, [calling("vault.seal-node", "vault-2")]);
+    expect(text).toContain("vault-2 was sealed on purpose by alice");
+    expect(text).toContain("Bring back vault-0. Do not unseal vault-2.");
+  });
+});
+
+it.each([{ entered: [{ runbook: "upgrade", at: AT }] }, { checks: ["vault.upgrade-order"] }])(
+  "names an upgrade while its run is open",
+  async (differs) => {
+    expect(await status(ONE, [run(differs)])).toContain("Upgrade in progress: alice started run-1 at 03:00 UTC.");
+    expect(await status(ONE, [run({ ...differs, outcome: "aborted" })])).not.toContain("Upgrade");
+  },
+);

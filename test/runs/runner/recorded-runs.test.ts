@@ -1,0 +1,41 @@
+import { expect, it } from "@jest/globals";
+import type { RunStore } from "../../../src/runs/runner/ports.ts";
+import { createRecordedRuns } from "../../../src/runs/runner/recorded-runs.ts";
+
+const STARTED = { type: "RunStarted", at: 1, runbook: { id: "acme", steps: [{ id: "shipped", include: "upgrade" }] } };
+const ATTEMPT = {
+  type: "StepAttempted",
+  at: 2,
+  plan: { call: { name: "vault.seal-node", with: { node: "a" } } },
+  attempt: { deadline: 50 },
+};
+const PROBE = { type: "ProbeBegun", at: 3, deadline: 30 };
+
+async function recorded(...events: readonly object[]) {
+  const store = {
+    list: async () => [{ id: "run-1", version: 1, summary: {} }],
+    read: async () => events.map((event) => ({ event })),
+  };
+  return await createRecordedRuns()(store as unknown as RunStore, "prod", 0);
+}
+
+it.each([
+  ["has no answer yet", [], 50],
+  ["is being verified", [PROBE], 30],
+  ["has an unclear outcome", [PROBE, { type: "OutcomeUnknown", at: 9 }], 9],
+  ["may have had a part of its effect", [PROBE, { type: "StepStuck", at: 9 }], 9],
+])("counts a call that %s", async (_name, later, until) => {
+  expect(await recorded(STARTED, ATTEMPT, ...later)).toMatchObject([{ calls: [{ node: "a", at: 2, until }] }]);
+});
+
+it("counts neither a refused call nor a dry run", async () => {
+  expect(await recorded(STARTED, ATTEMPT, { type: "StepStuck", at: 3 })).toMatchObject([{ calls: [] }]);
+  expect(await recorded({ ...STARTED, dryRun: true })).toEqual([]);
+});
+
+it("counts an included runbook once the run has reached it", async () => {
+  expect(await recorded(STARTED)).toMatchObject([{ entered: [{ runbook: "acme" }] }]);
+  expect(await recorded(STARTED, { type: "IncludeBegun", step: "shipped", at: 5 })).toMatchObject([
+    { entered: [{ runbook: "acme" }, { runbook: "upgrade", at: 5 }] },
+  ]);
+});
