@@ -495,3 +495,7 @@ tests:
       failures: [{ step: election, reason: timeout }]
       outcome: resolved
       says: [Begin with the storage (consul)]
+
+  - name: the nodes are behind a load balancer
+    cluster: { balancer: true, unconfigured: [vault-1, vault-2], faults: [{ seal: [vault-1, vault-2] }] }
+    expect: { outcome: stopped, says: [No leader answers through the one address], saysNot: [peers.json] }

@@ -661,3 +661,7 @@ tests:
       failures: [{ step: pod, reason: denied }, { step: "each[0].its_pod", reason: denied }]
       outcome: aborted
       commands: [kubectl exec -it -n vault vault-2 -- bao operator unseal]
+
+  - name: a load balancer answers while a node behind it is sealed
+    cluster: { balancer: true, unconfigured: [vault-0, vault-1], faults: [{ seal: vault-1 }] }
+    expect: { outcome: stopped, says: ["`vault-2` is a load balancer or a proxy"] }

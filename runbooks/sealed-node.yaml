@@ -71,9 +71,7 @@ steps:
     when: nodes.balancer == inputs.node && !(inputs.node in nodes.sealed_nodes)
     say:
       - "`${inputs.node}` is a load balancer or a proxy, so its answer says nothing about the nodes behind it."
-      - when: nodes.sealed > 0
-        say: Start this runbook for ${nodes.sealed_nodes}.
-      - else: Run `${program} status` on each node's machine, and unseal there.
+      - Start this runbook for the node that `/vault status` names. If it names none, run `${program} status` on each machine.
     finish: stopped
   - id: answers
     title: Does the node answer?

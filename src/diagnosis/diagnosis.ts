@@ -92,6 +92,8 @@ export function createDiagnosis(
     look: async (reads) => {
       const { cluster, clock } = reads;
       const at = clock.now();
+      if (cluster.oneAddress !== undefined)
+        cluster.oneAddress.recall((await memory.load(cluster.name))?.last.layout?.value.survey);
       const [probes, before] = await Promise.all([reads.everyProbe(), memory.load(cluster.name)]);
       const view = viewCluster(cluster, probes, at);
       const look = { ...view, lead: findLead(view.nodes, view.entry) };

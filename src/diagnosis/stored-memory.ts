@@ -126,6 +126,7 @@ const Member = z.looseObject({
 /** Facts that cannot be read again during an outage. They survive an upgrade of sealwatch if they have this shape. */
 const LASTING: ReadonlyMap<string, z.ZodType> = new Map(
   Object.entries({
+    layout: z.strictObject({ storage: z.string(), members: z.array(Member).optional() }),
     members: z.array(Member),
     operations: Operations,
     product: z.enum(["vault", "openbao"]),

@@ -1,7 +1,9 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
+import { beyondEntry, isBeyondEntry } from "./beyond-entry.ts";
 import { alertsBeyond, type Firing } from "./firing.ts";
 import type { FoundProblem, Judgement, UnknownProblem } from "./judge.ts";
+import { isLed } from "./lead.ts";
 import { ON_PURPOSE, upgradeSentence } from "./on-purpose.ts";
 import type { NodeView, Word } from "./picture.ts";
 import { REMEDY_WORDS } from "./problem.ts";
@@ -56,12 +58,17 @@ export type ToldNode = {
 
 export function tellCluster(judgement: Judgement): ToldCluster {
   const { cluster, at, problems, consequences } = judgement;
-  const nodes = judgement.nodes.map(tellNode);
-  const notKnown = unknownLines([...unknownWorthSaying(judgement), ...unreadAlerts(judgement)]);
+  const nodes = judgement.nodes.map((view) => withRole(tellNode(view), judgement));
+  const notKnown = [
+    ...beyondEntry(judgement),
+    ...unknownLines([...unknownWorthSaying(judgement), ...unreadAlerts(judgement)]),
+  ];
   const firing = alertsBeyond(judgement.alerts?.firing ?? [], [...problems, ...consequences]).map(tellAlert);
   const upgrade = judgement.operations?.upgrade;
   const isServing =
-    nodes.filter(({ state }) => state === "active").length === 1 &&
+    (judgement.topology.entry?.hidesNodes === true
+      ? isLed(judgement.lead)
+      : nodes.filter(({ state }) => state === "active").length === 1) &&
     nodes.every(({ state }) => state === "active" || state === "standby") &&
     problems.every(({ severity }) => severity !== "critical");
   return {
@@ -82,7 +89,17 @@ export function tellCluster(judgement: Judgement): ToldCluster {
 
 /** That a cluster which was sealed on purpose tells nothing is no news, and the errors' advice is to unseal it. */
 export function unknownWorthSaying({ problems, unknown, lead }: Judgement): readonly UnknownProblem[] {
-  return lead.by !== "itself" && problems.some(({ name }) => name === ON_PURPOSE) ? [] : unknown;
+  return lead.by !== "itself" && problems.some(({ name }) => name === ON_PURPOSE)
+    ? []
+    : unknown.filter((each) => !isBeyondEntry(each));
+}
+
+function withRole(node: ToldNode, { topology: { entry, seats } }: Judgement): ToldNode {
+  if (entry?.kind === "balancer" && entry.name === node.name && ["active", "standby"].includes(node.state))
+    return { ...node, word: "load balancer" };
+  return seats.some(({ name, voter }) => name === node.name && !voter)
+    ? { ...node, word: `${node.word}, non-voter` }
+    : node;
 }
 
 function unreadAlerts({ alerts }: Judgement): readonly UnknownProblem[] {

@@ -171,10 +171,3 @@ export function objectToPeersJson(topology: Topology): string | undefined {
   if (recovery === "unseal") return `unsealing ${sealed.join(", ")} restores the quorum`;
   return entry?.hidesNodes === true ? "sealwatch has one address, and cannot ask the nodes behind it" : undefined;
 }
-
-/** What cannot be seen through an address that hides the nodes. */
-export function describeEntry({ name, kind }: NonNullable<Topology["entry"]>): string {
-  return kind === "balancer"
-    ? `the nodes behind the load balancer or proxy ${name} cannot be asked`
-    : `no node but ${name} can be asked`;
-}

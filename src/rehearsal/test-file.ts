@@ -54,6 +54,7 @@ export const ClusterSetting = z.strictObject({
     .enum(STORAGES)
     .optional()
     .describe("Where it keeps its data; `file` and `inmem` are one server alone; default: raft."),
+  balancer: z.boolean().optional().describe("The one node that is not `unconfigured` stands for a load balancer."),
   nonVoters: z.array(z.string()).optional().describe("The nodes that are permanent non-voters."),
   version: Words.optional().describe("Version of all nodes; default: 2.7.2, of `vault` 1.21.2."),
   seal: Words.optional().describe(

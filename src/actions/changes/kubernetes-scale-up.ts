@@ -1,10 +1,11 @@
 import { z } from "zod";
+import { tally, type Topology } from "../../diagnosis/topology.ts";
 import type { StatefulSet } from "../../kubernetes/workload.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
-import { quorum } from "../../lib/raft.ts";
-import { defineAction, type Precondition } from "../action.ts";
+import { type ActionContext, defineAction, type Precondition } from "../action.ts";
 import { orUnknown, refusedCall } from "../shared/calls.ts";
 import {
+  ordinalOf,
   KUBERNETES_LIMITS,
   ordinalsWithData,
   readBeforeCall,
@@ -12,6 +13,7 @@ import {
   statefulSetText,
   workloadOf,
 } from "../shared/kubernetes/workload.ts";
+import { readTopology } from "../shared/topology.ts";
 
 export const kubernetesScaleUp = defineAction({
   name: "kubernetes.scale-up",
@@ -43,7 +45,8 @@ export const kubernetesScaleUp = defineAction({
       readPermittedFact(context, PERMISSIONS.scale),
     ]);
     const image = { name: "image", ok: true, value: set.image, text: `the new pods run ${set.image}` };
-    const data = emptied === true ? [] : [dataFact(ordinalsWithData(workload, claims), replicas)];
+    const data =
+      emptied === true ? [] : [dataFact(ordinalsWithData(workload, claims), replicas, await readNonVoters(context))];
     return [replicasFact(set, replicas), ...data, image, permitted];
   },
   perform: async (context, { replicas }) => {
@@ -68,12 +71,26 @@ function replicasFact({ name, uid, replicas }: StatefulSet, wanted: number): Pre
   return { name: "replicas", ok: replicas < wanted, value: { uid, replicas }, text };
 }
 
-/** Each data claim is taken for a voter, because no node can be asked while all are stopped. */
-function dataFact(ordinals: readonly number[], replicas: number): Precondition {
+type Remembered = Pick<Topology, "ha"> & { readonly nonVoters: readonly number[] };
+
+async function readNonVoters(context: ActionContext): Promise<Remembered> {
+  const { pods, statefulSet } = workloadOf(context).settings;
+  const { ha, seats } = await readTopology(context, []);
+  const nonVoters = seats.filter(({ voter }) => !voter);
+  return { ha, nonVoters: nonVoters.flatMap(({ name }) => ordinalOf(pods.get(name) ?? name, statefulSet) ?? []) };
+}
+
+/** No node can be asked while all are stopped, so each data claim is a voter unless it is remembered not to be. */
+function dataFact(ordinals: readonly number[], replicas: number, { ha, nonVoters }: Remembered): Precondition {
   const fact = { name: "quorum", value: [...ordinals] };
   if (ordinals.length === 0) return { ...fact, ok: true, text: "there is no data claim: every pod starts empty" };
   const used = ordinals.filter((ordinal) => ordinal < replicas).length;
-  const needed = quorum(ordinals.length);
+  const seats = ordinals.map((ordinal) => ({
+    name: String(ordinal),
+    voter: !nonVoters.includes(ordinal),
+    health: ordinal < replicas ? ("healthy" as const) : ("lost" as const),
+  }));
+  const { needed, tolerance } = tally({ ha, seats });
   const text = `${used} of ${replicas} pods have their data claim; of ${ordinals.length} claims, an election needs ${needed}`;
-  return { ...fact, ok: used >= needed, text };
+  return { ...fact, ok: tolerance >= 0, text };
 }

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
+import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
 import type { Seat, Topology } from "../../diagnosis/topology.ts";
 import { describeVoters } from "../../diagnosis/topology.ts";
 import { leadsSince } from "../../lib/leadership.ts";
@@ -15,7 +16,7 @@ import {
   readPermittedPrecondition,
   remedyPrecondition,
 } from "../shared/preconditions.ts";
-import { MAX_LAG, RAFT_VIEW_POLICY, readRaftView } from "../shared/raft.ts";
+import { RAFT_VIEW_POLICY, readRaftView } from "../shared/raft.ts";
 
 const CALL = { path: "sys/step-down", capabilities: ["update", "sudo"] } as const satisfies PolicyRule;
 const NAME = "vault.step-down";
@@ -146,10 +147,10 @@ function toleranceFact(topology: Topology): Precondition {
 function caughtUpFact(followers: readonly Seat[], behind: readonly string[]): Precondition {
   const ok = followers.length > 0 && behind.length === 0;
   const text = ok
-    ? `every healthy follower is at most ${MAX_LAG} entries behind the leader`
+    ? `every healthy follower is at most ${FOLLOWER_LAG.runbook} entries behind the leader`
     : behind.length === 0
       ? "there is no healthy follower to compare"
-      : `more than ${MAX_LAG} entries behind the leader, or could not be asked: ${behind.join(", ")}`;
+      : `more than ${FOLLOWER_LAG.runbook} entries behind the leader, or could not be asked: ${behind.join(", ")}`;
   return { name: "caught-up", ok, value: ok, text };
 }
 
@@ -163,7 +164,9 @@ async function readBehind(
   const judged = await Promise.all(
     followers.map(async ({ name }) => ({ name, applied: await readApplied(context, name) })),
   );
-  return judged.filter(({ applied }) => applied === undefined || committed - applied > MAX_LAG).map(({ name }) => name);
+  return judged
+    .filter(({ applied }) => applied === undefined || committed - applied > FOLLOWER_LAG.runbook)
+    .map(({ name }) => name);
 }
 
 /** A member that is not configured cannot be asked, and counts as behind. */

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { SLOW_AUDIT_MS } from "../../diagnosis/facts/audit.ts";
+import { SLOW_REQUEST_MS } from "../../diagnosis/limits.ts";
 import { defineCheck } from "../action.ts";
 import { ANSWER_TIME_POLICY, timeAnswers, type AnswerOutcome, type TimedNode } from "../shared/audit.ts";
 
@@ -63,8 +63,9 @@ export const answerTime = defineCheck({
       outcome,
       health_ms,
       answer_ms,
-      fast: outcome === "answered" && answer_ms < SLOW_AUDIT_MS,
-      suspected: outcome === "hung" || outcome === "failed" || (outcome === "answered" && answer_ms >= SLOW_AUDIT_MS),
+      fast: outcome === "answered" && answer_ms < SLOW_REQUEST_MS.page,
+      suspected:
+        outcome === "hung" || outcome === "failed" || (outcome === "answered" && answer_ms >= SLOW_REQUEST_MS.page),
       answered: named(nodes, "answered", "refused"),
       hung: named(own, "hung"),
       failed: named(own, "failed"),

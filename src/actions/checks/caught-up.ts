@@ -1,10 +1,11 @@
 import { z } from "zod";
+import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
 import { matchRaftMembers } from "../../lib/raft.ts";
 import type { AutopilotServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck } from "../action.ts";
 import { nodeRead } from "../shared/calls.ts";
-import { MAX_LAG, orWithoutRaft } from "../shared/raft.ts";
+import { orWithoutRaft } from "../shared/raft.ts";
 
 /**
  * Compares the raft indexes that the node and the leader report in `sys/leader`. Autopilot's index is only a fallback:
@@ -58,7 +59,7 @@ export const caughtUp = defineCheck({
       index,
       leader_index: leaderIndex,
       lag,
-      caught_up: server !== undefined && leaderIndex > 0 && lag <= MAX_LAG,
+      caught_up: server !== undefined && leaderIndex > 0 && lag <= FOLLOWER_LAG.runbook,
       healthy: server?.healthy ?? false,
     };
   },

@@ -1,11 +1,9 @@
 import { z } from "zod";
+import { MAX_CLOCK_SKEW_SECONDS } from "../../diagnosis/limits.ts";
 import { defineCheck } from "../action.ts";
 import { HALF_A_SECOND_MS, readNodeState } from "../shared/nodes.ts";
 
 const Names = z.array(z.string());
-
-/** A clock that is this far from the others is probably not synchronised. */
-const ODD_SECONDS = 5;
 
 /**
  * The nodes' cluster certificates are valid from 30 s before they are created. A node that is further behind rejects
@@ -32,11 +30,11 @@ export const clocks = defineCheck({
     spread_seconds: z
       .int()
       .describe("The difference between the earliest and the latest clock; 0 if fewer than two nodes answer."),
-    odd_names: Names.describe("Nodes whose clock is 5 s or more from the median of the nodes' clocks."),
+    odd_names: Names.describe("Nodes whose clock is more than 2 s from the median of the nodes' clocks."),
     refused: z
       .boolean()
       .describe("The spread is 30 s or more, so nodes reject each other's new certificates on the cluster port."),
-    ours_odd: z.boolean().describe("The median of the nodes' clocks is 5 s or more from sealwatch's own clock."),
+    ours_odd: z.boolean().describe("The median of the nodes' clocks is more than 2 s from sealwatch's own clock."),
   }),
   policy: [],
   read: async (context) => {
@@ -61,10 +59,10 @@ export const clocks = defineCheck({
       nodes,
       spread_seconds: spread,
       odd_names: nodes
-        .filter(({ ahead_seconds: ahead }) => Math.abs(ahead - middle) >= ODD_SECONDS)
+        .filter(({ ahead_seconds: ahead }) => Math.abs(ahead - middle) > MAX_CLOCK_SKEW_SECONDS)
         .map(({ name }) => name),
       refused: spread >= REFUSED_SECONDS,
-      ours_odd: Math.abs(middle) >= ODD_SECONDS,
+      ours_odd: Math.abs(middle) > MAX_CLOCK_SKEW_SECONDS,
     };
   },
 });

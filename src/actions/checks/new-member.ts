@@ -1,8 +1,9 @@
 import { z } from "zod";
+import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
 import type { AutopilotState, RaftServer } from "../../vault/endpoints/raft.ts";
 import { defineCheck, readTextList } from "../action.ts";
 import { nodeRead } from "../shared/calls.ts";
-import { MAX_LAG, memberNames, RAFT_VIEW_POLICY } from "../shared/raft.ts";
+import { memberNames, RAFT_VIEW_POLICY } from "../shared/raft.ts";
 
 const MOST = 100;
 
@@ -71,6 +72,6 @@ function describe({ nodeId: id, address, voter }: RaftServer, { servers, leader 
   const leading = servers.find((server) => server.id === leader);
   const lag = Math.max(0, (leading?.lastIndex ?? 0) - (own?.lastIndex ?? 0));
   const healthy = own?.healthy === true;
-  const caughtUp = own !== undefined && lag <= MAX_LAG;
+  const caughtUp = own !== undefined && lag <= FOLLOWER_LAG.runbook;
   return { id, address, voter, healthy, lag, caught_up: caughtUp, ready: voter && healthy && caughtUp };
 }

@@ -1,11 +1,12 @@
 import { z } from "zod";
+import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { followsRaftWithoutHealth, readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { readActiveIfLed } from "../shared/preconditions.ts";
-import { MAX_LAG, RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
+import { RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
 
 const STAGES = ["old", "waiting", "prepared", "new", "sealed-old", "sealed-new", "away"] as const;
 type Stage = (typeof STAGES)[number];
@@ -186,5 +187,7 @@ async function readMemberHindrance(
   if (!member.healthy) return [`${node.name} is not a healthy member of raft`];
   const applied = (await unlessFailed(context, async () => await node.leader(nodeRead(context))))?.raftAppliedIndex;
   if (applied === undefined) return [`${node.name} does not report its raft index`];
-  return committed - applied > MAX_LAG ? [`${node.name} is ${committed - applied} entries behind the leader`] : [];
+  return committed - applied > FOLLOWER_LAG.runbook
+    ? [`${node.name} is ${committed - applied} entries behind the leader`]
+    : [];
 }

@@ -1,10 +1,10 @@
 import { z } from "zod";
+import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
 import { disputeFailure } from "../../lib/cluster-id.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { pause } from "../shared/calls.ts";
 import { askWhoLeads, isForeign, leadersOf, namedBy, type SeenNode } from "../shared/nodes.ts";
-import { MAX_LAG } from "../shared/raft.ts";
 
 const Names = z.array(z.string());
 const Time = z.coerce.date().transform((time) => time.getTime());
@@ -147,7 +147,7 @@ function judgeIndexes(told: readonly SeenNode[]) {
   return {
     newest_index: newest,
     newest_names: namesOf((index) => index === newest),
-    behind_names: namesOf((index) => index < newest - MAX_LAG),
+    behind_names: namesOf((index) => index < newest - FOLLOWER_LAG.runbook),
   };
 }
 

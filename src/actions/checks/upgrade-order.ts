@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
 import type { Topology } from "../../diagnosis/topology.ts";
 import { describeVoters } from "../../diagnosis/topology.ts";
 import { leadsSince } from "../../lib/leadership.ts";
@@ -9,14 +10,7 @@ import { defineCheck, type ActionContext } from "../action.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { readActiveIfLed } from "../shared/preconditions.ts";
-import {
-  MAX_LAG,
-  orWithoutRaft,
-  RAFT_VIEW_POLICY,
-  readRaftView,
-  type RaftMember,
-  type RaftView,
-} from "../shared/raft.ts";
+import { orWithoutRaft, RAFT_VIEW_POLICY, readRaftView, type RaftMember, type RaftView } from "../shared/raft.ts";
 import { readTopology } from "../shared/topology.ts";
 
 const Names = z.array(z.string());
@@ -236,7 +230,7 @@ function holdUp({ name, reading: { state }, member, lag }: UpgradeNode): string 
   if (!member.healthy)
     return member.autopilotHealthy === true ? `${name} gets no new data` : `autopilot does not call ${name} healthy`;
   if (lag === undefined) return `${name} does not report its raft index`;
-  return lag > MAX_LAG ? `${name} is ${lag} entries behind the leader` : "";
+  return lag > FOLLOWER_LAG.runbook ? `${name} is ${lag} entries behind the leader` : "";
 }
 
 type Sources = {

@@ -124,9 +124,6 @@ export function unconfiguredMembers({ members, unmatched }: RaftView): readonly 
   return unmatched.length > 0 ? [] : members.filter(({ state }) => state === undefined);
 }
 
-/** How many raft entries a node may be behind and still count as caught up. Under load it is always behind by a few. */
-export const MAX_LAG = 100;
-
 type Listing<M extends ListedMember> = { readonly active: VaultNode; readonly servers: readonly M[] };
 
 /**

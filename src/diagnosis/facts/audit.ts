@@ -6,6 +6,7 @@ import { tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, followSurge, type Dated, type FactReads, type Surge } from "../fact.ts";
+import { SLOW_REQUEST_MS } from "../limits.ts";
 import type { NativeSample } from "../reads.ts";
 
 /** How the leader answers a small read that it must audit first. */
@@ -23,9 +24,6 @@ export type Auditing = {
 };
 
 const SHARE = 0.4;
-
-/** A healthy node answers in milliseconds. A read that takes this long is waiting for a disk or a socket. */
-export const SLOW_AUDIT_MS = 1000;
 
 /** HashiCorp's Vault waits 10 s for a device, once for the request and once for the response. A busy node is faster. */
 const DEVICE_MS = 8000;
@@ -83,7 +81,7 @@ export async function readAudited(node: VaultNode, clock: Clock, call: CallOptio
 }
 
 function answerOf({ failure, sign, ms }: AuditedRead): Auditing["answer"] {
-  if (failure === undefined) return ms >= DEVICE_MS ? "late" : ms >= SLOW_AUDIT_MS ? "slow" : "answered";
+  if (failure === undefined) return ms >= DEVICE_MS ? "late" : ms >= SLOW_REQUEST_MS.page ? "slow" : "answered";
   if (sign === undefined) throw new FailureError(failure);
   return sign;
 }

@@ -7,6 +7,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, type FactReads } from "../fact.ts";
 import { viewOf } from "../lead.ts";
+import { FOLLOWER_LAG } from "../limits.ts";
 import type { NodeView } from "../picture.ts";
 import type { NodeProgress } from "./progress.ts";
 
@@ -92,9 +93,6 @@ type OwnWord = { readonly isUnsealed?: boolean | undefined; readonly progress: N
 /** Autopilot's default for `last_contact_threshold`. */
 export const LAST_CONTACT_MS = 10_000;
 
-/** Autopilot's default for `max_trailing_logs`. */
-const TRAILING_LOGS = 1000;
-
 /** Longest silence of a live standby, with room to spare: it reports every 5 s, and autopilot checks every 10 s. */
 const UNHEARD_MS = 30_000;
 
@@ -115,9 +113,13 @@ export function autopilotReport({ servers, leader: leaderId }: AutopilotState, i
 /** Combines autopilot's report with the node's own status, which is newer. */
 export function judgeMember(report: AutopilotReport, { isUnsealed, progress }: OwnWord, at: Timestamp): MemberHealth {
   // Under many writes every standby seems to lag, and one that is not configured cannot show otherwise.
-  if (isUnsealed === undefined && progress === undefined && report.lag !== undefined) return "doubtful";
+  if (isUnsealed === undefined && progress === undefined && seemsToLag(report)) return "doubtful";
   if (isLost(report, progress, at)) return "lost";
   return isUnsealed !== false && (report.healthy === true || hasCaughtUp(report, progress)) ? "healthy" : "doubtful";
+}
+
+function seemsToLag({ lag }: AutopilotReport): boolean {
+  return lag !== undefined && lag.leaderIndex - lag.index > FOLLOWER_LAG.alert;
 }
 
 /**
@@ -141,7 +143,7 @@ function isLost(
  */
 function hasCaughtUp({ lag }: AutopilotReport, own: NodeProgress | undefined): boolean {
   return (
-    lag !== undefined && own !== undefined && own.index > lag.index && lag.leaderIndex - own.index <= TRAILING_LOGS
+    lag !== undefined && own !== undefined && own.index > lag.index && lag.leaderIndex - own.index <= FOLLOWER_LAG.alert
   );
 }
 

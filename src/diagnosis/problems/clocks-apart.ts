@@ -1,7 +1,5 @@
+import { MAX_CLOCK_SKEW_SECONDS } from "../limits.ts";
 import { defineProblem } from "../problem.ts";
-
-/** Nodes report the time in whole seconds. */
-const MAX_SKEW_SECONDS = 2;
 
 /** Each node judges tokens, leases and certificates by its own clock. */
 export const clocksApart = defineProblem({
@@ -14,7 +12,7 @@ export const clocksApart = defineProblem({
   find: ({ nodes }) => {
     const told = nodes.flatMap(({ name, clockSkewSeconds: skew }) => (skew === undefined ? [] : [{ name, skew }]));
     const skews = told.map(({ skew }) => skew);
-    if (Math.max(...skews) - Math.min(...skews) <= MAX_SKEW_SECONDS) return [];
+    if (Math.max(...skews) - Math.min(...skews) <= MAX_CLOCK_SKEW_SECONDS) return [];
     return [
       {
         detail: `against the clock of sealwatch: ${told.map(({ name, skew }) => `${name} ${signed(skew)} s`).join(", ")}`,

@@ -1,4 +1,4 @@
-import { SLOW_STORAGE_MS } from "../limits.ts";
+import { SLOW_WRITE_MS } from "../limits.ts";
 import { defineProblem } from "../problem.ts";
 import { topologyOf } from "../topology.ts";
 
@@ -14,7 +14,7 @@ export const slowStorage = defineProblem({
   find: (seen) => {
     const slow = (["write", "read"] as const).flatMap((kind) => {
       const ms = seen.storageSpeed?.[kind].recent?.ms;
-      return ms !== undefined && ms >= SLOW_STORAGE_MS ? [`a ${kind} takes ${Math.round(ms)} ms`] : [];
+      return ms !== undefined && ms >= SLOW_WRITE_MS.withoutRaft ? [`a ${kind} takes ${Math.round(ms)} ms`] : [];
     });
     return slow.length === 0 ? [] : [{ detail: `${topologyOf(seen).storage}: ${slow.join(", ")}` }];
   },

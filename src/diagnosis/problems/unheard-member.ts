@@ -1,3 +1,4 @@
+import { judgeMember } from "../facts/members.ts";
 import { defineProblem } from "../problem.ts";
 
 /** Behind one address, a member that sealwatch cannot ask says nothing about whether its machine is gone. */
@@ -11,9 +12,9 @@ export const unheardMember = defineProblem({
   alert: "VaultMemberUnheard",
   settlesMs: 300_000,
   needs: ["members"],
-  find: ({ members, entry }) => {
+  find: ({ members, entry, at }) => {
     const lost = members.filter(
-      ({ node, healthy, lag }) => node === undefined && healthy !== true && lag === undefined,
+      (member) => member.node === undefined && judgeMember(member, { progress: undefined }, at) === "lost",
     );
     return entry === undefined || lost.length === 0
       ? []

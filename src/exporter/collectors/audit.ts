@@ -1,5 +1,6 @@
 import { callBudget } from "../../diagnosis/call-budget.ts";
-import { readAudited, SLOW_AUDIT_MS, type AuditedRead } from "../../diagnosis/facts/audit.ts";
+import { readAudited, type AuditedRead } from "../../diagnosis/facts/audit.ts";
+import { SLOW_REQUEST_MS } from "../../diagnosis/limits.ts";
 import { sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
 import { gauge, orNoted, withSamples, withValue, type Collector, type Family } from "../collector.ts";
 
@@ -40,7 +41,7 @@ export const audit: Collector = {
 
 /** Undefined if the read failed for a reason that says nothing about auditing. */
 function isSuspected({ failure, sign, ms }: AuditedRead): boolean | undefined {
-  if (failure === undefined) return ms >= SLOW_AUDIT_MS;
+  if (failure === undefined) return ms >= SLOW_REQUEST_MS.page;
   return sign === undefined ? undefined : true;
 }
 

@@ -7,6 +7,7 @@ import type { RunStore } from "../../runs/runner/ports.ts";
 import { createRunService, type RunningService } from "../../runs/runner/run-service.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { createVaultCluster } from "../../vault/create-cluster.ts";
+import { nodeNames } from "../test-file.ts";
 import type { ClusterSetting, Rehearsed } from "../test-file.ts";
 import { stagedDiagnosis } from "./diagnosis.ts";
 import { createInProcessTransport } from "./in-process-transport.ts";
@@ -71,6 +72,7 @@ export function createInstance({ stage, rehearsed, number }: InstanceOptions): I
         }),
     },
   );
+  if (setting.balancer === true) showAsBalancer(cluster, setting);
   let ids = 0;
   const service = createRunService({
     store: mortalRuns(stage, life),
@@ -108,6 +110,13 @@ function mortalTimers({ time }: Stage, life: Life): Timers {
 /** A run begins with the product known, as on a server that saw the cluster before its faults. Checks ask the nodes. */
 function knownAtStart(cluster: VaultCluster, { events }: Stage, { product = "openbao" }: ClusterSetting): VaultCluster {
   return { ...cluster, product: async (options) => (events.length === 0 ? product : await cluster.product(options)) };
+}
+
+function showAsBalancer({ oneAddress, nodes: [node] }: VaultCluster, setting: ClusterSetting): void {
+  const hasRaft = (setting.storage ?? "raft") === "raft";
+  oneAddress?.recall(
+    node && { address: node.address, hasRaft, size: nodeNames(setting).length, self: undefined, peers: [] },
+  );
 }
 
 const HEALTH = {

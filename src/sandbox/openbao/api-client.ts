@@ -68,7 +68,11 @@ function parseBody(text: string): unknown {
 }
 
 const SealStatus = z.object({ initialized: z.boolean(), sealed: z.boolean() });
-const Leader = z.object({ is_self: z.boolean().default(false), active_time: z.string().optional() });
+const Leader = z.object({
+  ha_enabled: z.boolean().optional(),
+  is_self: z.boolean().default(false),
+  active_time: z.string().optional(),
+});
 const Autopilot = z.object({ data: z.object({ healthy: z.boolean(), voters: z.array(z.string()).nullish() }) });
 
 export async function readSealStatus(api: ApiClient, address: string): Promise<z.infer<typeof SealStatus>> {
@@ -82,8 +86,8 @@ export async function readLeader(
 ): Promise<{ readonly isSelf: boolean; readonly activeSince: number }> {
   const { statusCode, body } = await api({ address, method: "GET", path: "sys/leader", timeoutMs: 2000 });
   if (statusCode !== 200) throw new Error(`sys/leader on ${address} was answered ${statusCode}`);
-  const { is_self: isSelf, active_time: activeTime } = Leader.parse(body);
-  return { isSelf, activeSince: activeTime === undefined ? 0 : Date.parse(activeTime) };
+  const { ha_enabled: hasHa, is_self: isSelf, active_time: activeTime } = Leader.parse(body);
+  return { isSelf: isSelf || hasHa === false, activeSince: activeTime === undefined ? 0 : Date.parse(activeTime) };
 }
 
 /** Ask the active node. */

@@ -91,6 +91,7 @@ type Work = Readonly<Record<string, readonly [perSecond: number, milliseconds: n
 
 const USUAL: Work = {
   vault_audit_file_a__log_request: [40, 0.1],
+  vault_audit_file_b__log_request: [40, 0.1],
   vault_audit_file_a__log_response: [40, 0.1],
   vault_audit_log_request: [40, 0.2],
   vault_audit_log_response: [40, 0.2],

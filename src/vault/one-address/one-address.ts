@@ -32,7 +32,7 @@ export type OneAddress = {
   readonly refresh: (signal?: AbortSignal) => Promise<number>;
   readonly survey: () => Survey | undefined;
   /** Takes over what another process has found: a cluster lists no addresses of sealed nodes. */
-  readonly recall: (earlier: Survey) => void;
+  readonly recall: (earlier: Survey | undefined) => void;
 };
 
 type Options = {
@@ -47,6 +47,7 @@ type State = {
   rotation: Rotation | undefined;
   samplings: number;
   sawStandby: boolean;
+  hasRecalled: boolean;
   nodes: readonly NodeAddress[];
 };
 
@@ -69,7 +70,14 @@ const SAMPLINGS = 3;
 
 export function createOneAddress(options: Options): Parts {
   const { configured, open } = options;
-  const state: State = { survey: undefined, rotation: undefined, samplings: 0, sawStandby: false, nodes: [configured] };
+  const state: State = {
+    survey: undefined,
+    rotation: undefined,
+    samplings: 0,
+    sawStandby: false,
+    hasRecalled: false,
+    nodes: [configured],
+  };
   const rotation = (): Rotation | undefined => state.rotation;
   const transport = repeatUntilLeader({ transport: open(configured), rotation });
   const leader = toLeader({ transport, rotation });
@@ -91,8 +99,9 @@ export function createOneAddress(options: Options): Parts {
         ),
       survey: () => state.survey,
       recall: (earlier) => {
-        if (earlier.address === configured.address && options.expectedNodes !== 1)
-          adopt(configured, state, join(earlier, state.survey));
+        if (state.hasRecalled || earlier?.address !== configured.address || options.expectedNodes === 1) return;
+        state.hasRecalled = true;
+        adopt(configured, state, join(earlier, state.survey));
       },
     },
     source: {
@@ -146,7 +155,10 @@ function adopt(configured: NodeAddress, state: State, found: Survey): void {
   state.survey = found;
   const { self, peers } = found;
   const own = self === undefined ? [] : [{ ...configured, raftNodeId: self }];
-  const nodes = own.length + peers.length === 0 ? [configured] : [...own, ...peers.toSorted(byName)];
+  const nodes =
+    own.length + peers.length === 0
+      ? [configured]
+      : [...own, ...peers.map(({ name, address }) => ({ name, address })).toSorted(byName)];
   if (!isDeepStrictEqual(nodes, state.nodes)) state.nodes = nodes;
 }
 

@@ -5,7 +5,12 @@ import type { VaultNode } from "../node.ts";
 import { isSafeToAsk, listPeers } from "./peers.ts";
 import type { ListedPeer, Listing } from "./peers.ts";
 
-type Peer = { readonly name: string; readonly address: string };
+type Peer = {
+  readonly name: string;
+  readonly address: string;
+  /** In how many surveys in a row it was neither listed nor answered. */
+  readonly missed?: number;
+};
 
 /** What lies behind the only configured address. Plain JSON, so that other processes can recall it. */
 export type Survey = {
@@ -31,16 +36,33 @@ export type Surveying = {
 /** A longer list is not that of one cluster. */
 const MOST_NODES = 32;
 
+/** An hour. */
+const MOST_MISSED = 120;
+
 export async function survey(surveying: Surveying, before: Survey | undefined, call: CallOptions): Promise<Survey> {
   const { entry, rotates, expectedNodes } = surveying;
-  const [listing, said] = await Promise.all([listPeers(entry, call), entry.leader(call)]);
-  const size = listing.hasRaft
-    ? listing.peers.length
-    : Math.max(listing.peers.length, expectedNodes ?? before?.size ?? 0);
+  const [listed, said] = await Promise.all([listPeers(entry, call), entry.leader(call)]);
+  const known = before?.peers ?? [];
+  const listing = listed.hasRaft ? listed : withKnownNames(listed, known);
+  const room = listing.hasRaft ? 0 : (expectedNodes ?? before?.size ?? 0) - listing.peers.length;
+  const away = room > 0 ? (await findAway(surveying, listing, known)).slice(0, room) : [];
+  const size = listing.peers.length + away.length;
   const self = rotates ? undefined : size === 1 ? listing.peers[0]?.name : findSelf(entry, listing, said);
   const told = { address: entry.address, hasRaft: listing.hasRaft, size, self };
   if (expectedNodes === 1 || size > MOST_NODES) return { ...told, peers: [] };
-  return { ...told, peers: await findPeers(surveying, listing, { ...told, peers: before?.peers ?? [] }) };
+  const others = listing.peers.filter(({ name }) => name !== self);
+  const found = await Promise.all(others.map(async (peer) => await locate(surveying, peer, known)));
+  const isHidden = others.some(({ isHeard }, index) => isHeard && found[index] === undefined);
+  return { ...told, peers: isHidden ? [] : [...found.filter((peer) => peer !== undefined), ...away] };
+}
+
+/** Whether a host name is unique depends on which nodes the leader hears. */
+function withKnownNames(listing: Listing, known: readonly Peer[]): Listing {
+  const nameOf = ({ name, addresses }: ListedPeer): string =>
+    known.some((peer) => peer.name === name)
+      ? name
+      : (known.find(({ address }) => addresses.includes(address))?.name ?? name);
+  return { ...listing, peers: listing.peers.map((peer) => ({ ...peer, name: nameOf(peer) })) };
 }
 
 function findSelf(entry: VaultNode, { peers }: Listing, said: SysLeader): string | undefined {
@@ -51,17 +73,20 @@ function findSelf(entry: VaultNode, { peers }: Listing, said: SysLeader): string
   return said.isSelf && hostAndPort(said.leaderClusterAddress) !== self?.clusterAddress ? undefined : self?.name;
 }
 
-async function findPeers(
-  surveying: Surveying,
+/** Without raft nothing lists a sealed or stopped node, and nothing says that one was retired. */
+async function findAway(
+  { healthAt, expectedNodes }: Surveying,
   listing: Listing,
-  { size, self, peers: known }: Survey,
+  known: readonly Peer[],
 ): Promise<readonly Peer[]> {
-  const others = listing.peers.filter(({ name }) => name !== self);
-  const found = await Promise.all(others.map(async (peer) => await locate(surveying, peer, known)));
-  if (others.some(({ isHeard }, index) => isHeard && found[index] === undefined)) return [];
-  // Without raft a sealed or stopped node is not listed. It stays until another has taken its place.
-  const away = known.filter(({ name }) => listing.peers.every((peer) => peer.name !== name));
-  return [...found.filter((peer) => peer !== undefined), ...away.slice(0, size - listing.peers.length)];
+  const unlisted = known.filter(({ name }) => listing.peers.every((peer) => peer.name !== name));
+  const asked = await Promise.all(
+    unlisted.map(async (peer) => ({
+      ...peer,
+      missed: (await healthAt(peer)) === undefined ? (peer.missed ?? 0) + 1 : 0,
+    })),
+  );
+  return asked.filter(({ missed }) => expectedNodes !== undefined || missed <= MOST_MISSED);
 }
 
 async function locate(
@@ -71,7 +96,7 @@ async function locate(
 ): Promise<Peer | undefined> {
   if (name === entry.name) return undefined;
   const last = known.find((peer) => peer.name === name);
-  if (last !== undefined && addresses.includes(last.address)) return last;
+  if (last !== undefined && addresses.includes(last.address)) return { name, address: last.address };
   const safe = addresses.filter((address) => isSafeToAsk(address, entry.address));
   const answers = await Promise.all(safe.map(async (address) => await healthAt({ name, address })));
   const address =

@@ -1,3 +1,4 @@
+import { SLOW_AUDIT_WRITE_MS, SLOW_REQUEST_MS, SLOW_WRITE_MS } from "../../../diagnosis/limits.ts";
 import { averageMs, medianMs, type LatencyFacts, type LeaderMetrics, type Spent } from "./facts.ts";
 
 /**
@@ -5,23 +6,14 @@ import { averageMs, medianMs, type LatencyFacts, type LeaderMetrics, type Spent 
  * server's own quantiles cover only the last ten seconds and are NaN when nothing happened.
  */
 export const SLOW = {
-  /**
-   * A healthy cluster answers in a few milliseconds. At 100 ms people notice, and a service that loads several secrets
-   * takes a second to start.
-   */
-  requestMs: 100,
+  requestMs: SLOW_REQUEST_MS.runbook,
   /** Our own read is one small request; 250 ms is a round trip around the world. */
   ownReadMs: 250,
   /** `sys/health` touches neither storage nor audit. If it is slow, the machine or the network is. */
   healthMs: 250,
-  /** Writing two entries to files takes about 0.1 ms. Auditing should never take as long as serving the request. */
-  auditMs: 50,
-  /**
-   * etcd's rule for raft: on an adequate disk, the 99th percentile of a commit stays below 25 ms. An average of twice
-   * that is too slow.
-   */
-  commitMs: 50,
-  /** The same rule for the disk alone. */
+  auditMs: SLOW_AUDIT_WRITE_MS,
+  commitMs: SLOW_WRITE_MS.runbook,
+  /** etcd's rule for an adequate disk. */
   diskMs: 25,
   /** Reads come from memory or the page cache. Vault's own advice is to alert at a 99th percentile of 50 ms. */
   storageReadMs: 20,

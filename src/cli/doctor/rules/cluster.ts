@@ -1,9 +1,9 @@
+import { beyondEntry } from "../../../diagnosis/beyond-entry.ts";
+import { MAX_CLOCK_SKEW_SECONDS } from "../../../diagnosis/limits.ts";
 import { claimOf, type NodeView } from "../../../diagnosis/picture.ts";
 import { tellCluster, unknownLines, unknownWorthSaying } from "../../../diagnosis/told-cluster.ts";
-import { describeEntry } from "../../../diagnosis/topology.ts";
 import { sameServer } from "../../../lib/address.ts";
 import { matchRaftMembers } from "../../../lib/raft.ts";
-import { LIST_NODES } from "../../../vault/one-address/to-leader.ts";
 import { ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { valueOf, type ClusterExam, type NodeExam } from "../examine.ts";
 import { BY_RULE, tellOtherProblems, tellProblems, type Rule } from "../rule.ts";
@@ -115,7 +115,8 @@ export const members: Rule = {
 
 function judgeList(exam: ClusterExam): readonly Verdict[] {
   const { entry, seats } = exam.judgement.topology;
-  if (entry?.hidesNodes === true) return [warning(describeEntry(entry), LIST_NODES)];
+  const [unseen] = beyondEntry(exam.judgement);
+  if (unseen !== undefined) return [warning(...splitAdvice(unseen, ""))];
   if (entry !== undefined)
     return [ok(`${seats.length} nodes were found through ${entry.name}, which alone gets the token`)];
   const servers = valueOf(exam.token?.raft)?.servers;
@@ -141,9 +142,6 @@ function judgeByLeader({ nodes }: ClusterExam): readonly Verdict[] {
   return [warning(seen, fix)];
 }
 
-/** Nodes report their time in whole seconds, so a smaller skew cannot be measured. */
-const MAX_SKEW_S = 2;
-
 /** The nodes' clocks agree with each other and with ours. */
 export const clock: Rule = {
   name: "clock",
@@ -152,7 +150,7 @@ export const clock: Rule = {
     const skews = exam.judgement.nodes.flatMap(({ clockSkewSeconds }) => clockSkewSeconds ?? []);
     if (found.length > 0 || skews.length === 0) return found;
     const least = skews.toSorted((left, right) => Math.abs(left) - Math.abs(right))[0] ?? 0;
-    if (Math.abs(least) <= MAX_SKEW_S) return [ok("the clocks agree with ours")];
+    if (Math.abs(least) <= MAX_CLOCK_SKEW_SECONDS) return [ok("the clocks agree with ours")];
     const seen = `this machine's clock is ${Math.abs(least)} s ${least > 0 ? "behind" : "ahead of"} the nodes'`;
     return [
       warning(seen, "synchronise it with NTP (chronyc tracking); JWTs and certificates are validated against it"),

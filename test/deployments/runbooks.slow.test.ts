@@ -1,0 +1,186 @@
+import { expect, it, jest } from "@jest/globals";
+import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import { answeredBy, carryOut, doneBy, mended, skippedBy } from "../runbooks/drills/carry-out.ts";
+import type { Script } from "../runbooks/drills/carry-out.ts";
+import { startDrill } from "../runbooks/drills/drill-world.ts";
+import type { DrillWorld } from "../runbooks/drills/drill-world.ts";
+import { startKubernetesDrill } from "../runbooks/drills/on-kubernetes.ts";
+import { closedByHand, sealedByTwo } from "../runbooks/drills/sealed-by-two.ts";
+import {
+  preparedBy,
+  saidIn,
+  startedNew,
+  turnOf,
+  unsealed,
+  upgraded,
+  VERSIONS,
+} from "../runbooks/drills/upgrade-hands.ts";
+import { requireBinary } from "../support/binaries.ts";
+import { startHaproxy } from "../support/haproxy.ts";
+import { pathOf } from "../support/kubernetes/objects.ts";
+import { describeOnBoth, describeWith } from "../support/real.ts";
+import { SHARED_STORAGES } from "../support/shared-storage.ts";
+import { readFile, writeFile } from "node:fs/promises";
+import { parseDocument } from "yaml";
+import { eventually } from "./deployment.ts";
+import { keepWriting } from "./real.ts";
+
+jest.setTimeout(420_000);
+
+const SEALING: Script = {
+  measure: answeredBy("alice", "seal everything"),
+  holders: doneBy("alice"),
+  evidence: doneBy("erin"),
+  healing: doneBy("alice"),
+  seal_all: sealedByTwo,
+  stop_open: closedByHand,
+  "rounds.guard": skippedBy("alice", "the investigation knows enough"),
+};
+
+async function run(world: DrillWorld, command: string, result: string, script: Script = {}): Promise<string> {
+  const carried = await carryOut(world, { command: `runbook ${command}`, by: "alice" }, script);
+  const said = await saidIn(world, carried);
+  const { run: ended } = carried.ended;
+  expect(`${"result" in ended ? ended.result : ended.status}: ${said}`).toMatch(new RegExp(`^${result}:`, "u"));
+  return said;
+}
+
+async function expectAllSealed(cluster: OpenBaoCluster): Promise<void> {
+  for (const node of cluster.nodes) expect((await cluster.call(node, "GET", "sys/health")).statusCode).toBe(503);
+}
+
+async function reconfigure(world: DrillWorld, nodes: readonly object[]): Promise<void> {
+  const startAgain = await world.stopApp();
+  const config = parseDocument(await readFile(world.configFile, "utf8"));
+  config.setIn(["clusters", 0, "nodes"], nodes);
+  await writeFile(world.configFile, String(config));
+  await startAgain();
+}
+
+const upgrading = (touched: string[]): Script => ({
+  ...preparedBy("alice"),
+  storage_backup: doneBy("alice"),
+  "rolling.swap": upgraded(touched),
+  "rolling.unseal": unsealed,
+  "rolling.stop_leader": async (moment) => await turnOf(moment).kill("SIGTERM"),
+  "rolling.swap_leader": async (moment) => await startedNew(moment.world.cluster.product, turnOf(moment), touched),
+});
+
+const NEEDS = ["vault", "vault-previous", "openbao", "openbao-previous", "openssl"] as const;
+
+describeOnBoth([...NEEDS, "postgresql", "consul"], "runbooks without raft", (product) => {
+  it.each(product === "vault" ? (["postgresql", "consul"] as const) : (["postgresql"] as const))(
+    "on %s: slow storage, an outage, an upgrade and a seal",
+    async (type) => {
+      await using storage = await SHARED_STORAGES[type]();
+      await using world = await startDrill({
+        product,
+        nodes: 3,
+        storageStanza: storage.stanza,
+        binary: requireBinary(`${product}-previous`),
+      });
+      {
+        await storage.delayWrites(500);
+        using _writer = keepWriting(world.cluster);
+        const repair = mended(async () => await storage.delayWrites(0));
+        expect(await run(world, "high-latency prod", "resolved", { repair })).toContain(`Look at the storage, ${type}`);
+      }
+
+      await storage.stop();
+      expect(await run(world, "no-leader prod", "resolved", { cause: mended(storage.start) })).toContain(
+        "connection refused",
+      );
+
+      const touched: string[] = [];
+      const leader = await world.cluster.activeNode();
+      await run(
+        world,
+        `upgrade prod version=${VERSIONS[product].NEW} snapshot=before.snap stable=2s`,
+        "resolved",
+        upgrading(touched),
+      );
+      expect(touched).toEqual([expect.any(String), expect.any(String), leader.name]);
+
+      await run(world, "emergency-seal prod", "resolved", SEALING);
+      await expectAllSealed(world.cluster);
+    },
+  );
+});
+
+describeOnBoth([...NEEDS, "haproxy"], "runbooks through a load balancer", (product) => {
+  it.each(["round-robin", "active-only"] as const)("%s: latency, an upgrade and a seal", async (balancing) => {
+    await using world = await startDrill({
+      product,
+      nodes: 3,
+      multiplier: 3,
+      binary: requireBinary(`${product}-previous`),
+    });
+    await using balancer = await startHaproxy(world.cluster.nodes, balancing);
+    await reconfigure(world, [{ name: "lb", address: balancer.address }]);
+    await eventually("the nodes", async () =>
+      expect(await world.scrape()).toContain('reachable_nodes{vault_cluster="prod"} 3'),
+    );
+
+    await run(world, "high-latency prod", "resolved");
+    const touched: string[] = [];
+    await run(
+      world,
+      `upgrade prod version=${VERSIONS[product].NEW} snapshot=before.snap stable=2s`,
+      "resolved",
+      upgrading(touched),
+    );
+    expect(touched).toEqual(["vault-1", "vault-2", "vault-0"]);
+
+    await run(world, "emergency-seal prod", "resolved", SEALING);
+    await expectAllSealed(world.cluster);
+  });
+});
+
+describeWith(["openbao", "openssl"], "runbooks with non-voters", () => {
+  it("no-leader asks for one unseal, and for voters once they are gone", async () => {
+    await using world = await startDrill({ nodes: 5, nonVoters: 2 });
+    const { node } = world.cluster;
+    await node("vault-1").seal();
+    await node("vault-2").kill();
+    expect(await run(world, "no-leader prod", "stopped")).toContain(
+      "unseal 1 more, with the runbook sealed-node, for vault-1.",
+    );
+
+    await node("vault-1").kill();
+    const bringBack = mended(async () => await node("vault-1").start().then(node("vault-1").unseal));
+    const said = await run(world, "no-leader prod", "resolved", {
+      way: answeredBy("alice", "yes"),
+      bring_back: bringBack,
+    });
+    expect(said).toContain("1 of 3 voters are left");
+  });
+});
+
+describeWith(
+  ["openbao", "openssl", "kube-apiserver", "etcd"],
+  "an OrderedReady StatefulSet after a full restart",
+  () => {
+    it.each([true, false])("with discovery %s: each pod is named in turn until one leads", async (discovery) => {
+      await using world = await startKubernetesDrill(
+        { nodes: 3 },
+        { discovery, pods: { podManagement: "OrderedReady" } },
+      );
+      const set = pathOf(world.pods, "statefulsets", world.pods.statefulSet);
+      const scale = async (replicas: number) => await world.api.admin("PATCH", set, { spec: { replicas } });
+      await world.scrape();
+      await scale(0);
+      await eventually("the pods gone", async () => expect((await world.pods.read()).pods).toEqual([]));
+      await scale(3);
+
+      for (const pod of ["vault-0", "vault-1"]) {
+        await eventually(pod, async () => {
+          expect(await world.scrape()).toContain('problem="waiting-pods"');
+          expect(await world.terminal("status", "--json")).toContain(`unseal ${pod}; missing:`);
+        });
+        expect(await run(world, "no-leader prod", "stopped")).toContain(`Unseal ${pod}, with the runbook sealed-node.`);
+        await world.cluster.node(pod).unseal();
+      }
+      await world.cluster.activeNode();
+    });
+  },
+);
