@@ -174,7 +174,7 @@ tests:
       outcome: resolved
       says:
         ['{"id":<node_id of vault-0>,"address":<cluster_addr of vault-0>,"non_voter":false}', Fill in what stands in <>]
-      cluster: { leader: vault-1, members: [vault-0, vault-1] }
+      cluster: { members: [vault-0, vault-1] }
 
   - name: the majority comes back by itself while people decide to go on without it
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
@@ -482,8 +482,8 @@ tests:
       says: [cannot use their storage, connection refused]
 
   - name: no node on Consul runs
-    cluster: { storage: consul, faults: [{ stop: [vault-1, vault-2] }] }
-    changes: [{ when: look.nodes, do: [{ stop: vault-0 }] }]
+    cluster: { storage: consul }
+    changes: [{ when: look.nodes, do: [{ stop: [vault-0, vault-1, vault-2] }] }]
     expect:
       outcome: stopped
       says: ["one node is enough. The data is in the storage (consul)"]

@@ -665,3 +665,8 @@ tests:
   - name: a load balancer answers while a node behind it is sealed
     cluster: { balancer: true, unconfigured: [vault-0, vault-1], faults: [{ seal: vault-1 }] }
     expect: { outcome: stopped, says: ["`vault-2` is a load balancer or a proxy"] }
+
+  - name: on PostgreSQL one unsealed node is enough
+    cluster: { storage: postgresql, faults: [{ seal: vault-2 }, { stop: [vault-0, vault-1] }] }
+    changes: [{ when: shares, after: 1m, do: [{ unseal: vault-2 }] }]
+    expect: { neverReaches: [listed], outcome: resolved, says: [It needs 1 unsealed node] }

@@ -907,7 +907,7 @@ tests:
       - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-1: 2.7.2 } }, { unseal: vault-1 }] }
       - { when: "rolling[1].stop_leader", after: 4s, do: [{ stop: vault-0 }] }
       - { when: "rolling[1].swap_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }, { unseal: vault-0 }] }
-    people: &with_backup
+    people:
       - { at: between, answer: 0 }
       - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
@@ -915,10 +915,14 @@ tests:
     expect:
       calls: []
       outcome: resolved
-      says: ["2 nodes on postgresql, 2 healthy, 1 needed.", "The order: vault-1, vault-0.", pg_dump]
+      says: ["2 nodes on postgresql, 2 healthy, 1 needed.", "The order: vault-1, vault-0."]
 
-  - name: on Consul the backup is Consul's snapshot
+  - name: on Consul the backup is left out
     cluster: { storage: consul, nodes: 2 }
     changes: *two_nodes
-    people: *with_backup
-    expect: { outcome: resolved, says: [consul snapshot save] }
+    people:
+      - { at: between, answer: 0 }
+      - { at: notes_of_target, confirm: true }
+      - { at: rehearsed, confirm: true }
+      - { at: storage_backup, skip: its snapshot agent has just run }
+    expect: { outcome: resolved, says: [The only way back is a backup of consul] }

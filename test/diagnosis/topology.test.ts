@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
 import { stringify } from "yaml";
+import { sealCluster } from "../../src/actions/changes/seal-cluster.ts";
 import { sealNode } from "../../src/actions/changes/seal-node.ts";
 import { stepDown } from "../../src/actions/changes/step-down.ts";
 import { clusterNodes } from "../../src/actions/checks/cluster-nodes.ts";
@@ -51,7 +52,10 @@ function draw(seed: number) {
   };
 }
 
-async function stage({ setting, sealed, stopped }: ReturnType<typeof draw>) {
+async function stage(
+  { setting, sealed, stopped }: Pick<ReturnType<typeof draw>, "setting" | "sealed" | "stopped">,
+  afterMs = 60_000,
+) {
   let now = Date.UTC(2026, 10, 22);
   const clock = { now: () => now };
   const simulated = await startSimulatedCluster({ clock, ...setting });
@@ -64,7 +68,7 @@ async function stage({ setting, sealed, stopped }: ReturnType<typeof draw>) {
   await services.diagnose(cluster, { signal });
   for (const name of sealed) simulated.seal(name);
   for (const name of stopped) await simulated.stop(name);
-  now += 60_000;
+  now += afterMs;
   const judgement = await services.diagnose(cluster, { signal });
   return {
     simulated,
@@ -161,4 +165,26 @@ it("no-leader never comes to peers.json while unsealing or starting nodes restor
 
   expect(new Set(tests.map(({ expect: { outcome } }) => outcome)).size).toBe(2);
   expect(out + err).toContain(`${tests.length} test(s), 0 failed`);
+});
+
+const THREE = { product: "vault" as const, nodes: 3, nonVoters: [] };
+
+it("the last heartbeat of a dead leader is no sign of life", async () => {
+  await using world = await stage(
+    { setting: { ...THREE, storage: "raft" }, sealed: [], stopped: ["vault-1", "vault-0"] },
+    1000,
+  );
+
+  expect(await survivors.read(world.context, {})).toMatchObject({ survivor_names: ["vault-2"] });
+});
+
+it("the gate of a seal says that a node beyond reach can serve alone on shared storage", async () => {
+  await using world = await stage({ setting: { ...THREE, storage: "consul" }, sealed: [], stopped: ["vault-2"] });
+  const facts = await sealCluster.preconditions(world.context, { cluster: "prod" });
+
+  expect(facts.find(({ name }) => name === "stops")).toMatchObject({
+    ok: true,
+    value: { needed: 1, beyond_reach: ["vault-2"] },
+    text: expect.stringContaining("CAN SERVE ALONE"),
+  });
 });

@@ -7,7 +7,7 @@ export const noStandby = defineProblem({
   severity: "warning",
   says: "{cluster} has no healthy standby to take over from {node}.",
   helps: "Start and unseal a standby.",
-  forbids: { restart: "no other node can take over", "step-down": "no other node can take over" },
+  forbids: { restart: "no other node can take over" },
   runbook: "diagnose",
   alert: "VaultNoStandby",
   settlesMs: 300_000,

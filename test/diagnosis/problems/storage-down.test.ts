@@ -1,0 +1,52 @@
+import { expect, it } from "@jest/globals";
+import { toFailure } from "../../../src/lib/failure.ts";
+import { answerFailure } from "../../../src/vault/answer-failure.ts";
+import { judged, NOW, type NodeSketch, type Sketch } from "../seen.ts";
+
+function saying(error: string, statusCode = 500): NodeSketch {
+  const call = { method: "GET", path: "sys/leader", nodeName: "node", address: "https://node:8200" } as const;
+  const failure = toFailure(answerFailure(call, { statusCode, headers: {}, text: "", body: { errors: [error] } }));
+  return { silence: "refuses-us", view: { refusals: [{ ...failure, path: call.path, obstacle: undefined }] } };
+}
+
+const WAITING: NodeSketch = {
+  silence: "silent",
+  view: { refusals: [{ path: "sys/health", reason: "timeout", retryable: true, message: "", obstacle: undefined }] },
+};
+const REFUSED = saying("failed to connect to `user=vault database=vault`: connection refused");
+const all = (node: NodeSketch) => ({ "vault-0": node, "vault-1": node, "vault-2": node });
+const on = (storage: string | undefined) => ({ layout: { at: NOW, value: { storage } } });
+const ofStorage = (sketch: Sketch) => judged(sketch).problems.filter(({ name }) => name.includes("storage"));
+
+it.each([
+  ["PostgreSQL's error, with nothing remembered", REFUSED, undefined, true],
+  ["any error of a storage that is known", saying("ProvisionedThroughputExceededException"), "dynamodb", true],
+  ["the silence of all nodes on one storage", WAITING, "consul", true],
+  ["the silence of all nodes on raft", WAITING, "raft", false],
+  ["an unknown error of an unknown storage", saying("internal error"), undefined, false],
+  ["a missing key", saying("no decryption key available for term 2"), "consul", false],
+  ["a proxy's error", saying("bad gateway", 502), "consul", false],
+])("tells whether %s is an outage", (_, node, storage, isOutage) => {
+  expect(ofStorage({ nodes: all(node), last: on(storage) }).map(({ name }) => name)).toEqual(
+    isOutage ? ["storage-down"] : [],
+  );
+});
+
+it("names the one node that cannot use a storage which the others use", () => {
+  const nodes = { ...all({ seal: { storageType: "postgresql" } }), "vault-2": REFUSED };
+
+  expect(ofStorage({ nodes })).toMatchObject([{ name: "node-without-storage", node: "vault-2" }]);
+});
+
+it.each([
+  "cannot parse postgres://vault:hunter2-canary@db:5432/vault",
+  "failed to connect to `host=db password=hunter2-canary user=vault`",
+  "failed to connect to `password='two hunter2-canary'`",
+  'Get "http://consul:8500/v1/kv/vault/core/lock?token=hunter2-canary": EOF',
+  `${"long ".repeat(35)}postgres://vault:hunter2-canary@db`,
+])("quotes %j without its secret", (error) => {
+  const [problem] = ofStorage({ nodes: all(saying(error)), last: on("postgresql") });
+
+  expect(problem?.detail).toContain(error.slice(0, 12));
+  expect(problem?.detail).not.toContain("hunter");
+});

@@ -1,0 +1,119 @@
+import { describe, expect, it } from "@jest/globals";
+import { sealCluster } from "../../src/actions/changes/seal-cluster.ts";
+import { sealNode } from "../../src/actions/changes/seal-node.ts";
+import { systemClock as clock } from "../../src/app/system.ts";
+import { Secret } from "../../src/lib/secret.ts";
+import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
+import type { SimulationOptions } from "../../src/sandbox/vault/state.ts";
+import type { VaultRequest } from "../../src/vault/call.ts";
+import { createVaultCluster, type ClusterAddress } from "../../src/vault/create-cluster.ts";
+import { sysMetrics } from "../../src/vault/endpoints/server.ts";
+import { isSafeToAsk } from "../../src/vault/one-address/peers.ts";
+import { createVaultTransport } from "../../src/vault/transport.ts";
+
+/** The configured address is that of the standby vault-1. */
+async function atStandby(simulation: Partial<SimulationOptions> = {}, config: Partial<ClusterAddress> = {}) {
+  const simulated = await startSimulatedCluster({ clock, ...simulation });
+  const tokenWentTo = new Set<string>();
+  const cutOff = new Set<string>();
+  const source = { read: async () => new Secret(simulated.rootToken) };
+  const nodes = [{ name: "entry", address: simulated.nodes[1]?.address ?? "" }];
+  const cluster = createVaultCluster(
+    { name: "prod", product: "auto", nodes, tls: {}, ...config },
+    {
+      identityMemory: { load: () => undefined, save: () => {} },
+      transportFor: (node) => {
+        const transport = createVaultTransport({ node, tokens: { read: source, operate: source } });
+        const noted = <T extends Pick<VaultRequest, "token">>(asked: T): T => {
+          if (cutOff.has(node.name)) throw new Error("no route");
+          if (asked.token !== "none") tokenWentTo.add(node.name);
+          return asked;
+        };
+        return {
+          ...transport,
+          request: async (asked) => await transport.request(noted(asked)),
+          stream: async (asked) => await transport.stream(noted(asked)),
+        };
+      },
+    },
+  );
+  return {
+    simulated,
+    cluster,
+    tokenWentTo,
+    cutOff,
+    context: { cluster, clock, services: {}, signal: new AbortController().signal },
+    find: async () => await cluster.oneAddress?.refresh().then(() => cluster.nodes.map(({ name }) => name)),
+    [Symbol.asyncDispose]: async () => void (await Promise.all([cluster.close(), simulated.close()])),
+  };
+}
+
+describe.each(["vault", "openbao"] as const)("through a standby of %s", (product) => {
+  it("the other nodes are found, and get no token", async () => {
+    await using world = await atStandby({ product });
+    expect(await world.find()).toEqual(["entry", "vault-0", "vault-2"]);
+    const leader = await world.cluster.activeNode();
+
+    expect(leader.name).toBe("vault-0");
+    expect((await leader.raftConfiguration()).servers).toHaveLength(3);
+    await expect(leader.stream(sysMetrics)).rejects.toMatchObject({ reason: "standby" });
+    await expect(leader.seal()).rejects.toMatchObject({ reason: "standby" });
+    await expect(world.cluster.node("vault-2").seal()).rejects.toMatchObject({ reason: "standby" });
+    expect([...world.tokenWentTo]).toEqual(["entry"]);
+    expect(world.simulated.calls.filter(({ method }) => method !== "GET")).toEqual([]);
+  });
+
+  it("no gate promises a seal that would miss its node", async () => {
+    await using world = await atStandby({ product });
+    await world.find();
+
+    expect(await sealCluster.preconditions(world.context, { cluster: "prod" })).toContainEqual(
+      expect.objectContaining({ name: "stops", ok: false }),
+    );
+    expect(await sealNode.preconditions(world.context, { node: "vault-0" })).toContainEqual(
+      expect.objectContaining({ name: "address", ok: false }),
+    );
+  });
+
+  it("nodes that only sealwatch cannot reach stay hidden, and a dead leader is not believed in", async () => {
+    await using world = await atStandby({ product });
+    world.cutOff.add("vault-2");
+
+    expect(await world.find()).toEqual(["entry"]);
+    expect((await world.cluster.activeNode()).name).toBe("entry");
+    for (const name of ["vault-2", "vault-0"]) await world.simulated.stop(name);
+    await expect(world.cluster.activeNode()).rejects.toMatchObject({ reason: "no-leader" });
+  });
+});
+
+it("another cluster gets no token and supplies no nodes", async () => {
+  await using world = await atStandby({}, { clusterId: "ours" });
+
+  expect(await world.find()).toEqual(["entry"]);
+  expect(world.tokenWentTo.size).toBe(0);
+});
+
+it("without raft a stopped node is missed for an hour, and then forgotten", async () => {
+  await using world = await atStandby({ storage: "consul" });
+  await world.find();
+  await world.simulated.stop("vault-2");
+
+  for (let halfMinute = 0; halfMinute < 120; halfMinute++) expect(await world.find()).toContain("vault-2");
+  expect(await world.find()).toEqual(["entry", "vault-0"]);
+});
+
+it.each([
+  ["https://10.0.0.7:8200", true],
+  ["https://vault-1.internal:8200/", true],
+  ["http://10.0.0.7:8200", false],
+  ["https://10.0.0.7:8200/admin?", false],
+  ["https://user:secret@10.0.0.7:8200", false],
+  ["https://169.254.0.1", false],
+  ["https://[fe80::1]:8200", false],
+  ["https://127.1:8200", false],
+  ["https://localhost:8200", false],
+  ["unix:///run/vault.sock", false],
+  ["", false],
+])("an advertised address %j may be asked: %s", (address, isSafe) => {
+  expect(isSafeToAsk(address, "https://vault.example")).toBe(isSafe);
+});
