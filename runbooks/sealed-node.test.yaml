@@ -668,5 +668,5 @@ tests:
 
   - name: on PostgreSQL one unsealed node is enough
     cluster: { storage: postgresql, faults: [{ seal: vault-2 }, { stop: [vault-0, vault-1] }] }
-    changes: [{ when: shares, after: 1m, do: [{ unseal: vault-2 }] }]
+    changes: [{ when: "each[0].key_shares", after: 1m, do: [{ unseal: vault-2 }] }]
     expect: { neverReaches: [listed], outcome: resolved, says: [It needs 1 unsealed node] }

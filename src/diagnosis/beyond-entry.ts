@@ -1,4 +1,4 @@
-import { LIST_NODES } from "../vault/one-address/to-leader.ts";
+import { LIST_NODES } from "../lib/out-of-reach.ts";
 import type { Judgement, UnknownProblem } from "./judge.ts";
 
 export function isBeyondEntry({ why }: UnknownProblem): boolean {

@@ -33,7 +33,7 @@ export async function findActiveNode(
   nodes: readonly VaultNode[],
   options: FindOptions = {},
 ): Promise<VaultNode> {
-  const { knownIdentity = () => undefined, asLeader = (node) => node, ...asking } = options;
+  const { knownIdentity = () => undefined, asLeader, ...asking } = options;
   const reports = await askAll(nodes, asking, (claim) => isForeignId(claim, ourClusterId(knownIdentity, [])));
   const ids = reports.map(({ health }) => health?.clusterId);
   const ours = ourClusterId(knownIdentity, ids);
@@ -43,7 +43,7 @@ export async function findActiveNode(
   const alone = claims.filter(({ leader }) => leader?.haEnabled === false).map(({ node }) => node.name);
   if (claims.length > 1 && alone.length > 0) throw severalClusters(cluster, alone);
   if (latest !== undefined && isDisputed(ids, ours)) throw new FailureError(disputeFailure(cluster, reports));
-  if (latest !== undefined) return claimsLead(latest) ? latest.node : asLeader(latest.node);
+  if (latest !== undefined) return nodeToCall(latest, asLeader);
   if (options.signal?.aborted === true) throw gaveUp(cluster, options.signal);
   const [stranger] = leading;
   if (stranger?.health?.clusterId !== undefined)
@@ -55,6 +55,10 @@ export async function findActiveNode(
       `cannot find the active node of ${cluster}: none says it is active (${reports.map(describe).join(", ")}); ` +
       `first fix the problem that sealwatch status names`,
   });
+}
+
+function nodeToCall(report: NodeReport, asLeader: FindOptions["asLeader"]): VaultNode {
+  return claimsLead(report) || asLeader === undefined ? report.node : asLeader(report.node);
 }
 
 async function askAll(

@@ -51,7 +51,12 @@ async function startConsulStorage(): Promise<SharedStorage> {
     name: "consul",
     command: requireBinary("consul"),
     args: (port) => [
-      ...["agent", "-server", "-bootstrap", "-node=consul", "-bind=127.0.0.1", `-data-dir=${directory.path}/data`],
+      "agent",
+      "-server",
+      "-bootstrap",
+      "-node=consul",
+      "-bind=127.0.0.1",
+      `-data-dir=${directory.path}/data`,
       `-hcl=${settings}, ports { http = ${port}, server = ${rpc}, serf_lan = ${lan}, serf_wan = -1, dns = -1 }`,
     ],
     directory: directory.path,

@@ -1,16 +1,16 @@
 import { z } from "zod";
 import type { Seat, Topology } from "../../diagnosis/topology.ts";
 import { canElect, describeVoters } from "../../diagnosis/topology.ts";
+import { LIST_NODES } from "../../lib/out-of-reach.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import { LIST_NODES } from "../../vault/one-address/to-leader.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";
 import { AUDITED_CALL_MS, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import { readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { readActive, readActivePreconditions, readPermittedIfAnswered } from "../shared/preconditions.ts";
 import { RAFT_VIEW_POLICY } from "../shared/raft.ts";
+import { sealThroughBalancer } from "../shared/seal-through-balancer.ts";
 import {
-  sealThroughBalancer,
   type NodeSeal,
   lookAtEverySeal,
   sealLeaderAfterLeader,

@@ -1,9 +1,9 @@
 import { z } from "zod";
 import type { Topology } from "../../diagnosis/topology.ts";
 import { describeVoters, whileAway } from "../../diagnosis/topology.ts";
+import { LIST_NODES } from "../../lib/out-of-reach.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import { LIST_NODES } from "../../vault/one-address/to-leader.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import { readNodeState, type NodeState } from "../shared/nodes.ts";

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
 import type { Member } from "../../diagnosis/facts/members.ts";
+import type { Judgement } from "../../diagnosis/judge.ts";
 import { hearsLeader } from "../../diagnosis/lead.ts";
 import { objectToPeersJson } from "../../diagnosis/topology.ts";
 import { toFailure, FailureError } from "../../lib/failure.ts";
@@ -51,21 +52,11 @@ export const survivors = defineCheck({
       askWhoLeads(context),
       services.diagnose?.(cluster, { signal }),
     ]);
-    const objections = judgement === undefined ? [] : objectionsTo(judgement, "peers.json", undefined);
-    const [topology, told, led] = await Promise.all([
-      judgement?.topology ?? readTopology(context, states),
-      readMembersOfStandbys(
-        context,
-        reports.map(({ view }) => view),
-        nodeRead(context),
-      ),
-      describeLed(context, states),
+    const views = reports.map(({ view }) => view);
+    const [told] = await Promise.all([
+      readMembersOfStandbys(context, views, nodeRead(context)),
+      throwIfNotLost(context, states, judgement),
     ]);
-    const objection = objections.length === 0 ? undefined : inSentences(objections);
-    throwIfNotLost(
-      cluster.name,
-      objection ?? describeRefusing(states) ?? led ?? describeNoAnswer(states) ?? objectToPeersJson(topology),
-    );
     const last = told === undefined ? judgement?.members : undefined;
     const members = told ?? last?.value ?? [];
     const alive = states.filter(({ state }) => state === "unsealed" || state === "sealed").map(({ node }) => node.name);
@@ -87,12 +78,23 @@ export const survivors = defineCheck({
   },
 });
 
-function throwIfNotLost(cluster: string, why: string | undefined): void {
+async function throwIfNotLost(
+  context: ActionContext,
+  readings: readonly NodeReading[],
+  judgement: Judgement | undefined,
+): Promise<void> {
+  const objections = judgement === undefined ? [] : objectionsTo(judgement, "peers.json", undefined);
+  const why =
+    (objections.length === 0 ? undefined : inSentences(objections)) ??
+    describeRefusing(readings) ??
+    (await describeLed(context, readings)) ??
+    describeNoAnswer(readings) ??
+    objectToPeersJson(judgement?.topology ?? (await readTopology(context, readings)));
   if (why === undefined) return;
   throw new FailureError({
     reason: "refused",
     retryable: true,
-    message: `cannot call the majority of ${cluster} lost: ${why.replace(/[.]$/u, "")}. Stop, wipe and remove nothing`,
+    message: `cannot call the majority of ${context.cluster.name} lost: ${why.replace(/[.]$/u, "")}. Stop, wipe and remove nothing`,
   });
 }
 

@@ -1,11 +1,11 @@
 import { toMembers, LAST_CONTACT_MS } from "../../diagnosis/facts/members.ts";
 import type { Topology } from "../../diagnosis/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
+import { LIST_NODES } from "../../lib/out-of-reach.ts";
 import { matchRaftMembers, type ListedMember } from "../../lib/raft.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { RaftServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import { LIST_NODES } from "../../vault/one-address/to-leader.ts";
 import type { ActionContext } from "../action.ts";
 import { refusedCall, nodeRead } from "./calls.ts";
 import { readNodeStates, type NodeReading, type NodeState } from "./nodes.ts";

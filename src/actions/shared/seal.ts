@@ -4,7 +4,7 @@ import { FailureError, toFailure, type Failure, type FailureReason } from "../..
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext, Precondition, Probe } from "../action.ts";
-import { refusedCall, auditedCall, nodeRead, pause, unlessFailed } from "./calls.ts";
+import { auditedCall, nodeRead, pause, unlessFailed } from "./calls.ts";
 import { askWhoLeads, namedBy, readNodeStates, type NodeReading } from "./nodes.ts";
 import { readActiveIfLed } from "./preconditions.ts";
 import { readTopology } from "./topology.ts";
@@ -70,41 +70,6 @@ export async function sealLeaderAfterLeader(context: ActionContext): Promise<rea
   return readings.map((reading) => done.get(reading.node.name) ?? untouched(reading));
 }
 
-/**
- * Seals whichever node the load balancer leads to, until none has taken the call for as long as an election and a health
- * check may last. The answer does not say which node it was, so the nodes are asked afterwards.
- */
-export async function sealThroughBalancer(context: ActionContext, balancer: VaultNode): Promise<readonly NodeSeal[]> {
-  const { clock } = context;
-  const before = await readNodeStates(context);
-  let outcome: NodeSeal | undefined;
-  let end = clock.now() + ELECTION_MS.due;
-  const latest = end + 4 * ELECTION_MS.due;
-  for (let look = 0; look * PAUSE_MS < 5 * ELECTION_MS.due && clock.now() < Math.min(end, latest); look++) {
-    const health = await unlessFailed(context, async () => await balancer.health({ ...nodeRead(context), ...ANEW }));
-    const tried = health?.sealed === false ? await sealNow(context, balancer) : undefined;
-    if (tried?.result === "sealed") end = clock.now() + ELECTION_MS.due;
-    if (outcome?.result !== "sealed") outcome = tried ?? outcome;
-    await pause(context, PAUSE_MS);
-  }
-  if (outcome?.result !== "sealed")
-    throw new FailureError(
-      outcome?.failure ??
-        refusedCall(
-          `cannot seal through ${balancer.name}: it leads to no unsealed node; stop the processes on their machines`,
-        ),
-    );
-  if (before.some(({ node }) => node.name === balancer.name)) return [outcome];
-  const wasOpen = new Set(before.filter(({ state }) => state === "unsealed").map(({ node }) => node.name));
-  return (await readNodeStates(context)).map((reading) =>
-    reading.state === "sealed" && wasOpen.has(reading.node.name)
-      ? { ...outcome, node: reading.node }
-      : untouched(reading),
-  );
-}
-
-const ANEW = { closesConnection: true };
-
 /** With these reasons, the server has certainly sealed nothing. */
 const CLEAR: readonly FailureReason[] = ["denied", "rate-limited", "refused", "sealed", "standby", "not-found"];
 
@@ -125,7 +90,7 @@ async function sealIfOpen(context: ActionContext, reading: NodeReading): Promise
   return reading.state === "unsealed" ? await sealNow(context, reading.node) : untouched(reading);
 }
 
-async function sealNow(context: ActionContext, node: VaultNode): Promise<NodeSeal> {
+export async function sealNow(context: ActionContext, node: VaultNode): Promise<NodeSeal> {
   try {
     await node.seal(await auditedCall(context, { signal: context.signal }));
     return { node, called: true, result: "sealed", failure: undefined };
@@ -138,7 +103,7 @@ async function sealNow(context: ActionContext, node: VaultNode): Promise<NodeSea
   }
 }
 
-function untouched({ node, state, failure }: NodeReading): NodeSeal {
+export function untouched({ node, state, failure }: NodeReading): NodeSeal {
   const sealed = state === "sealed" || state === "removed" || state === "uninitialized";
   return { node, called: false, result: sealed ? "was-sealed" : "not-sealed", failure: failure && toFailure(failure) };
 }

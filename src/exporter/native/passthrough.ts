@@ -3,8 +3,8 @@ import { isUnsealed, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
 import type { Clock } from "../../lib/clock.ts";
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
+import { outOfReach } from "../../lib/out-of-reach.ts";
 import { sysMetrics } from "../../vault/endpoints/server.ts";
-import { outOfReach } from "../../vault/one-address/to-leader.ts";
 import type { ClusterReads } from "../cluster-reads.ts";
 import { addressProbes, gauge, withSamples, type Family, type FamilyDeclaration, type Sample } from "../collector.ts";
 import { untilAborted } from "../until-aborted.ts";
@@ -126,7 +126,7 @@ function clientLeft(node: string): Failure {
 async function noActiveNode({ cluster: { name: cluster, oneAddress }, active }: ClusterReads): Promise<AskedNode> {
   const leader = oneAddress?.entry() && (await active().catch(() => undefined));
   if (leader !== undefined) {
-    const failure = toFailure(outOfReach({ nodeName: leader.name, address: leader.address }, sysMetrics.path));
+    const failure = toFailure(outOfReach(leader.name, sysMetrics.path));
     return { cluster, node: leader.name, isActive: true, failure };
   }
   const message = `cannot read the metrics of the active node of ${cluster}: no node says it is active; first fix the problem that sealwatch status reports`;

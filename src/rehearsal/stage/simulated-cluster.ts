@@ -118,7 +118,7 @@ function createStagedWorld(setting: ClusterSetting, clock: Clock): World {
       clock,
       names: nodeNames(setting),
       storage,
-      nonVoters: setting.nonVoters ?? [],
+      nonVoters: setting.nonVoters,
       product,
       sealType: seal,
       shares,

@@ -198,7 +198,7 @@ export type SimulationOptions = {
   readonly product?: "openbao" | "vault";
   readonly version?: string;
   readonly clusterName?: string;
-  readonly nonVoters?: readonly string[];
+  readonly nonVoters?: readonly string[] | undefined;
   /** Default `raft`. */
   readonly storage?: ClusterSettings["storage"];
   /** `shamir` (default), or any auto-unseal: `awskms`, `transit` … */

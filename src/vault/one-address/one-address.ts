@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { toFailure } from "../../lib/failure.ts";
 import type { CallOptions, VaultTransport } from "../call.ts";
-import { byName } from "../discovery/node-discovery.ts";
 import { readSysHealth } from "../endpoints/health.ts";
 import type { SysHealth } from "../endpoints/health.ts";
 import type { LiveNodesOptions, NodeAddress } from "../live-nodes.ts";
@@ -146,7 +145,11 @@ async function refresh(options: Options, state: State, entry: VaultNode, call: C
     return health;
   };
   const rotates = state.rotation !== undefined;
-  const found = await survey({ entry, clusterId, rotates, expectedNodes, healthAt }, state.survey, call);
+  const found = await survey(
+    { entry, clusterId, rotates, expectedNodes, healthAt },
+    state.survey ?? { size: 0, peers: [] },
+    call,
+  );
   adopt(configured, state, found);
   return found.size > 1 || !isSampled ? REFRESH_MS : RARE_REFRESH_MS;
 }
@@ -158,7 +161,12 @@ function adopt(configured: NodeAddress, state: State, found: Survey): void {
   const nodes =
     own.length + peers.length === 0
       ? [configured]
-      : [...own, ...peers.map(({ name, address }) => ({ name, address })).toSorted(byName)];
+      : [
+          ...own,
+          ...peers
+            .map(({ name, address }) => ({ name, address }))
+            .toSorted((left, right) => left.name.localeCompare(right.name)),
+        ];
   if (!isDeepStrictEqual(nodes, state.nodes)) state.nodes = nodes;
 }
 

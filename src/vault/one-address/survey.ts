@@ -39,12 +39,16 @@ const MOST_NODES = 32;
 /** An hour. */
 const MOST_MISSED = 120;
 
-export async function survey(surveying: Surveying, before: Survey | undefined, call: CallOptions): Promise<Survey> {
+export async function survey(
+  surveying: Surveying,
+  before: Pick<Survey, "size" | "peers">,
+  call: CallOptions,
+): Promise<Survey> {
   const { entry, rotates, expectedNodes } = surveying;
   const [listed, said] = await Promise.all([listPeers(entry, call), entry.leader(call)]);
-  const known = before?.peers ?? [];
+  const known = before.peers;
   const listing = listed.hasRaft ? listed : withKnownNames(listed, known);
-  const room = listing.hasRaft ? 0 : (expectedNodes ?? before?.size ?? 0) - listing.peers.length;
+  const room = listing.hasRaft ? 0 : (expectedNodes ?? before.size) - listing.peers.length;
   const away = room > 0 ? (await findAway(surveying, listing, known)).slice(0, room) : [];
   const size = listing.peers.length + away.length;
   const self = rotates ? undefined : size === 1 ? listing.peers[0]?.name : findSelf(entry, listing, said);

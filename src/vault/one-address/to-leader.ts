@@ -1,5 +1,5 @@
 import { FailureError, statusCodeOf } from "../../lib/failure.ts";
-import { callFailure } from "../call.ts";
+import { outOfReach } from "../../lib/out-of-reach.ts";
 import type { CallOptions, VaultRequest, VaultStream, VaultTransport } from "../call.ts";
 import { readSysHealth } from "../endpoints/health.ts";
 
@@ -26,19 +26,6 @@ const ATTEMPTS = 31;
 const STANDBY_PAGE = /^\w+_core_active(?:\{[^}]*\})? 0$/mu;
 const LEADER_PAGE = /^\w+_core_active(?:\{[^}]*\})? 1$/mu;
 
-export const LIST_NODES = "list each node under clusters[].nodes, or set clusters[].discovery";
-
-export function outOfReach(
-  { nodeName, address }: Pick<VaultTransport, "nodeName" | "address">,
-  path: string,
-): FailureError {
-  const why = "that node must be asked directly, and the token goes only to the configured address";
-  return callFailure(
-    { method: "GET", path, nodeName, address },
-    { reason: "standby", retryable: false, why, advice: LIST_NODES },
-  );
-}
-
 /** Behind a rotating load balancer, repeats a call that a standby or a sealed node has turned away unexecuted. */
 export function repeatUntilLeader({ transport, rotation }: Entrance): VaultTransport {
   const repeat = async <A extends Streamed, T>(asked: A, send: (again: A) => Promise<T | undefined>): Promise<T> => {
@@ -51,13 +38,14 @@ export function repeatUntilLeader({ transport, rotation }: Entrance): VaultTrans
         if (attempt === ATTEMPTS || !wasTurnedAway(asked.path, error)) throw error;
       }
     }
-    throw outOfReach(transport, asked.path);
+    throw outOfReach(transport.nodeName, asked.path);
   };
   return {
     ...transport,
     request: async (asked) => {
       if (rotation() === undefined || asked.token === "none") return await transport.request(asked);
-      if (rotation()?.standbysAnswer === true && ANONYMOUS.has(asked.path)) throw outOfReach(transport, asked.path);
+      if (rotation()?.standbysAnswer === true && ANONYMOUS.has(asked.path))
+        throw outOfReach(transport.nodeName, asked.path);
       return await repeat(asked, transport.request);
     },
     stream: async (asked) => {
@@ -95,7 +83,7 @@ export function toLeader({ transport, rotation }: Entrance): VaultTransport {
     if (!NOT_FORWARDED.has(path)) return;
     const limits = { ...(signal && { signal }), ...(timeoutMs === undefined ? {} : { timeoutMs }) };
     const mayMiss = rotation() === undefined ? (await readSysHealth(transport, limits)).standby : path === "sys/seal";
-    if (mayMiss) throw outOfReach(transport, path);
+    if (mayMiss) throw outOfReach(transport.nodeName, path);
   };
   return {
     ...transport,
@@ -111,7 +99,7 @@ export function toLeader({ transport, rotation }: Entrance): VaultTransport {
 export function peerTransport(direct: VaultTransport, leader: VaultTransport): VaultTransport {
   let leads = false;
   const through = (path: string): VaultTransport => {
-    if (!leads) throw outOfReach(direct, path);
+    if (!leads) throw outOfReach(direct.nodeName, path);
     return leader;
   };
   const ask = async (asked: VaultRequest): ReturnType<VaultTransport["request"]> => {

@@ -1,0 +1,57 @@
+import { canElect, votersThatAre } from "../../diagnosis/topology.ts";
+import type { VaultNode } from "../../vault/node.ts";
+import type { ActionContext } from "../action.ts";
+import { refusedCall, nodeRead, pause, unlessFailed } from "./calls.ts";
+import { readNodeStates } from "./nodes.ts";
+import { sealNow, throwIfNothingWasSealed, untouched, type NodeSeal } from "./seal.ts";
+import { readTopology } from "./topology.ts";
+
+const PAUSE_MS = 500;
+
+/** An election, and then the load balancer's health check. */
+const HANDOVER_MS = 30_000;
+
+/** Within the time that the action has for its call. */
+const LONGEST_MS = 180_000;
+
+/** The answer does not say which node was sealed, so the nodes are asked afterwards. */
+export async function sealThroughBalancer(context: ActionContext, balancer: VaultNode): Promise<readonly NodeSeal[]> {
+  const before = await readNodeStates(context);
+  const calls = await sealWhileItServes(context, balancer);
+  throwIfNothingWasSealed(calls);
+  const sealed = calls.find(({ result }) => result === "sealed");
+  if (sealed === undefined)
+    throw refusedCall(
+      `cannot seal through ${balancer.name}: it leads to no unsealed node; stop the processes on their machines`,
+    );
+  if (before.some(({ node }) => node.name === balancer.name)) return [sealed];
+  const wasOpen = new Set(before.filter(({ state }) => state === "unsealed").map(({ node }) => node.name));
+  return (await readNodeStates(context)).map((reading) =>
+    reading.state === "sealed" && wasOpen.has(reading.node.name)
+      ? { ...sealed, node: reading.node }
+      : untouched(reading),
+  );
+}
+
+async function sealWhileItServes(context: ActionContext, balancer: VaultNode): Promise<readonly NodeSeal[]> {
+  const { clock } = context;
+  const anew = { ...nodeRead(context), closesConnection: true };
+  const calls: NodeSeal[] = [];
+  const latest = clock.now() + LONGEST_MS;
+  let end = clock.now() + HANDOVER_MS;
+  // Also limited by count, because the clock may be set back.
+  for (let look = 0; look * PAUSE_MS < LONGEST_MS && clock.now() < end; look++) {
+    const health = await unlessFailed(context, async () => await balancer.health(anew));
+    const call = health?.sealed === false ? await sealNow(context, balancer) : undefined;
+    if (call !== undefined) calls.push(call);
+    if (call?.result === "sealed") end = Math.min(latest, clock.now() + HANDOVER_MS);
+    else if (health?.sealed !== true && (await cannotElect(context))) break;
+    await pause(context, PAUSE_MS);
+  }
+  return calls;
+}
+
+async function cannotElect(context: ActionContext): Promise<boolean> {
+  const topology = await readTopology(context, await readNodeStates(context));
+  return topology.entry?.hidesNodes === false && !canElect(topology, votersThatAre(topology, "unsealed", "unseen"));
+}
