@@ -355,7 +355,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_cluster }} has no healthy standby to take over from {{ $labels.vault_node }}."
-          description: "Next: Start and unseal a standby. No restart now: no other node can take over. No step-down now: no other node can take over."
+          description: "Next: Start and unseal a standby. No restart now: no other node can take over."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultTelemetryOff
         expr: |
@@ -382,8 +382,8 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} cannot use the storage, although other nodes can."
-          description: "Next: Check the way from {{ $labels.vault_node }} to the storage: its network, its credentials, and its Consul agent if it has one. No restart now: {{ $labels.vault_node }} cannot be unsealed without the storage."
+          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} cannot use its storage."
+          description: "Next: Check the storage, and the way to it from {{ $labels.vault_node }}: its network, its credentials, and its Consul agent if it has one. No restart now: {{ $labels.vault_node }} cannot be unsealed without the storage."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCeremonyOpen
         expr: |

@@ -87,6 +87,9 @@ describeOnBoth([...NEEDS, "postgresql", "consul"], "runbooks without raft", (pro
       }
 
       await storage.stop();
+      await eventually("the outage", async () =>
+        expect(await world.scrape()).toMatch(/^sealwatch_problem\{.*storage-down/mu),
+      );
       expect(await run(world, "no-leader prod", "resolved", { cause: mended(storage.start) })).toContain(
         "connection refused",
       );
@@ -174,7 +177,7 @@ describeWith(
 
       for (const pod of ["vault-0", "vault-1"]) {
         await eventually(pod, async () => {
-          expect(await world.scrape()).toContain('problem="waiting-pods"');
+          expect(await world.scrape()).toMatch(/^sealwatch_problem\{.*waiting-pods/mu);
           expect(await world.terminal("status", "--json")).toContain(`unseal ${pod}; missing:`);
         });
         expect(await run(world, "no-leader prod", "stopped")).toContain(`Unseal ${pod}, with the runbook sealed-node.`);

@@ -153,6 +153,11 @@ export async function lookAtEverySeal(context: ActionContext): Promise<Probe> {
     const evidence = `${said}; no node says that it leads, and Vault seals active nodes only: close the others on their machines`;
     return { verdict: (await hasStopped(context, seen, topology)) ? "done" : "unknown", evidence };
   }
+  if (cluster.oneAddress?.entry()?.kind === "balancer" && (await readActiveIfLed(context)) === undefined)
+    return {
+      verdict: "unknown",
+      evidence: `${said}; the load balancer does not lead to the unsealed nodes, which may still serve reads: stop their processes`,
+    };
   const evidence = `${said}; with auto-unseal, a restart may have unsealed a sealed node again`;
   return { verdict: "not-done", evidence };
 }

@@ -1,11 +1,13 @@
 import { defineProblem } from "../problem.ts";
 import { findStorageErrors } from "../storage-errors.ts";
 
+/** Also the first seconds of an outage, while the leader answers from its cache. */
 export const nodeWithoutStorage = defineProblem({
   name: "node-without-storage",
   severity: "warning",
-  says: "{node} of {cluster} cannot use the storage, although other nodes can.",
-  helps: "Check the way from {node} to the storage: its network, its credentials, and its Consul agent if it has one.",
+  says: "{node} of {cluster} cannot use its storage.",
+  helps:
+    "Check the storage, and the way to it from {node}: its network, its credentials, and its Consul agent if it has one.",
   forbids: { restart: "{node} cannot be unsealed without the storage" },
   explains: ["cut-off-standby", "refusing-node"],
   runbook: "diagnose",

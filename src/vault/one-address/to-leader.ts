@@ -2,6 +2,7 @@ import { FailureError, statusCodeOf } from "../../lib/failure.ts";
 import { outOfReach } from "../../lib/out-of-reach.ts";
 import type { CallOptions, VaultRequest, VaultStream, VaultTransport } from "../call.ts";
 import { readSysHealth } from "../endpoints/health.ts";
+import { dropStaleConnections } from "./stale-connections.ts";
 
 /** What has been seen of an address that leads to another node from call to call. */
 export type Rotation = {
@@ -28,6 +29,7 @@ const LEADER_PAGE = /^\w+_core_active(?:\{[^}]*\})? 1$/mu;
 
 /** Behind a rotating load balancer, repeats a call that a standby or a sealed node has turned away unexecuted. */
 export function repeatUntilLeader({ transport, rotation }: Entrance): VaultTransport {
+  const steady = dropStaleConnections(transport);
   const repeat = async <A extends Streamed, T>(asked: A, send: (again: A) => Promise<T | undefined>): Promise<T> => {
     const signal = withDeadline(asked);
     for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
@@ -43,7 +45,8 @@ export function repeatUntilLeader({ transport, rotation }: Entrance): VaultTrans
   return {
     ...transport,
     request: async (asked) => {
-      if (rotation() === undefined || asked.token === "none") return await transport.request(asked);
+      if (rotation() === undefined) return await steady.request(asked);
+      if (asked.token === "none") return await transport.request(asked);
       if (rotation()?.standbysAnswer === true && ANONYMOUS.has(asked.path))
         throw outOfReach(transport.nodeName, asked.path);
       return await repeat(asked, transport.request);
