@@ -2,6 +2,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { z } from "zod";
+import { ALERT_THRESHOLDS } from "../lib/alert-thresholds.ts";
 import { packageRoot } from "../lib/package/files.ts";
 
 /** A file of Prometheus' alert rules, such as `seal.rules.yaml`. */
@@ -51,4 +52,13 @@ function thresholdsOf(expr: string): readonly Threshold[] {
     help,
   }));
   return all.filter(({ name }, index) => all.findIndex((other) => other.name === name) === index);
+}
+
+/** Writes the thresholds that alerts share with their problems into a rule file. */
+export function withThresholds(file: string): string {
+  const shared = new Map(Object.entries(ALERT_THRESHOLDS));
+  return file.replaceAll(
+    THRESHOLD,
+    (mark, value: string, name: string) => `${shared.get(name) ?? value}${mark.slice(value.length)}`,
+  );
 }

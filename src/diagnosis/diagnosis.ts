@@ -133,9 +133,9 @@ async function readFact(name: FactName, reads: FactReads, { before, denials }: R
   const skipped = whyNotRead(fact, reads);
   if (skipped !== undefined) return skipped;
   try {
-    const value = await fact.read(reads, before?.last[name]);
+    const told = await tell(fact, reads, before?.last[name]);
     denials.delete(key);
-    return fact.isFirst?.(value) === true ? { untold: ONE_LOOK, first: { value, at } } : { value, at };
+    return told;
   } catch (error) {
     const untold = toFailure(error);
     if (needsToken(fact) && REFUSALS.has(untold.reason) && isOnDrSecondary(reads.look))
@@ -144,6 +144,12 @@ async function readFact(name: FactName, reads: FactReads, { before, denials }: R
     denials.set(key, { at, untold });
     return denied(untold);
   }
+}
+
+async function tell(fact: Fact<unknown>, reads: FactReads, last: Dated<unknown> | undefined): Promise<Told<unknown>> {
+  const [value, { at }] = [await fact.read(reads, last), reads.look];
+  if (fact.ages === true && last !== undefined && last.value === value) return last;
+  return fact.isFirst?.(value) === true ? { untold: ONE_LOOK, first: { value, at } } : { value, at };
 }
 
 function whyNotRead({ only, collector }: Fact<unknown>, { look, collectors }: FactReads): Told<never> | undefined {

@@ -46,6 +46,8 @@ export type Fact<T> = {
   readonly collector?: string;
   /** Throws `FailureError` if the fact cannot be read. */
   readonly read: (reads: FactReads, before: Dated<T> | undefined) => Promise<T>;
+  /** If `read` returns the value of `before` itself, that keeps its time, so that it can grow too old. */
+  readonly ages?: true;
   /** True if the value is only a baseline for the next look. Default: one look is enough. */
   readonly isFirst?: (value: T) => boolean;
 };

@@ -19,6 +19,8 @@ export type FoundProblem = Pick<Problem, "name" | "severity" | "alert" | "runboo
   /** The remedies that would do harm now, each with the reason. */
   readonly forbids: readonly { readonly remedy: Remedy; readonly why: string }[];
   readonly forbidsAt?: Problem["forbidsAt"];
+  /** The problem's usual sentences, if this occurrence has its own. */
+  readonly general?: Pick<Problem, "says" | "helps">;
   /** A consequence of a seal on purpose. Its alert still fires. */
   readonly isIntended?: true;
 };
@@ -137,6 +139,7 @@ function toFound(
   const { name, severity, alert, forbidsAt, settlesMs } = problem;
   const { says, helps, forbids = {} } = { ...problem, ...finding };
   const { node, detail, runbook = problem.runbook } = finding;
+  const isReworded = says !== problem.says || helps !== problem.helps;
   const names = { cluster: seen.cluster, node };
   const since = Math.min(seen.at, finding.since ?? known[keyOf(name, node)] ?? seen.at);
   return {
@@ -149,6 +152,7 @@ function toFound(
     isSettled: seen.at - since >= settlesMs,
     says: fill(says, names),
     helps: fill(helps, names),
+    ...(isReworded && { general: { says: fill(problem.says, names), helps: fill(problem.helps, names) } }),
     detail,
     forbids: Object.entries(forbids).map(([remedy, why]) => ({ remedy: remedy as Remedy, why: fill(why, names) })),
     ...(forbidsAt === undefined ? {} : { forbidsAt }),

@@ -1,10 +1,11 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
-import { alertsBeyond, type Firing } from "./firing.ts";
+import { alertsBeyond, isBehind, type Firing } from "./firing.ts";
 import type { FoundProblem, Judgement, UnknownProblem } from "./judge.ts";
 import { ON_PURPOSE, upgradeSentence } from "./on-purpose.ts";
 import type { NodeView, Word } from "./picture.ts";
 import { REMEDY_WORDS } from "./problem.ts";
+import { PROBLEMS } from "./problems/index.ts";
 
 /** A judgement in the words that the terminal, Slack and the web pages show. */
 export type ToldCluster = {
@@ -26,16 +27,22 @@ export type ToldCluster = {
   readonly notChecked?: string;
   /** The firing alerts that no problem stands for, such as those on trends. */
   readonly firing?: readonly ToldAlert[];
+  /** Their distinct names, without those whose problem is over. */
+  readonly firingNames?: readonly string[];
   /** Names the upgrade that is in progress. */
   readonly upgrade?: string | undefined;
   readonly nodes: readonly ToldNode[];
 };
 
-export type ToldAlert = Firing & { readonly says: string };
+export type ToldAlert = Firing & {
+  readonly says: string;
+  /** Its problem was looked for and not found. */
+  readonly isOver: boolean;
+};
 
 export type ToldProblem = Pick<FoundProblem, "severity" | "node" | "says" | "detail" | "helps" | "runbook"> & {
-  /** Its sentences name a person and a run. */
-  readonly isOnPurpose?: true;
+  /** Set if its own sentences say more, such as a person or the address of a key. For readers who are not signed in. */
+  readonly general?: Pick<FoundProblem, "says" | "helps">;
   /** Such as "for 1m 22s". */
   readonly age: string;
   /** `helps` plus the runbook's name, for places that cannot link to it. */
@@ -58,7 +65,9 @@ export function tellCluster(judgement: Judgement): ToldCluster {
   const { cluster, at, problems, consequences } = judgement;
   const nodes = judgement.nodes.map(tellNode);
   const notKnown = unknownLines([...unknownWorthSaying(judgement), ...unreadAlerts(judgement)]);
-  const firing = alertsBeyond(judgement.alerts?.firing ?? [], [...problems, ...consequences]).map(tellAlert);
+  const firing = alertsBeyond(judgement.alerts?.firing ?? [], [...problems, ...consequences]).map((alert) =>
+    tellAlert(alert, judgement),
+  );
   const upgrade = judgement.operations?.upgrade;
   const isServing =
     nodes.filter(({ state }) => state === "active").length === 1 &&
@@ -74,6 +83,7 @@ export function tellCluster(judgement: Judgement): ToldCluster {
     unknown: notKnown,
     notChecked: notCheckedLine(judgement),
     firing,
+    firingNames: [...new Set(firing.filter(({ isOver }) => !isOver).map(({ name }) => name))],
     isAlerting: firing.some(isWarning),
     upgrade: upgrade && upgradeSentence(upgrade, at),
     nodes,
@@ -96,14 +106,22 @@ function notCheckedLine({ unknown, unchecked = [], alerts, lead }: Judgement): s
   return parts.length === 0 || lead.by !== "itself" ? "" : `not checked: ${parts.join("; ")}`;
 }
 
-function tellAlert(alert: Firing): ToldAlert {
-  const { name, node, summary, mayHaveEnded = false } = alert;
-  const title = `${name}${node === undefined ? "" : ` on ${node}`}${mayHaveEnded ? " (may have ended)" : ""}`;
-  return { ...alert, says: summary === undefined ? title : `${title}: ${summary}` };
+/** An alert ends after its problem, and Alertmanager never sends the end of one that it has inhibited meanwhile. */
+function isRefuted(alert: string, { unknown }: Judgement): boolean {
+  const behind = PROBLEMS.filter((problem) => isBehind(alert, problem) && problem.hasOwnRule !== true);
+  return behind.length > 0 && behind.every(({ name }) => unknown.every((each) => each.name !== name));
 }
 
-function isWarning({ severity }: Firing): boolean {
-  return severity !== "info" && severity !== "none";
+function tellAlert(alert: Firing, judgement: Judgement): ToldAlert {
+  const { name, node, summary } = alert;
+  const isOver = isRefuted(name, judgement);
+  const mayHaveEnded = isOver || alert.mayHaveEnded === true;
+  const title = `${name}${node === undefined ? "" : ` on ${node}`}${mayHaveEnded ? " (may have ended)" : ""}`;
+  return { ...alert, isOver, says: summary === undefined ? title : `${title}: ${summary}` };
+}
+
+function isWarning({ severity, isOver }: ToldAlert): boolean {
+  return !isOver && severity !== "info" && severity !== "none";
 }
 
 function servingWords(warnings: number, notKnown: readonly string[]): string {
@@ -114,7 +132,7 @@ function servingWords(warnings: number, notKnown: readonly string[]): string {
 function tellProblem(problem: FoundProblem, at: Timestamp): ToldProblem {
   const { severity, node, says, detail, helps, runbook } = problem;
   const told = { severity, node, says, detail, helps, ...(runbook === undefined ? {} : { runbook }) };
-  const marked = problem.name === ON_PURPOSE && ({ isOnPurpose: true } as const);
+  const marked = problem.general && { general: problem.general };
   return { ...told, ...marked, age: problemAge(problem, at), advice: problemAdvice(problem) };
 }
 

@@ -48,5 +48,5 @@ it("repeats no problem as an alert, and shows no other cluster's", async () => {
     { alertname: "VaultLeaderFlapping", vault_cluster: "staging" },
   ]);
 
-  expect(out.match(/FIRING.*/gu)).toEqual(["FIRING   VaultNodeSealed on vault-1"]);
+  expect(out.match(/FIRING.*/gu)).toEqual(["FIRING   VaultNodeSealed on vault-1 (may have ended)"]);
 });

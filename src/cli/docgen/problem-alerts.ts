@@ -1,9 +1,7 @@
-import { THRESHOLD } from "../../alerting/rule-files.ts";
 import { isBehind } from "../../diagnosis/firing.ts";
 import { ALERTS_OF_A_SEAL } from "../../diagnosis/on-purpose.ts";
 import { fill, REMEDY_WORDS, type Problem, type Remedy } from "../../diagnosis/problem.ts";
 import { sealedOnPurpose } from "../../diagnosis/problems/sealed-on-purpose.ts";
-import { ALERT_THRESHOLDS } from "../../lib/alert-thresholds.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { generatedNote } from "./markdown.ts";
 
@@ -115,15 +113,6 @@ function onPurpose(part: string): string {
   const upgrade = `{{ with printf "${series("operation='upgrade'")}" $labels.vault_cluster | query }}Upgrade in progress ({{ . | first | label "run" }}). {{ end }}`;
   const time = '{{ $seal.Value | humanizeTimestamp | reReplaceAll ":[0-9.]+ [+]0000" "" }}';
   return `${upgrade}${open}{{ or $seal.Labels.vault_node $labels.vault_cluster }} was sealed on purpose${reopening}, and {{ $seal.Labels.run }} is reopening it.{{ else }} at ${time} ({{ $seal.Labels.run }}). Do not unseal.{{ end }}`;
-}
-
-/** Writes the thresholds that alerts share with their problems into a rule file. */
-export function withThresholds(file: string): string {
-  const shared = new Map(Object.entries(ALERT_THRESHOLDS));
-  return file.replaceAll(
-    THRESHOLD,
-    (mark, value: string, name: string) => `${shared.get(name) ?? value}${mark.slice(value.length)}`,
-  );
 }
 
 function inTemplate(text: string, node = "{{ $labels.vault_node }}"): string {

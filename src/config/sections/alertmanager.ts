@@ -21,7 +21,7 @@ export const Alertmanager = z
       .describe(
         "Alertmanager's client certificate must have one of these names, and be verified by `exporter.webConfigFile`. A `token` or `basicAuth` is needed as well, if set.",
       ),
-    api: AlertmanagerApi.optional().describe("Alertmanager's API, for silences from Slack; without it there are none."),
+    api: AlertmanagerApi.optional().describe("Alertmanager's API, for silences from Slack and the alerts in `status`."),
   })
   .refine(
     ({ token, basicAuth, clientSans }) => (token ?? basicAuth ?? clientSans) !== undefined,

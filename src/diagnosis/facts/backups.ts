@@ -31,6 +31,7 @@ const MAX_LISTING_AGE_MS = 3_600_000;
 
 export const backups = defineFact<readonly BackupPlace[]>({
   policy: [],
+  ages: true,
   read: async ({ cluster, look, backups: watches }, before) => {
     const places = watches?.().map(placeOf);
     const isListed = places?.length === 0 || places?.some(({ found }) => found !== undefined) === true;

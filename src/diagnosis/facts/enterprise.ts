@@ -12,7 +12,7 @@ const SHARE = 0.4;
 /** What only Vault Enterprise has does not apply then. False if no node answers. */
 function isOtherEdition({ look: { nodes } }: FactReads): boolean {
   const answers = nodes.flatMap(({ kin, word }) => (kin === "stranger" ? [] : (word?.health ?? [])));
-  return answers.length > 0 && answers.every(({ enterprise }) => enterprise !== true);
+  return answers.length > 0 && answers.every(({ enterprise }) => !enterprise);
 }
 
 /** Empty for an edition without a licence. */

@@ -45,5 +45,5 @@ export function keyFindings(
   const commands = keys.flatMap(({ command }) => (command === undefined ? [] : [`\`${command}\``]));
   const helps = `Do not restart any node. Unless the key's owner intended this, run: ${commands.join("; ")}`;
   const detail = `${unread === undefined ? "" : "last known: "}${keys.map(({ says }) => says).join(" ")}`;
-  return [{ detail, ...(commands.length > 0 && { helps }) }];
+  return [{ detail: detail.replace(/\.$/u, ""), ...(commands.length > 0 && { helps }) }];
 }

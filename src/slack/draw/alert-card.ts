@@ -71,7 +71,7 @@ export function alertCard(card: AlertCard): Content {
   const state = stateOf(group, muting);
   const blocks: readonly Block[] = [
     header(alertNames(group)),
-    ...notices.slice(0, SHOWN_ALERTS).map((text) => section(`:construction: *${line(text, SUMMARY)}*`)),
+    ...notices.slice(0, SHOWN_ALERTS).map((text) => section(`:mega: *${line(text, SUMMARY)}*`)),
     section(`${stateWords(group, state, muting)}\n${where(group)}`),
     ...nodeBlocks(group, muting),
     ...descriptions(card).map(section),

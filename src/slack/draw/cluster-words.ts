@@ -23,13 +23,12 @@ export function problemLine({ severity, says, detail }: ToldProblem, withDetail 
 }
 
 /** Names only: the numbers in a summary change all the time. */
-export function firingLines({ firing = [] }: ToldCluster): readonly string[] {
-  const names = [...new Set(firing.map(({ name }) => name))];
+export function firingLines({ firingNames: names = [] }: ToldCluster): readonly string[] {
   return names.length === 0 ? [] : [`:bell: Firing: ${line(names.join(", "), LONGEST)}`];
 }
 
 export function upgradeLines({ upgrade }: ToldCluster): readonly string[] {
-  return upgrade === undefined ? [] : [`:construction: ${line(upgrade, LONGEST)}`];
+  return upgrade === undefined ? [] : [`:mega: ${line(upgrade, LONGEST)}`];
 }
 
 /** A cluster's state, its first problems, and its nodes. */

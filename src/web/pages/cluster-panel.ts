@@ -9,13 +9,14 @@ export type ShownCluster = { readonly told: ToldCluster; readonly measures: Meas
 /** `marked` is the node to highlight. */
 export function clusterPanel({ told, measures }: ShownCluster, reader: Reader, marked?: string): Html {
   const shown = reader.mayRead ? told : summaryOf(told);
-  const { cluster, state, serves, problems, notNow, unknown, nodes, at, upgrade, firing = [], notChecked = "" } = shown;
+  const { cluster, state, serves, problems, notNow, unknown, nodes, at, upgrade, notChecked = "" } = shown;
+  const alerts = shown.firingNames ?? [];
   const tone = !serves ? "bad" : told.problems.length > 0 || told.isAlerting === true ? "warn" : "ok";
   return html`<p><span class="chip ${tone}">${state}</span></p>
     ${upgrade !== undefined && html`<p><b>${upgrade}</b></p>`}
     ${problems.map((problem) => problemText(problem, cluster))}
     ${notNow !== "" && html`<p><b>Not now:</b> ${inline(notNow)}</p>`}
-    ${firing.length > 0 && html`<p><b>Firing:</b> ${[...new Set(firing.map(({ name }) => name))].join(", ")}</p>`}
+    ${alerts.length > 0 && html`<p><b>Firing:</b> ${alerts.join(", ")}</p>`}
     ${unknown.map((line) => html`<p class="soft">${inline(line)}</p>`)}
     <ul class="rows">${nodes.map((node) => nodeRow(node, node.name === marked))}</ul>
     ${notChecked !== "" && html`<p class="soft">${notChecked}</p>`}
@@ -23,17 +24,15 @@ export function clusterPanel({ told, measures }: ShownCluster, reader: Reader, m
     ${measures !== undefined && measuresPanel(measures, reader)}`;
 }
 
-const WITHOUT_NAMES = { says: "Sealed on purpose. Do not unseal.", helps: "Sign in to see who sealed it." };
-
 /** Without addresses, versions and error messages. Most warnings are left out: they may name a version with a known hole. */
 function summaryOf(told: ToldCluster): ToldCluster {
   return {
     ...told,
     problems: told.problems
       .filter(({ severity, runbook }) => severity === "critical" || runbook === "sealed-node")
-      .map((problem) => ({ ...problem, ...(problem.isOnPurpose && WITHOUT_NAMES), detail: undefined })),
+      .map((problem) => ({ ...problem, ...problem.general, detail: undefined })),
     upgrade: told.upgrade && "Upgrade in progress.",
-    firing: [],
+    firingNames: [],
     notChecked: "",
     unknown: told.unknown.length === 0 ? [] : ["Some problems could not be checked."],
     nodes: told.nodes.map((node) => ({ ...node, address: "", version: "", detail: "" })),

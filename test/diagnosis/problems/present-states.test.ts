@@ -1,6 +1,5 @@
 import { expect, it } from "@jest/globals";
 import { createDiagnosis } from "../../../src/diagnosis/diagnosis.ts";
-import type { Facts } from "../../../src/diagnosis/facts/index.ts";
 import { judge } from "../../../src/diagnosis/judge.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { createReads } from "../../../src/exporter/cluster-reads.ts";
@@ -26,8 +25,7 @@ const secondary = (differs: object) => ({
 const primary = (connectedSecondaries: number) => ({
   replication: [{ name: "dr", mode: "primary", knownSecondaries: 2, connectedSecondaries }],
 });
-const namesIn = (facts: object): readonly string[] =>
-  judged({ facts: facts as Partial<Facts> }).problems.map(({ name }) => name);
+const namesIn = (facts: object): readonly string[] => judged({ facts }).problems.map(({ name }) => name);
 
 it.each<[string, object, object]>([
   ["kms-key-disabled", keys({ condition: "disabled" }), keys({})],

@@ -5,6 +5,7 @@ import { operations } from "../../../src/diagnosis/facts/operations.ts";
 import type { Judgement } from "../../../src/diagnosis/judge.ts";
 import type { RecordedRun } from "../../../src/diagnosis/recorded-run.ts";
 import { tellCluster } from "../../../src/diagnosis/told-cluster.ts";
+import { clusterPanel } from "../../../src/web/pages/cluster-panel.ts";
 import { judged, NOW, seen, type Sketch } from "../seen.ts";
 
 const AT = NOW - 120_000;
@@ -95,6 +96,15 @@ describe("a seal on purpose", () => {
     expect((await look(ALL, [reopening(""), SEAL])).problems).toMatchObject([
       { helps: "Unseal only when run-2 asks for it.", forbids: [] },
     ]);
+  });
+
+  it("names nobody to a visitor who is not signed in", async () => {
+    const told = tellCluster(await look(ALL, [SEAL]));
+    const panel = (mayRead: boolean): string =>
+      JSON.stringify(clusterPanel({ told, measures: undefined }, { mayRead } as Parameters<typeof clusterPanel>[1]));
+    expect(panel(true)).toContain(SENTENCE);
+    expect(panel(false)).toContain("Do not unseal.");
+    expect(panel(false)).not.toMatch(/alice|run-1/u);
   });
 
   it("of one node does not cover another", async () => {

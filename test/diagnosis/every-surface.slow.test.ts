@@ -1,0 +1,178 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, it } from "@jest/globals";
+import { stringify } from "yaml";
+import { readClusterAlerts } from "../../src/app/cluster-alerts.ts";
+import { DEFAULT_COLLECTORS } from "../../src/config/sections/exporter.ts";
+import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { COMMAND } from "../../src/slack/ids.ts";
+import { abortedBy, answeredBy, carryOut, doneBy } from "../runbooks/drills/carry-out.ts";
+import { startDrill, type DrillWorld } from "../runbooks/drills/drill-world.ts";
+import { closedByHand, sealedByTwo } from "../runbooks/drills/sealed-by-two.ts";
+import { wordsOf } from "../runbooks/drills/seen.ts";
+import { postAlerts, startAlertmanager } from "../support/alertmanager.ts";
+import { openBaoForTest } from "../support/openbao.ts";
+import { ROLE, startPostgresql } from "../support/postgresql.ts";
+import { startPrometheus } from "../support/prometheus.ts";
+import { describeOnBoth, describeWith } from "../support/real.ts";
+import { impatient, writeRules } from "../support/rules.ts";
+import { PEOPLE } from "../support/slack-people.ts";
+import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { restart } from "../troubles/operator.ts";
+
+const SENTENCE = /Sealed on purpose by erin at [\d: -]+ UTC\. Do not unseal\./u;
+const WORDS = { meaning: "An intruder.", impact: "Vault stops.", verify: "It is sealed.", escalate: "Page security." };
+const WRAPPER = {
+  id: "acme-emergency",
+  title: "Emergency seal",
+  ...WORDS,
+  rollback: "Reopen it.",
+  inputs: { cluster: { type: "cluster" } },
+  steps: [{ id: "shipped", include: "emergency-seal" }],
+};
+
+/** Asks each surface until it shows this, because some keep a look for seconds. Returns all that they said. */
+async function seeEverywhere({ terminal, slack, app }: DrillWorld, wanted: RegExp): Promise<string> {
+  const bob = slack.as(PEOPLE.bob);
+  const surfaces: Readonly<Record<string, () => Promise<string>>> = {
+    status: async () => await terminal("status"),
+    doctor: async () => await terminal("doctor"),
+    web: async () => await (await fetch(app.address)).text(),
+    slack: async () =>
+      await bob.slash(COMMAND, "status").then(() => JSON.stringify(slack.ephemerals(PEOPLE.bob).at(-1))),
+    home: async () => await bob.openHome().then(() => JSON.stringify(slack.homes(PEOPLE.bob))),
+  };
+  const said: string[] = [];
+  for (const [name, read] of Object.entries(surfaces))
+    said.push(
+      await waitFor(`${String(wanted)} in ${name}`, async () => [await read()].find((text) => wanted.test(text)), {
+        timeoutMs: 40_000,
+        everyMs: 1000,
+      }),
+    );
+  return said.join("\n");
+}
+
+async function seeAlertsForbidUnsealing(world: DrillWorld): Promise<void> {
+  const { directory, app, slack } = world;
+  await using prometheus = await startPrometheus({
+    directory,
+    scrape: [{ job: "sealwatch", targets: [new URL(app.address).host], intervalMs: 3000 }],
+    rules: await writeRules(directory, await impatient()),
+  });
+  await prometheus.waitForAlert("VaultNoActiveNode", "firing", 60_000);
+  const pages = (await prometheus.alerts()).filter(
+    ({ labels }) => labels["severity"] === "critical" && "vault_cluster" in labels,
+  );
+  expect(pages.length).toBeGreaterThan(1);
+  for (const { annotations } of pages)
+    expect(annotations).toMatchObject({
+      summary: expect.stringMatching(/^prod was sealed on purpose at .+ UTC \(run-/u),
+      description: expect.stringContaining("Next: Do not unseal."),
+    });
+  const asked = await readClusterAlerts(
+    { prometheus: { url: prometheus.address, timeout: 1000 }, env: {}, view: async () => undefined },
+    "prod",
+  );
+  expect(asked.firing.map(({ name }) => name)).toContain("VaultNoActiveNode");
+  await world.alert("firing", { alertname: "VaultClusterSealed", runbook: "no-leader" });
+  expect(JSON.stringify(await slack.waitForMessage(({ text }) => text.includes("VaultClusterSealed")))).toMatch(
+    SENTENCE,
+  );
+}
+
+describeOnBoth(["vault", "openbao", "prometheus", "postgresql"], "a seal by a team's own runbook", (product) => {
+  it("is named everywhere until the cluster is unsealed, and a later accident is not", async () => {
+    await using own = await temporaryDirectory();
+    await using server = product === "vault" ? await startPostgresql() : undefined;
+    const password = { file: join(own.path, "password") };
+    await writeFile(password.file, ROLE.password, { mode: 0o600 });
+    await writeFile(join(own.path, "acme-emergency.yaml"), stringify(WRAPPER));
+    const postgres = server && {
+      host: server.host,
+      port: server.port,
+      database: await server.createDatabase(),
+      user: ROLE.user,
+      password,
+      tls: { mode: "disable" },
+    };
+    await using world = await startDrill(
+      { product, nodes: 3, tls: false },
+      { config: () => ({ runbooks: { directories: [own.path] }, ...(postgres && { store: { postgres } }) }) },
+    );
+    await carryOut(
+      world,
+      { command: "runbook acme-emergency prod", by: "erin" },
+      {
+        ...Object.fromEntries(
+          ["holders", "evidence", "healing", "silent"].map((id) => [`shipped.${id}`, doneBy("erin")]),
+        ),
+        "shipped.measure": answeredBy("erin", "seal everything"),
+        "shipped.seal_all": sealedByTwo,
+        "shipped.stop_open": closedByHand,
+        "shipped.rounds[0].guard": async (moment) => {
+          await seeAlertsForbidUnsealing(world);
+          expect(await seeEverywhere(world, SENTENCE)).not.toMatch(/unseal (?:them|it|the)|enter them/iu);
+          await abortedBy("erin", "security takes over")(moment);
+        },
+      },
+    );
+    for (const command of ["runbook sealed-node prod vault-1", "runbook no-leader prod"]) {
+      const { ended } = await carryOut(world, { command }, {});
+      expect([ended.run, wordsOf(ended)]).toMatchObject([{ result: "stopped" }, expect.stringMatching(SENTENCE)]);
+    }
+
+    await Promise.all(world.cluster.nodes.map(async (node) => await restart(node)));
+    await waitFor("the seal's end", async () => !(await world.scrape()).includes('operation="seal"') || undefined, {
+      timeoutMs: 60_000,
+    });
+    await world.stopApp();
+    for (const node of world.cluster.nodes) await node.kill().then(async () => await node.start());
+    expect(await world.terminal("status")).toContain("Unseal them");
+  }, 300_000);
+});
+
+describeWith(["openbao", "alertmanager"], "what alerts", () => {
+  it("shows everywhere: a trend, and a disabled transit key, which stops an upgrade", async () => {
+    await using home = await temporaryDirectory();
+    await using kms = await openBaoForTest({ nodes: 1, tls: false, namePrefix: "kms", clusterName: "kms" });
+    await using alertmanager = await startAlertmanager({
+      directory: home.path,
+      webhookUrl: (await kms.activeNode()).address,
+      groupWait: "1h",
+      groupBy: ["alertname"],
+    });
+    const [token, active] = [{ file: join(home.path, "token") }, await kms.activeNode()];
+    await writeFile(token.file, kms.rootToken, { mode: 0o600 });
+    const transit = { address: active.address, keyName: "unseal-prod", token };
+    await using world = await startDrill(
+      { product: "openbao", nodes: 3, tls: false, seal: { type: "transit", from: kms } },
+      {
+        entry: () => ({ kmsKeys: [{ name: "unseal", refresh: "5s", transit }] }),
+        config: () => ({
+          alertmanager: { token: { env: "WEBHOOK" }, api: { urls: [alertmanager.address] } },
+          exporter: { collectors: [...DEFAULT_COLLECTORS, "host"] },
+          thresholds: { memoryUsedPercent: 0, keyringAgeDays: 0 },
+        }),
+      },
+    );
+    await postAlerts(alertmanager.address, [
+      {
+        labels: { alertname: "VaultLeaderFlapping", vault_cluster: "prod" },
+        annotations: { summary: "The leader of prod keeps changing." },
+        endsAt: "2099-01-01T00:00:00Z",
+      },
+    ]);
+    await kms.call(active, "DELETE", "transit/keys/unseal-prod/soft-delete");
+
+    const { ended } = await carryOut(world, { command: "runbook upgrade prod version=2.8.0 snapshot=before.snap" }, {});
+    expect([ended.run, wordsOf(ended)]).toMatchObject([
+      { result: "stopped" },
+      expect.stringContaining("a node that restarts now cannot unseal"),
+    ]);
+    await seeEverywhere(world, /^(?=.*KMS key of prod is disabled)(?=.*VaultLeaderFlapping)/su);
+
+    await kms.call(active, "POST", "transit/keys/unseal-prod/soft-delete-restore", {});
+    expect(await world.terminal("status")).toMatch(/^prod: serves(?=.*out of memory)(?=.*due for rotation)/su);
+  }, 300_000);
+});
