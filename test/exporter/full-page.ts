@@ -1,3 +1,6 @@
+import { withSources } from "../../src/app/open-diagnosis.ts";
+import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
+import type { RecordedRun } from "../../src/diagnosis/recorded-run.ts";
 import type { Collector } from "../../src/exporter/collector.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
@@ -103,6 +106,7 @@ export async function createFullWorld(): Promise<FullWorld> {
     kmsKeys,
     leaseWalk,
     hardening,
+    diagnosis: withSources(createDiagnosis(), () => ({ runs: async () => [UPGRADE] })),
   });
   const working = collectors.filter(({ name }) => name === "lease-walk" || name === "hardening");
   for (const { background } of working) background?.start();
@@ -113,3 +117,13 @@ export async function createFullWorld(): Promise<FullWorld> {
     stop: async () => void (await Promise.all(working.map(async ({ background }) => await background?.stop()))),
   };
 }
+
+const UPGRADE: RecordedRun = {
+  id: "run-1",
+  startedBy: "alice",
+  startedAt: NOW,
+  outcome: "",
+  entered: [{ runbook: "upgrade", at: NOW }],
+  checks: [],
+  calls: [],
+};

@@ -45,7 +45,7 @@ describe("the series of the exporter", () => {
     const elsewhere = [...documented].filter((name) => name.startsWith("sealwatch_") && !emitted.has(name));
     // Only with runs, with schedules, with scheduled snapshots, with Slack, with a web configuration file and with something wrong: their tests are test/app/run-metrics.test.ts, test/app/schedules.test.ts, test/backup/take/agent.test.ts, test/slack/metrics, test/app/web-access.test.ts and test/app/serve-faults.core.test.ts.
     const ofOthers =
-      /^sealwatch_(?:slack_|operation_|part_|run_|runs_|runbook_|schedule_|snapshot_|approvals_|break_glass_|cluster_lock_)/u;
+      /^sealwatch_(?:slack_|part_|run_|runs_|runbook_|schedule_|snapshot_|approvals_|break_glass_|cluster_lock_)/u;
     expect(elsewhere.filter((name) => !ofOthers.test(name)).toSorted()).toEqual([
       "sealwatch_misconfigured",
       "sealwatch_web_config_last_reload_success_timestamp_seconds",
