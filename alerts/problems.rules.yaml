@@ -399,6 +399,21 @@ groups:
           summary: "{{ $labels.vault_node }} leads {{ $labels.vault_cluster }} and answers many requests with a server error."
           description: "Next: Look for `error` in the audit log of {{ $labels.vault_node }}: it names the path and the cause of each."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultNamespaceSealed
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="sealed-namespace"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultNamespaceSealed", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="sealed-namespace"}) == 0
+            and on (vault_cluster, vault_node) max_over_time(sealwatch_problem{problem="sealed-namespace"}[1h])
+        for: 2m
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "A namespace of {{ $labels.vault_cluster }} is sealed, so every request to it fails."
+          description: "Next: Ask its owner whether it was sealed on purpose. To unseal it, each of its key holders runs `bao namespace unseal NAME`, with `-namespace=PARENT` before a nested one's name. The cluster's own key shares do not fit."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultSeveralClusters
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="several-clusters"}) == 1

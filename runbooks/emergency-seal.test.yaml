@@ -342,6 +342,23 @@ tests:
       neverReaches: [holders]
       outcome: resolved
 
+  - name: an auth method of a namespace is disabled there, and not its namesake in the root namespace
+    cluster: { namespaces: { team: unsealed } }
+    people:
+      - { at: measure, answer: one auth method }
+      - { at: method, answer: team/auth/userpass }
+      - { at: how, answer: disable }
+      - { at: enough, answer: it is over }
+    changes: [{ when: disable, after: 10s, do: [{ unmount: team/userpass }] }]
+    expect:
+      reaches: [disable, not_sealed]
+      outcome: resolved
+      says: [team/auth/userpass is still there]
+      commands:
+        - bao auth list -address=https://vault-0.prod.example:8200 -namespace=team -detailed
+        - bao list -address=https://vault-0.prod.example:8200 -namespace=team auth/userpass/role
+        - bao auth disable -address=https://vault-0.prod.example:8200 -namespace=team userpass
+
   - name: nobody knows which method, or what to do with it
     people:
       - { at: measure, answer: one auth method }

@@ -37,6 +37,7 @@ names:
   may_serve: nodes.unsealed > 0 || nodes.sealed < nodes.quorum
   list_name: steps.which_list.answer
   method: steps.method.answer
+  mounted: steps.mounted
   it_is_over: has(steps.enough) && steps.enough.answer == "it is over"
   seal: steps.seal
   shamir: has(seal) && !seal.auto_unseal
@@ -169,7 +170,8 @@ steps:
     when: has(steps.measure) && steps.measure.answer == "one prefix"
     ask: >-
       Type the exact prefix, down to a role: `database/creds/readonly`, or `auth/userpass/login/alice` for the logins of
-      one user. A whole mount is refused. Stop the source first: an intruder who can still log in or ask gets new ones.
+      one user. A namespace goes in front. A whole mount is refused. Stop the source first: an intruder who can still
+      log in or ask gets new ones.
     answer: { type: string, pattern: '[^\s/][^\s]{0,200}' }
   - id: revoke_prefix
     title: Revoke everything below it
@@ -181,7 +183,9 @@ steps:
   - id: method
     title: Which auth method?
     when: has(steps.measure) && steps.measure.answer == "one auth method"
-    ask: Type its path without `auth/` in front, such as `userpass` or `oidc/staff`.
+    ask: >-
+      Type its path without `auth/` in front, such as `userpass` or `oidc/staff`. In a namespace, type
+      `NAMESPACE/auth/userpass`.
     answer: { type: string, pattern: '[^\s/][^\s]{0,100}' }
   - id: mounted
     title: Is it there?
@@ -190,19 +194,19 @@ steps:
     with: { path: "${method}" }
     expect: result.exists
     shows:
-      yes: auth/${method} is there.
-      no: auth/${method} is not there.
+      yes: ${result.mount} is there.
+      no: ${result.mount} is not there.
     otherwise:
       finish: stopped
       say: >-
-        No auth method has the path `${method}`. There are ${result.paths}. Nothing was changed: start this runbook
-        again at once, with the right path.
+        No auth method has the path `${method}`. There are ${result.paths + result.elsewhere}. Nothing was changed:
+        start this runbook again at once, with the right path.
   - id: how
     title: Block it, or disable it?
     when: has(steps.mounted)
     ask:
       - >-
-        - "block" stops the logins: each address gets one request an hour through to auth/${method}. You can take it
+        - "block" stops the logins: each address gets one request an hour through to ${mounted.mount}. You can take it
         back in a second. Tokens that were made there stay valid.
       - >-
         - "disable" at once ends every token that was ever made there. It also destroys the method's configuration and
@@ -212,13 +216,13 @@ steps:
     title: Block its logins
     when: has(steps.how) && steps.how.answer == "block"
     do: vault.rate-limit-quota-set
-    with: { name: sealwatch-emergency, path: "auth/${method}/", rate: 1, interval_seconds: 3600 }
+    with: { name: sealwatch-emergency, path: "${mounted.mount}/", rate: 1, interval_seconds: 3600 }
   - id: disable
     title: Disable the auth method
     when: has(steps.how) && steps.how.answer == "disable"
     manual:
       - >-
-        This destroys the roles and the configuration of auth/${method}. It logs out every person and machine that
+        This destroys the roles and the configuration of ${mounted.mount}. It logs out every person and machine that
         logged in there.
       - >-
         1. Save what you must write again: the first two commands show it. They do not show the method's own secrets (a
@@ -229,17 +233,23 @@ steps:
       - 3. Run the third command. With many tokens it takes minutes.
       - This step ends by itself when the method is gone.
     commands:
-      - ${program} auth list -address=${leader.address} -detailed
-      - ${program} list -address=${leader.address} auth/${method}/role
-      - ${program} auth disable -address=${leader.address} ${method}
+      - when: mounted.namespace == ""
+        run: ${program} auth list -address=${leader.address} -detailed
+      - else: ${program} auth list -address=${leader.address} -namespace=${mounted.namespace} -detailed
+      - when: mounted.namespace == ""
+        run: ${program} list -address=${leader.address} auth/${mounted.name}/role
+      - else: ${program} list -address=${leader.address} -namespace=${mounted.namespace} auth/${mounted.name}/role
+      - when: mounted.namespace == ""
+        run: ${program} auth disable -address=${leader.address} ${mounted.name}
+      - else: ${program} auth disable -address=${leader.address} -namespace=${mounted.namespace} ${mounted.name}
     watch:
       check: vault.auth-method
       with: { path: "${method}" }
-      until: "!result.exists"
+      until: "!result.exists || result.mount != mounted.mount"
       progress:
         - when: result.exists
-          say: auth/${method} is still there; ${count(result.methods, "method")}
-        - else: auth/${method} is gone; ${count(result.methods, "method")}
+          say: ${mounted.mount} is still there; ${count(result.methods, "method")}
+        - else: ${mounted.mount} is gone; ${count(result.methods, "method")}
 
   # After a smaller measure.
   - id: enough
@@ -270,11 +280,11 @@ steps:
       - else: The smaller measure was enough.
       - when: has(steps.block)
         say: >-
-          The quota sealwatch-emergency still blocks auth/${method}. Remove it when the way in is closed:
+          The quota sealwatch-emergency still blocks ${mounted.mount}. Remove it when the way in is closed:
           `${program} delete sys/quotas/rate-limit/sealwatch-emergency`. Tokens that were made there before are still
           valid.
       - when: has(steps.disable)
-        say: Write the roles of auth/${method} again before people need them.
+        say: Write the roles of ${mounted.mount} again before people need them.
       - >-
         The intruder still knows what they read. Find out what that was (`sealwatch audit-log search`), and change those
         secrets where they are used.

@@ -456,3 +456,45 @@ tests:
       - { at: limit, answer: it is stopped }
       - { at: next, answer: wait }
     expect: *waited
+
+  - name: a role in a nested namespace is limited and revoked
+    cluster:
+      namespaces: { team/sub: unsealed }
+      leases: [team/sub/database/creds/batch/b1, team/sub/database/creds/batch/b2, database/creds/batch/b3]
+    people:
+      - { at: which, answer: this one }
+      - { at: source, confirm: true }
+      - { at: limit, answer: limit it }
+      - { at: quota, approve: true }
+      - { at: next, answer: revoke }
+      - { at: revoke, by: [approver, second], approve: prod }
+      - { at: client, confirm: true }
+      - { at: clear, approve: true }
+    expect:
+      reaches: [done]
+      calls:
+        [vault.rate-limit-quota-set on vault-0, vault.revoke-prefix on vault-0, vault.rate-limit-quota-clear on vault-0]
+      gates: [{ step: quota, outcome: agreed }, { step: revoke, outcome: agreed }, { step: clear, outcome: agreed }]
+      outcome: resolved
+      says: ["3 leases at the beginning, 1 now. `team/sub/database/creds/batch/` was revoked."]
+
+  - name: an unfinished search that found nothing asks for a prefix, and is not resolved without one
+    cluster: { namespaces: { team: locked }, leases: [team/database/creds/batch/b1, team/database/creds/batch/b2] }
+    people: [{ at: typed, skip: I do not know it }]
+    expect:
+      reaches: [no_prefix]
+      neverReaches: [which, target]
+      outcome: stopped
+      says: ["sealwatch has not seen 2 of 2 leases. The namespace `team/` is locked."]
+
+  - name: after an unfinished search the run is not resolved, even if a prefix was dealt with
+    cluster: { namespaces: { team: sealed } }
+    people:
+      - { at: which, answer: this one }
+      - { at: source, confirm: true }
+      - { at: limit, answer: it is stopped }
+      - { at: next, answer: wait }
+    expect:
+      reaches: [done, partial]
+      outcome: stopped
+      saysNot: [sealwatch looked at every mount.]

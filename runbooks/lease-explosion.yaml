@@ -73,43 +73,44 @@ steps:
   - id: culprits
     title: Who holds them?
     check: vault.lease-culprits
-    expect: result.prefix != ""
+    expect: result.prefix != "" || !result.complete
     shows:
       both:
         - ${count(result.counted, "lease")} seen in ${count(result.lists, "list")}.
         - when: "!result.complete"
-          say: Then the search stopped (${result.ended}).
+          say: The search is incomplete.
     otherwise:
       finish: resolved
       say:
-        - when: result.complete
-          say: No lease was found below any mount.
-        - else: No lease was found, but sealwatch did not look at every mount.
+        - No lease was found below any mount.
         - when: at_first.total_known
           say: Vault counts ${at_first.total} in all.
-        - sealwatch does not see the leases of other namespaces.
   - id: summary
     title: What this means
     say:
       - when: at_first.total_known
         say: ${count(at_first.total, "lease")} now; ${at_first.irrevocable} irrevocable.
       - else: >-
-          The number of leases is not known, because telemetry is off on the active node.
+          The number of leases is not known, because sealwatch gets no metrics from the active node.
           ${count(at_first.irrevocable, "lease is", "leases are")} irrevocable.
       - when: at_first.irrevocable > 0
         say: >-
           An irrevocable lease is a credential that still works in a backend which Vault cannot reach. Repair the
           backend before you revoke anything, or there will be more.
-      - |
-        Most leases are below:
-        ${culprits.text}
+      - when: culprits.significant
+        say: |
+          Most leases are below:
+          ${culprits.text}
+      - elseWhen: culprits.prefix != ""
+        say: |
+          The largest that sealwatch found:
+          ${culprits.text}
       - when: culprits.complete
         say: |
           sealwatch looked at every mount.
-      - else: >
-          sealwatch did not look at every mount, to keep its own load small. So it may have missed a larger prefix. The
-          audit log tells which path is called most.
-      - when: culprits.logins
+      - else: |
+          ${culprits.gap}
+      - when: culprits.significant && culprits.logins
         say: >
           The first are logins. Every login makes a token with a lease, so look for a program that logs in for every
           request.
@@ -119,17 +120,28 @@ steps:
           The runbook diagnose says what helps against it.
   - id: which
     title: Which prefix?
+    when: culprits.significant
     ask: >-
       `${culprits.prefix}` holds the most. The leases that are made *now* may be below another prefix: the audit log
       tells. Is this the one?
     answer: { type: enum, options: [this one, another], default: this one }
   - id: typed
     title: Name the prefix
-    when: has(steps.which) && steps.which.answer == "another"
-    ask: >-
-      Type the exact prefix, down to the role: `database/creds/ROLE/`, `auth/userpass/login/USER/`. A whole mount is
-      refused.
+    when: '!culprits.significant || (has(steps.which) && steps.which.answer == "another")'
+    ask:
+      - when: "!culprits.significant"
+        say: sealwatch found no prefix that explains the leases. The audit log tells which path is called most.
+      - when: "!culprits.significant && !culprits.complete"
+        say: ${culprits.gap}
+      - >-
+        Type the exact prefix, down to the role: `database/creds/ROLE/`, `auth/userpass/login/USER/`. A namespace goes
+        in front. A whole mount is refused.
     answer: { type: string, pattern: "[^/ ]+(/[^/ ]+)+/?" }
+  - id: no_prefix
+    title: No prefix was named
+    when: "!culprits.significant && !has(steps.typed)"
+    say: Nothing was changed. Find the busiest path in the audit log, then start again and type it.
+    finish: stopped
   - id: target
     title: Look at this prefix
     check: vault.lease-prefix
@@ -269,6 +281,11 @@ steps:
       - >-
         Give the role a short TTL, and give the path a quota that its good clients never reach. Look at the number again
         in an hour.
+  - id: partial
+    title: Not every lease was seen
+    when: "!culprits.complete"
+    say: ${culprits.gap} Another source may be left, so run this runbook again when the number has fallen.
+    finish: stopped
 onCancel:
   steps:
     - id: left_quota

@@ -37,6 +37,9 @@ path "auth/token/revoke-accessor" { capabilities = ["update"] }
 EOF
 
 bao policy write sealwatch-vault-revoke-prefix - <<'EOF'
+path "+/+/+/sys/leases/revoke-prefix/*" { capabilities = ["update", "sudo"] }
+path "+/+/sys/leases/revoke-prefix/*" { capabilities = ["update", "sudo"] }
+path "+/sys/leases/revoke-prefix/*" { capabilities = ["update", "sudo"] }
 path "sys/leases/revoke-prefix/*" { capabilities = ["update", "sudo"] }
 EOF
 

@@ -1,3 +1,6 @@
+path "+/+/+/sys/namespaces/" { capabilities = ["list"] }
+path "+/+/sys/namespaces/" { capabilities = ["list"] }
+path "+/sys/namespaces/" { capabilities = ["list"] }
 path "auth/token/lookup-self" { capabilities = ["read"] }
 path "sys/audit" { capabilities = ["read", "sudo"] }
 path "sys/auth" { capabilities = ["read"] }
@@ -9,6 +12,7 @@ path "sys/leases/count" { capabilities = ["read"] }
 path "sys/license/status" { capabilities = ["read"] }
 path "sys/metrics" { capabilities = ["read"] }
 path "sys/mounts" { capabilities = ["read"] }
+path "sys/namespaces/" { capabilities = ["list"] }
 path "sys/quotas/config" { capabilities = ["read"] }
 path "sys/quotas/rate-limit/" { capabilities = ["list"] }
 path "sys/quotas/rate-limit/*" { capabilities = ["read"] }

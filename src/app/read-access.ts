@@ -6,11 +6,11 @@ import { usedCollectors } from "../exporter/modules.ts";
 import { createCollectors } from "../exporter/registry.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { readSecret, readToken, type SecretEnvironment } from "../lib/files/read-secret.ts";
-import { mergePolicy, type PolicyRule } from "../lib/vault-policy.ts";
+import { isRequired, mergePolicy, type PolicyRule } from "../lib/vault-policy.ts";
 import type { CallOptions } from "../vault/call.ts";
+import type { VaultCluster } from "../vault/cluster.ts";
 import { anyValidToken, ownCapabilities, ownNames, tokenLookupSelf } from "../vault/endpoints/tokens.ts";
 import { missingCapabilities, readHeldCapabilities } from "../vault/held-capabilities.ts";
-import type { VaultNode } from "../vault/node.ts";
 import { policyOfPlaces } from "./reporting-places.ts";
 
 /** `current` is called each time, because a reload may change a cluster's token. */
@@ -25,16 +25,21 @@ export function createReadAccess(
     if (origin.kind === "none") return { origin, finding: { is: "unconfigured" } };
     const why = await whyUnreadable(entry, environment);
     if (why !== undefined) return { origin, finding: { is: "unreadable", why } };
-    return { origin, finding: await askCluster(await cluster.activeNode(options), exporterPolicy(config), options) };
+    const needed = mergePolicy(exporterRules(config).filter(isRequired));
+    return { origin, finding: await askCluster(cluster, needed, options) };
   };
 }
 
 /** What `sealwatch policy exporter` prints. */
 export function exporterPolicy(config: Pick<Config, "clusters" | "exporter">): readonly PolicyRule[] {
+  return mergePolicy(exporterRules(config));
+}
+
+function exporterRules(config: Pick<Config, "clusters" | "exporter">): readonly PolicyRule[] {
   const used = usedCollectors(config);
   const collectors = createCollectors({ backups: [], enabled: [...used] });
   const ofPlaces = used.has("backup") ? policyOfPlaces(config.clusters) : [];
-  return mergePolicy([...collectors.flatMap(({ policy }) => policy), ...ofPlaces]);
+  return [...collectors.flatMap(({ policy }) => policy), ...ofPlaces];
 }
 
 type Entry = Pick<ClusterConfig, "token" | "auth">;
@@ -66,15 +71,16 @@ async function whyUnreadable(entry: Entry, environment: SecretEnvironment): Prom
 }
 
 async function askCluster(
-  active: VaultNode,
+  cluster: VaultCluster,
   needed: readonly PolicyRule[],
   options: CallOptions,
 ): Promise<ReadAccess["finding"]> {
+  const active = await cluster.activeNode(options);
   const answers = await orDenial(
     Promise.all([
       active.read(ownNames, options),
       active.read(tokenLookupSelf, options),
-      readHeldCapabilities(active, needed, options),
+      readHeldCapabilities(active, needed, { ...options, namespace: cluster.namespace }),
     ]),
   );
   if (!(answers instanceof FailureError)) {

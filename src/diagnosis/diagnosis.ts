@@ -128,7 +128,9 @@ async function readFacts(reads: FactReads, remembered: Remembered): Promise<Seen
 async function readFact(name: FactName, reads: FactReads, { before, denials }: Remembered): Promise<Told<unknown>> {
   const { at } = reads.look;
   const key = `${reads.cluster.name}/${name}`;
-  const denied = (untold: Failure): Told<unknown> => recentValue(name, reads.look, before) ?? { untold };
+  const isOptional = (): boolean => (FACTS[name] as Fact<unknown>).isOptional?.(before?.last[name]?.value) === true;
+  const denied = (untold: Failure): Told<unknown> =>
+    recentValue(name, reads.look, before) ?? (isOptional() ? { untold, isNever: true } : { untold });
   const denial = denials.get(key);
   if (denial !== undefined && at >= denial.at && at - denial.at < RETRY_DENIED_MS) return denied(denial.untold);
   const fact = FACTS[name] as Fact<unknown>;

@@ -44,6 +44,8 @@ export type Fact<T> = {
   readonly read: (reads: FactReads, before: Dated<T> | undefined) => Promise<T>;
   /** True if the value is only a baseline for the next look. Default: one look is enough. */
   readonly isFirst?: (value: T) => boolean;
+  /** True if nothing shows that the cluster uses the feature. A denied read is then not judged, and not reported. */
+  readonly isOptional?: (before: T | undefined) => boolean;
 };
 
 export function defineFact<T>(fact: Fact<T>): Fact<T> {

@@ -33,6 +33,7 @@ export type Judgement = {
   readonly consequences: readonly FoundProblem[];
   /** Problems that can be neither confirmed nor ruled out, each with the reason. */
   readonly unknown: readonly UnknownProblem[];
+  readonly namespaces?: Seen["facts"]["namespaces"];
 };
 
 export type UnknownProblem = {
@@ -83,6 +84,7 @@ export function judge(
       problems: found.filter((each) => !isConsequence(each)),
       consequences: found.filter(isConsequence),
       unknown,
+      namespaces: seen.facts.namespaces,
     },
     memory: {
       at: seen.at,

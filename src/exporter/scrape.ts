@@ -127,7 +127,10 @@ async function runCollector(collector: Collector, reads: ClusterReads): Promise<
   const { cluster, clock, signal } = reads;
   const startedAt = clock.now();
   const failures: Failure[] = [];
-  const note = (failure: Failure): void => void failures.push(failure);
+  const note = (failure: Failure): void => {
+    // What only the root namespace has does not apply to the token of another.
+    if (failure.namespace !== "root-only") failures.push(failure);
+  };
   let families: readonly Family[] = [];
   try {
     const what = `cannot finish collector ${collector.name} on ${cluster.name}`;

@@ -29,6 +29,11 @@ export type Failure = {
   /** `cannot <do> <what> on <where>: <why>; <what to do>`. */
   readonly message: string;
   readonly retryable: boolean;
+  /**
+   * Set if a namespace is the cause, and not the node or the policy: it is `sealed` or `locked`, or the path is
+   * `root-only` and the token belongs to another namespace.
+   */
+  readonly namespace?: "sealed" | "locked" | "root-only" | undefined;
 };
 
 /**
@@ -51,6 +56,7 @@ export class FailureError extends Error implements Failure {
   readonly retryable: boolean;
   /** Set when the reason is `unreachable` but the server may be running. */
   readonly obstacle: Obstacle | undefined;
+  readonly namespace?: Failure["namespace"];
 
   constructor(failure: Failure & { readonly obstacle?: Obstacle | undefined }, options?: ErrorOptions) {
     super(failure.message, options);
@@ -58,6 +64,7 @@ export class FailureError extends Error implements Failure {
     this.reason = failure.reason;
     this.retryable = failure.retryable;
     this.obstacle = failure.obstacle;
+    this.namespace = failure.namespace;
   }
 }
 
@@ -71,8 +78,10 @@ export function refusal(message: string): FailureError {
  * a library may have put a secret into it.
  */
 export function toFailure(error: unknown): Failure {
-  if (error instanceof FailureError)
-    return { reason: error.reason, message: error.message, retryable: error.retryable };
+  if (error instanceof FailureError) {
+    const { reason, message, retryable, namespace } = error;
+    return { reason, message, retryable, ...(namespace === undefined ? {} : { namespace }) };
+  }
   const message = redact(error instanceof Error ? error.message : String(error));
   return { reason: "server-error", message, retryable: false };
 }

@@ -4,7 +4,30 @@
 export type Capability = "create" | "read" | "update" | "delete" | "list" | "sudo" | "patch";
 
 /** One `path` stanza that an action, a check or a collector needs. `path` has no leading `/v1/`. */
-export type PolicyRule = { readonly path: string; readonly capabilities: readonly Capability[] };
+export type PolicyRule = {
+  readonly path: string;
+  readonly capabilities: readonly Capability[];
+  /** It is printed, but a token without it only sees less, and is not reported as too small. */
+  readonly isOptional?: true;
+};
+
+/** A policy has no wildcard for any number of segments, so each level of namespaces takes a rule of its own. */
+const NAMESPACE_LEVELS = ["+/", "+/+/", "+/+/+/"];
+
+/** These rules, for the token's namespace and for three levels of namespaces below it. */
+export function withChildNamespaces(rules: readonly PolicyRule[]): readonly PolicyRule[] {
+  const below = (rule: PolicyRule): PolicyRule[] =>
+    NAMESPACE_LEVELS.map((level) => ({ ...rule, path: level + rule.path, isOptional: true }));
+  return [...rules, ...rules.flatMap(below)];
+}
+
+export function isForChildNamespaces({ path }: PolicyRule): boolean {
+  return path.startsWith("+/");
+}
+
+export function isRequired({ isOptional }: PolicyRule): boolean {
+  return isOptional !== true;
+}
 
 const ORDER: readonly Capability[] = ["create", "read", "update", "delete", "list", "sudo", "patch"];
 

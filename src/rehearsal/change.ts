@@ -134,7 +134,11 @@ export const Change = z
     kubernetes: KubernetesChange.optional().describe("Changes what the cluster's `kubernetes` has set."),
     drillLacks: z.string().min(1).optional().describe("Why no restore drill can run on the machine from now on."),
     lock: z.enum(["taken", "free"]).optional().describe("Another run takes the cluster's lock, or releases it."),
-    unmount: z.string().min(1).optional().describe("Disables the auth method at this path, for instance userpass."),
+    unmount: z
+      .string()
+      .min(1)
+      .optional()
+      .describe("Disables the auth method at this path, for instance userpass, or team/userpass in a namespace."),
     deny: z
       .enum(["reading", "actions"])
       .optional()

@@ -73,6 +73,10 @@ export const ClusterSetting = z.strictObject({
     .optional()
     .describe("Nodes whose id in raft the configuration does not know: they are found by their address."),
   unconfigured: z.array(Words).optional().describe("Members of raft that the configuration does not name at all."),
+  namespaces: z
+    .record(Words, z.enum(["unsealed", "sealed", "locked"]))
+    .optional()
+    .describe("Namespaces by their path, such as `team/sub`. The id of a lease in one begins with that path."),
   leases: z.array(Words).optional().describe("The ids of the existing leases; default: none."),
   snapshots: z
     .array(Words)

@@ -3,6 +3,7 @@ import { redact } from "../lib/secret.ts";
 import { renderPolicyRule, type Capability, type PolicyRule } from "../lib/vault-policy.ts";
 import { callFailure, uncertain, type Call, type Explanation, type VaultRequest, type VaultResponse } from "./call.ts";
 import { DR_SECONDARY } from "./endpoints/health.ts";
+import { policyPrefix } from "./endpoints/namespaces.ts";
 import { SNAPSHOT_AUTO_STATUS } from "./endpoints/raft.ts";
 
 const MAX_MESSAGE_LENGTH = 200;
@@ -10,6 +11,7 @@ const MAX_MESSAGE_LENGTH = 200;
 /** The plain-text answer of `sys/metrics` if the server's configuration has no `telemetry` stanza. */
 const NO_TELEMETRY = "prometheus is not enabled";
 
+const LOCKED = "locked by an administrator";
 const ON_DR_SECONDARY = "path disabled in replication DR secondary mode";
 
 /** Vault's error for an unknown id in the request's body: a 400 in current versions, a 403 in some others. */
@@ -45,6 +47,14 @@ function explain(call: Call, response: VaultResponse): Explanation {
   if (statusCode >= 300 && statusCode < 400) return explainRedirect(call, response);
   if (messageOf(response)?.includes(ON_DR_SECONDARY) === true)
     return { reason: "refused", retryable: false, ...DR_SECONDARY };
+  if (messageOf(response)?.includes("namespace is sealed") === true)
+    return {
+      reason: "sealed",
+      retryable: true,
+      namespace: "sealed",
+      why: `the namespace is sealed (${statusCode})`,
+      advice: "its key holders unseal it with `bao namespace unseal`",
+    };
   return statusCode < 500 ? explainRefusal(call, response) : explainServerError(call, response);
 }
 
@@ -115,15 +125,31 @@ function explainDenial(call: Call, message: string): Explanation {
       why: "denied (403), though this call needs no token",
       advice: "check that the address is the node's own, and that no proxy or firewall in front of it refuses the call",
     };
-  const lacking = `add: ${policyLine(call)} to the token's policy`;
   if (/\binvalid token\b/u.test(message))
     return {
       ...denied,
       why: "the token is not valid (403)",
       advice: "it has expired or was revoked: provide a new one",
     };
+  const lacking = policyAdvice(call);
+  if (typeof lacking !== "string") return { ...denied, ...lacking };
   if (/\berrors? occurred:/u.test(message)) return { ...denied, why: "denied (403)", advice: lacking };
   return { ...denied, why: "denied (403)", advice: `${lacking}, or provide a new token if this one has expired` };
+}
+
+/** The rule to add, or why no rule can help. The latter names no path, so that it is shown once for all of them. */
+function policyAdvice(call: Call): string | Pick<Explanation, "why" | "advice" | "namespace"> {
+  const { request, token } = call.namespaces ?? { request: "", token: "" };
+  if (token === undefined && request === "") return `use a token of the root namespace with ${policyLine(call)}`;
+  const prefix = policyPrefix(token ?? request, request);
+  if (prefix !== undefined) return `add: ${policyLine({ ...call, path: prefix + call.path })} to the token's policy`;
+  if (request !== "")
+    return { why: `the token belongs to the namespace ${token} (403)`, advice: "correct clusters[].namespace" };
+  return {
+    namespace: "root-only",
+    why: `metrics, raft, audit devices, keys, seal and quotas need a token of the root namespace, and this one belongs to ${token}`,
+    advice: "no policy changes that, so use such a token if you can get one (HCP Vault gives none)",
+  };
 }
 
 function explainNoTelemetry(said: string): Explanation {
@@ -210,11 +236,12 @@ function explainServerError(call: Call, response: VaultResponse): Explanation {
     reason: "server-error",
     why: `server error ${message === "" ? "" : `"${message}" `}(${statusCode})`,
     advice: serverErrorAdvice(message),
+    namespace: message.includes(LOCKED) ? "locked" : undefined,
   });
 }
 
 function serverErrorAdvice(message: string): string {
-  if (message.includes("locked by an administrator")) return "unlock the namespace with `vault namespace unlock`";
+  if (message.includes(LOCKED)) return "unlock the namespace with `vault namespace unlock`";
   return /\boverloaded\b/u.test(message) ? "the node sheds load: find the busiest client" : "read the server's log";
 }
 
@@ -243,10 +270,11 @@ function targetOf(call: Call, location: string | undefined): URL | undefined {
 
 /** Paths that also need `sudo`; Vault calls them root paths. */
 const SUDO = [
-  /^sys\/(?:seal|step-down|rotate|audit|leases|raw)$/u,
+  /^sys\/(?:seal|step-down|rotate|audit|raw)$/u,
+  /(?:^|\/)sys\/leases$/u,
   /^sys\/(?:audit|raw)\//u,
-  /^sys\/leases\/(?:lookup|revoke-prefix|revoke-force)\//u,
-  /^auth\/token\/accessors\/?$/u,
+  /(?:^|\/)sys\/leases\/(?:lookup|revoke-prefix|revoke-force)\//u,
+  /(?:^|\/)auth\/token\/accessors\/?$/u,
 ];
 
 const BY_METHOD: Readonly<Record<VaultRequest["method"], Capability>> = {

@@ -113,6 +113,8 @@ export type Call = Pick<VaultRequest, "method" | "path" | "query" | "asks"> & {
   readonly address: string;
   /** The request had no token, so a missing policy cannot be the cause. */
   readonly tokenFree?: boolean;
+  /** The namespaces of the request and of its token, as `namespacePath` writes them. Only with `clusters[].namespace`. */
+  readonly namespaces?: { readonly request: string; readonly token: string | undefined };
 };
 
 /** The parts of an error message; see `callFailure`. */
@@ -123,6 +125,7 @@ export type Explanation = {
   readonly advice: string;
   /** Set if `unreachable` does not mean that the server is down. */
   readonly obstacle?: Obstacle | undefined;
+  readonly namespace?: FailureError["namespace"];
 };
 
 /** The message reads `cannot read <path> on <node>: <why>; <advice>`. */
@@ -133,6 +136,7 @@ export function callFailure(call: Call, explanation: Explanation, cause?: unknow
       reason: explanation.reason,
       retryable: explanation.retryable,
       obstacle: explanation.obstacle,
+      namespace: explanation.namespace,
       message: `cannot ${verb} ${call.path} on ${call.nodeName}: ${explanation.why}; ${explanation.advice}`,
     },
     { cause },

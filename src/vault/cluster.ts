@@ -7,6 +7,8 @@ import type { VaultNode } from "./node.ts";
 export type VaultCluster = {
   /** The name in the configuration, and the label `vault_cluster`. */
   readonly name: string;
+  /** `clusters[].namespace`. Paths and lease prefixes are relative to it. */
+  readonly namespace?: string | undefined;
   /** Read this when it is needed: discovery adds and removes nodes. The array stays the same until they change. */
   readonly nodes: readonly VaultNode[];
   /** From the configuration, else the highest number seen since the start. */

@@ -68,6 +68,7 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
   let product: Product = config.product === "auto" ? "unknown" : config.product;
   const cluster: VaultCluster = {
     name: config.name,
+    namespace: config.namespace,
     get nodes() {
       return live.current();
     },

@@ -1,31 +1,44 @@
 import type { PolicyRule } from "../lib/vault-policy.ts";
 import type { CallOptions } from "./call.ts";
+import { isRootOnly, namespacePath, ownNamespace, policyPrefix } from "./endpoints/namespaces.ts";
 import { ownCapabilities, type Capabilities } from "./endpoints/tokens.ts";
 import type { VaultNode } from "./node.ts";
-import { isRootOnly } from "./transport.ts";
 
-/**
- * Asks what the token for reading may do on the paths of these rules. Paths that exist only in the root namespace are
- * checked there; in a child namespace they would be other paths.
- */
+/** `prefix` leads from the token's namespace to the cluster's. `home` is the token's, empty for the root namespace. */
+export type HeldCapabilities = { readonly byPath: Capabilities; readonly home: string; readonly prefix: string };
+
+/** Asks what the token for reading may do on the paths of these rules. Only its own namespace lets it ask. */
 export async function readHeldCapabilities(
   node: VaultNode,
   rules: readonly PolicyRule[],
-  options: CallOptions,
-): Promise<Capabilities> {
-  const paths = [...new Set(rules.map(({ path }) => samplePath(path)))];
-  const ofRoot = paths.filter(isRootOnly);
-  const ofNamespace = paths.filter((path) => !isRootOnly(path));
-  const answers = await Promise.all([
-    ofRoot.length === 0 ? {} : node.read(ownCapabilities(ofRoot, "root"), options),
-    ofNamespace.length === 0 ? {} : node.read(ownCapabilities(ofNamespace), options),
-  ]);
-  return Object.assign({}, ...answers) as Capabilities;
+  { namespace, ...options }: CallOptions & { readonly namespace?: string | undefined },
+): Promise<HeldCapabilities> {
+  const ofCluster = namespacePath(namespace);
+  const home = ofCluster === "" ? "" : await node.read(ownNamespace, options);
+  const place = { home, prefix: policyPrefix(home, ofCluster) ?? "" };
+  const paths = [...new Set(rules.flatMap((rule) => asWritten(place, rule) ?? []).map(({ path }) => samplePath(path)))];
+  return {
+    ...place,
+    byPath: paths.length === 0 ? {} : await node.read(ownCapabilities(paths, home || "root"), options),
+  };
 }
 
-export function missingCapabilities(held: Capabilities, { path, capabilities }: PolicyRule): readonly string[] {
-  const given = held[samplePath(path)] ?? [];
-  return given.includes("root") ? [] : capabilities.filter((capability) => !given.includes(capability));
+/** The rule as the token's policy must have it; undefined if no policy of its namespace can grant it. */
+export function asWritten(
+  { home, prefix }: Omit<HeldCapabilities, "byPath">,
+  rule: PolicyRule,
+): PolicyRule | undefined {
+  if (isRootOnly(rule.path)) return home === "" ? rule : undefined;
+  // A token looks itself up in its own namespace, wherever it asks.
+  return rule.path === ownNamespace.path ? rule : { ...rule, path: prefix + rule.path };
+}
+
+/** Leaves out what no policy can grant. */
+export function missingCapabilities(held: HeldCapabilities, rule: PolicyRule): readonly string[] {
+  const written = asWritten(held, rule);
+  if (written === undefined) return [];
+  const given = held.byPath[samplePath(written.path)] ?? [];
+  return given.includes("root") ? [] : rule.capabilities.filter((capability) => !given.includes(capability));
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { client as Client } from "node-vault";
 import { apiBaseOf } from "../lib/address.ts";
+import type { FailureError } from "../lib/failure.ts";
 import { followTlsFiles, type TlsFiles } from "../lib/files/tls-files.ts";
 import { parseJson } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
@@ -16,9 +17,11 @@ import {
   type VaultTransport,
 } from "./call.ts";
 import { connectionFailure, type Limits } from "./connection-failure.ts";
+import { isRootOnly, namespacePath } from "./endpoints/namespaces.ts";
 import { probeListener } from "./listener-probe.ts";
 import { checkNodeName } from "./server-name.ts";
 import { createSharedLookup } from "./shared-lookup.ts";
+import { createTokenNamespaces, type Locate } from "./token-namespaces.ts";
 
 const CONNECT_MS = 2000;
 const RESPONSE_MS = 5000;
@@ -47,6 +50,7 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
   const connectMs = options.timeouts?.connectMs ?? CONNECT_MS;
   const { dispatcher, ...connections } = createConnections(options, connectMs);
   let client: Promise<Client> | undefined;
+  const homes = createTokenNamespaces(options.namespace, async (asked) => await request(asked));
 
   const prepare = async (asked: VaultRequest): Promise<Prepared> => {
     const { method, path, query, asks } = asked;
@@ -58,13 +62,15 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
       maxBytes: asked.maxBytes ?? options.maxBytes ?? MAX_BYTES,
     };
     const token = await callToken(known, { ...asked, timeoutMs: limits.timeoutMs }, options.tokens);
-    const headers = headersOf(asked, token, requestNamespace(asked, options.namespace));
+    const namespace = requestNamespace(asked, options.namespace);
+    const headers = headersOf(asked, token, namespace);
+    const refuse = refusalOf(known, token, homes?.of(asked, token?.token, namespacePath(namespace)));
     const signal = asked.signal === undefined ? {} : { signal: asked.signal };
-    return { known, limits, token, wire: { method, headers, ...limits, ...signal } };
+    return { known, limits, refuse, wire: { method, headers, ...limits, ...signal } };
   };
 
   const request = async (asked: VaultRequest): Promise<VaultResponse> => {
-    const { known, limits, token, wire } = await prepare(asked);
+    const { known, limits, refuse, wire } = await prepare(asked);
     const body = asked.body === undefined ? {} : { body: JSON.stringify(asked.body) };
     try {
       const vault = await (client ??= openNodeVault(address));
@@ -72,21 +78,21 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
       const answer = (await vault.request(sent)) as WireResponse;
       const response = { ...answer, body: parseBody(answer.text) };
       if (isAnswer(asked, response)) return response;
-      throw refusal(known, token, response);
+      throw await refuse(response);
     } catch (error) {
       throw connectionFailure(known, limits, error);
     }
   };
 
   const stream: VaultTransport["stream"] = async (asked) => {
-    const { known, limits, token, wire } = await prepare({ ...asked, method: "GET" });
+    const { known, limits, refuse, wire } = await prepare({ ...asked, method: "GET" });
     // node-vault knows only whole answers.
     const url = `${apiBaseOf(address)}/v1/${pathWithQuery(asked)}`;
     try {
       const { statusCode, headers, body } = await openStream(await dispatcher(), { ...wire, url });
       if (statusCode >= 200 && statusCode < 300) return { headers, body: explained(body, known, limits) };
       const text = await readAtMost(body, MAX_ERROR_BYTES);
-      throw refusal(known, token, { statusCode, headers, text, body: parseBody(text) });
+      throw await refuse({ statusCode, headers, text, body: parseBody(text) });
     } catch (error) {
       throw connectionFailure(known, limits, error);
     }
@@ -157,15 +163,19 @@ async function openDispatcher(options: ConnectOptions): Promise<Dispatcher> {
 type Prepared = {
   readonly known: Call;
   readonly limits: Limits;
-  readonly token: CallToken | undefined;
+  readonly refuse: (response: VaultResponse) => Promise<Error>;
   readonly wire: Omit<WireRequest, "url" | "body">;
 };
 
 /** A 403 means either a missing policy rule or a dead token. The token's source finds out which. */
-function refusal(known: Call, token: CallToken | undefined, response: VaultResponse): Error {
-  if (response.statusCode === 403) token?.denied();
-  if (token === undefined) return answerFailure({ ...known, tokenFree: true }, response);
-  return answerFailure(known, withoutToken(response, token.token.reveal()));
+function refusalOf(known: Call, token: CallToken | undefined, locate: Locate | undefined): Prepared["refuse"] {
+  return async (response) => {
+    if (token === undefined) return answerFailure({ ...known, tokenFree: true }, response);
+    const explain = (call: Call): FailureError => answerFailure(call, withoutToken(response, token.token.reveal()));
+    if (response.statusCode !== 403) return explain(known);
+    token.denied();
+    return locate === undefined ? explain(known) : await locate((namespaces) => explain({ ...known, namespaces }));
+  };
 }
 
 /** A proxy may echo the request, and `redact` cannot recognize a token that has no known prefix. */
@@ -263,24 +273,6 @@ function unconfigured(call: Call, kind: "read" | "operate"): Error {
 }
 
 /**
- * Paths below `sys/` that exist only in the root namespace. With a namespace header, OpenBao answers 400 (its
- * `restrictedSysAPIs`) and Vault Enterprise refuses them too (its "restricted endpoints"). Those from `health` on are
- * about the whole server.
- */
-const ROOT_ONLY = new Set(
-  (
-    "audit audit-hash config decode-token generate-recovery-token generate-root generate-root-token host-info in-flight-req init " +
-    "key-status loggers managed-keys metrics monitor pprof quotas raw rekey rekey-recovery-key replication rotate seal sealwrap " +
-    "step-down storage unseal health ha-status leader license seal-backend-status seal-status version-history"
-  ).split(" "),
-);
-
-export function isRootOnly(path: string): boolean {
-  const [root, part = ""] = path.split("/");
-  return root === "sys" && ROOT_ONLY.has(part);
-}
-
-/**
  * The namespace header of a request: its own namespace, else the cluster's if it has a token. None for `root`, and none
  * on a path that exists only in the root namespace.
  */
@@ -290,6 +282,5 @@ export function requestNamespace(
 ): string | undefined {
   if (isRootOnly(path)) return undefined;
   const chosen = namespace ?? (token === "none" ? undefined : ofCluster);
-  const name = chosen?.replaceAll(/^\/+|\/+$/gu, "");
-  return name === "" || name === "root" ? undefined : name;
+  return namespacePath(chosen).slice(0, -1) || undefined;
 }

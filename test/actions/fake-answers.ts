@@ -39,6 +39,7 @@ const ANSWERS: Readonly<Record<string, (question: Json | undefined) => unknown>>
       memory: { total: 8_000_000_000, available: 6_000_000_000, swaptotal: 0, swapfree: 0 },
     },
   }),
+  "sys/namespaces": () => ({ data: { keys: [] } }),
   "sys/mounts": () => ({ data: { "database/": { accessor: "database_1a2b3c4d" } } }),
   "sys/auth": () => ({ data: { "userpass/": { accessor: "auth_userpass_1a2b3c4d" } } }),
   "sys/capabilities-self": (question) => ({

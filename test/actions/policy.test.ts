@@ -84,13 +84,15 @@ describe("actionPolicies", () => {
     expect(actionPolicies({ runbooks: [reading], checks, actions })).toEqual([]);
   });
 
-  it("knows of no action that is granted more than others may be: no wildcard but at the end, nothing of tokens' own making", () => {
+  it("knows of no action that is granted more than others may be: no wildcard but at the end or for a namespace, nothing of tokens' own making", () => {
     const runbooks = [runbook([...actions.keys()].map((name, index) => ({ id: `a${index}`, do: name })))];
     for (const { action, rules } of actionPolicies({ runbooks, checks, actions })) {
       for (const { path } of rules) {
         expect({ action, path }).toEqual({
           action,
-          path: expect.stringMatching(/^(?:(?:sys|auth)\/[a-z][^*+]*\*?|database\/(?:reset|rotate-root)\/\*)$/u),
+          path: expect.stringMatching(
+            /^(?:(?:sys|auth)\/[a-z][^*+]*\*?|(?:\+\/)+sys\/leases\/revoke-prefix\/\*|database\/(?:reset|rotate-root)\/\*)$/u,
+          ),
         });
         // A revocation shortens its token's life first. The minted token cannot lengthen its own: it is not renewable.
         if (path === "auth/token/renew-accessor" && ["vault.revoke-accessor", "vault.revoke-list"].includes(action))

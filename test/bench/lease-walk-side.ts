@@ -66,7 +66,6 @@ async function unread(body: Body): Promise<number> {
 async function walk(): Promise<number> {
   const walked = await walkLeases({
     node: cluster.node("vault-0"),
-    mounts: ["database/", "auth/token/"],
     limits: { ...LIMITS, requestsPerSecond: Infinity },
     clock: systemClock,
     timers: systemTimers,

@@ -14,7 +14,7 @@ import {
 } from "../actions/fake-cluster.ts";
 import { createFakeServices } from "../actions/fake-services.ts";
 import { exampleOf, targetOf } from "./action-examples.ts";
-import { judgePolicy } from "./judge-policy.ts";
+import { judgeWithoutNamespaces } from "./judge-policy.ts";
 
 /** A way of asking: everything that a check or an action does, by name. */
 type Ask = {
@@ -103,7 +103,7 @@ export function actionContract(action: Action): void {
     const needed = (await callsInEveryWorld(asks))
       .flatMap(({ operates }) => operates ?? [])
       .filter(({ path }) => path !== PERMITTED_POLICY.path);
-    expect(judgePolicy(action.grants, needed)).toEqual({ uncovered: [], unused: [] });
+    expect(judgeWithoutNamespaces(action.grants, needed)).toEqual({ uncovered: [], unused: [] });
   });
 
   it.each(WORLDS)("judges by the same values when read twice and $name", async ({ states }) => {
@@ -132,7 +132,7 @@ function contract(subject: Check | Action, asks: readonly Ask[]): void {
 
   it("declares as policy exactly what its calls need of the token for reading", async () => {
     const needed = (await callsInEveryWorld(asks)).flatMap(({ reads }) => reads ?? []);
-    expect(judgePolicy(subject.policy, needed)).toEqual({ uncovered: [], unused: [] });
+    expect(judgeWithoutNamespaces(subject.policy, needed)).toEqual({ uncovered: [], unused: [] });
   });
 
   it("refuses a node that is not configured", async () => {

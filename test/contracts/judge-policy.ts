@@ -56,3 +56,16 @@ function firstWildcard(pattern: string): number {
 function countPluses(pattern: string): number {
   return pattern.split("/").filter((segment) => segment === "+").length;
 }
+
+/** For fakes with few mounts and no namespace. test/deployments/namespaces.slow.test.ts uses the rules that they do not. */
+export function judgeWithoutNamespaces(
+  declared: readonly PolicyRule[],
+  needed: readonly PolicyRule[],
+): PolicyJudgement {
+  const { uncovered, unused } = judgePolicy(declared, needed);
+  return { uncovered, unused: unused.filter(isUsedByFakes) };
+}
+
+export function isUsedByFakes({ path }: PolicyRule): boolean {
+  return !/^\+\/|^sys\/(?:namespaces|leases\/lookup)\/$/u.test(path);
+}

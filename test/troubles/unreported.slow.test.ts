@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { describe } from "@jest/globals";
 import { AUDIT_DEVICES } from "../../src/sandbox/openbao/server-config.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
+import { createSealable } from "../support/namespaces.ts";
 import { describeWith } from "../support/real.ts";
 import { slowDownDisk } from "../support/slow-disk.ts";
 import { joinAnew, write } from "./operator.ts";
@@ -33,6 +34,18 @@ const TROUBLES: readonly Trouble[] = [
       await node.kill();
       await write(cluster, "sys/storage/raft/remove-peer", { server_id: node.name });
       return { heal: async () => await joinAnew(node) };
+    },
+  },
+  {
+    title: "A namespace with its own key shares is sealed",
+    only: "openbao",
+    problem: "sealed-namespace",
+    scenes: { "sealed-namespace": "openbao" },
+    make: async ({ cluster, watch }) => {
+      const unseal = await createSealable(cluster, "team");
+      await watch();
+      await write(cluster, "sys/namespaces/team/seal");
+      return { heal: unseal };
     },
   },
 ];

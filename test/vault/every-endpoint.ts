@@ -35,7 +35,18 @@ const ARGUMENTS: Readonly<Record<string, readonly unknown[]>> = {
 };
 
 /** Functions that make no call. */
-const HELPERS = new Set(["isSameUser", "metadataPath", "restoreDrillPolicy", "disksForData", "explainBrokenSnapshot"]);
+const HELPERS = new Set([
+  "isSameUser",
+  "metadataPath",
+  "restoreDrillPolicy",
+  "disksForData",
+  "explainBrokenSnapshot",
+  "inNamespace",
+  "policyPrefix",
+]);
+
+/** These take a node, and call only endpoints that are in the matrix themselves. */
+const COMPOSED = new Set(["listNamespaces", "readMounts", "supportsNamespaces"]);
 
 /** What changes something and says nothing of worth; of the last the content is worth nothing here. */
 const CHANGES = new Set(["sealNode", "streamRaftSnapshot"]);
@@ -54,7 +65,7 @@ export async function everyEndpoint(): Promise<readonly EndpointCall[]> {
 
 function toCall(file: string, name: string, value: unknown): readonly EndpointCall[] {
   if (typeof value !== "function") return fromData(file, name, value);
-  if (HELPERS.has(name)) return [];
+  if (HELPERS.has(name) || COMPOSED.has(name)) return [];
   if (name.startsWith("read") || CHANGES.has(name)) {
     const given = ARGUMENTS[name] ?? [];
     const call: EndpointCall["call"] = async (transport, options) =>
@@ -78,7 +89,7 @@ async function readOut(answer: unknown): Promise<unknown> {
 }
 
 function fromData(file: string, name: string, value: unknown): readonly EndpointCall[] {
-  if (typeof value !== "object" || value === null || !("path" in value)) return [];
+  if (typeof value !== "object" || value === null || !("path" in value) || "capabilities" in value) return [];
   if ("method" in value) {
     const change = value as Change<unknown>;
     const call: EndpointCall["call"] = async (transport, options) =>

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { Secret } from "../../src/lib/secret.ts";
-import { isRootOnly, requestNamespace } from "../../src/vault/transport.ts";
+import { isRootOnly } from "../../src/vault/endpoints/namespaces.ts";
+import { requestNamespace } from "../../src/vault/transport.ts";
 
 describe("isRootOnly", () => {
   it.each([

@@ -1,17 +1,20 @@
 import { z } from "zod";
+import { LIST_LEASES_POLICY, type LeasePlace } from "../../diagnosis/leases/list-leases.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
-import { irrevocableLeaseIds, leaseById, prefixRevocation } from "../../vault/endpoints/leases.ts";
+import { withChildNamespaces, type PolicyRule } from "../../lib/vault-policy.ts";
+import { irrevocableLeaseIds, prefixRevocation } from "../../vault/endpoints/leases.ts";
+import { inNamespace, namespacePath } from "../../vault/endpoints/namespaces.ts";
 import { ownOrigin } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { requireApproved } from "../shared/approved.ts";
 import { pastSlowAudit } from "../shared/audit.ts";
-import { changeCall, ifThere, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
+import { changeCall, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import {
   canonicalPrefix,
   describeCount,
-  LEASES_BELOW_POLICY,
+  LEASE_LOOKUP_POLICY,
+  readLease,
   readLeasesBelow,
   readPrefixScope,
   SCOPE_POLICY,
@@ -19,6 +22,7 @@ import {
   type LeasesBelow,
   type PrefixScope,
 } from "../shared/leases.ts";
+import { fromRootNamespace } from "../shared/namespaces.ts";
 import { readClockAhead } from "../shared/nodes.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 
@@ -38,7 +42,12 @@ const SHOWN_IRREVOCABLE = 3;
 const LOOKED_UP = 200;
 
 const Input = z.strictObject({
-  prefix: z.string().min(1).describe("An exact prefix below a mount, never a whole mount: `database/creds/readonly`."),
+  prefix: z
+    .string()
+    .min(1)
+    .describe(
+      "An exact prefix below a mount, never a whole mount: `database/creds/readonly`. It may begin with a namespace.",
+    ),
 });
 type Input = z.infer<typeof Input>;
 
@@ -51,12 +60,12 @@ const action = defineAction({
   output: z.object({ prefix: z.string().describe("The prefix whose leases were revoked, with a trailing slash.") }),
   policy: [
     ...SCOPE_POLICY,
-    ...LEASES_BELOW_POLICY,
-    { path: "sys/leases", capabilities: ["read", "sudo"] },
-    { path: "sys/leases/lookup", capabilities: ["update"] },
+    ...LIST_LEASES_POLICY,
+    ...withChildNamespaces([{ path: "sys/leases", capabilities: ["read", "sudo"] }]),
+    ...LEASE_LOOKUP_POLICY,
     { path: "auth/token/lookup-self", capabilities: ["read"] },
   ],
-  grants: [{ path: "sys/leases/revoke-prefix/*", capabilities: ["update", "sudo"] }],
+  grants: withChildNamespaces([{ path: "sys/leases/revoke-prefix/*", capabilities: ["update", "sudo"] }]),
   explain: ({ prefix }) => ({
     call: `PUT sys/leases/revoke-prefix/${canonicalPrefix(prefix).slice(0, -1)} on the active node, with sync: false`,
     cost: `Every secret that was lent below ${prefix} stops working, and every client that uses one fails until it gets another. Below auth/ every such login ends. It cannot be undone. New leases can be made meanwhile: stop their source first.`,
@@ -70,7 +79,7 @@ const action = defineAction({
     if (scope.mount === undefined)
       throw refusedCall(`cannot revoke below ${prefix}: ${scope.why}; correct the step's \`with\``);
     requireApproved(context, { fact: "scope", field: "mount" }, scope.mount, `the mount of ${prefix}`);
-    await active.change(prefixRevocation(canonicalPrefix(prefix)), changeCall(context));
+    await active.change(inNamespace(scope.place.namespace, prefixRevocation(scope.place.prefix)), changeCall(context));
     return { prefix: canonicalPrefix(prefix) };
   },
   probe: async (context, { prefix }, { at }) =>
@@ -91,16 +100,22 @@ async function readFacts(context: ActionContext, active: VaultNode, prefix: stri
   // Do not count below a refused prefix: listing a whole mount can overload the server.
   if (scope.mount === undefined) return [scopeFact(prefix, scope)];
   const call: PolicyRule = {
-    path: `sys/leases/revoke-prefix/${canonicalPrefix(prefix).slice(0, -1)}`,
+    path: revocationPath(scope.place),
     capabilities: ["update", "sudo"],
   };
   const [below, own, permitted] = await Promise.all([
-    readLeasesBelow(context, active, { prefix: canonicalPrefix(prefix), atMost: MANY }),
+    readLeasesBelow(context, active, { ...scope.place, atMost: MANY }),
     active.read(ownOrigin, nodeRead(context)),
     readPermittedPrecondition(context, active, [call], NAME),
   ]);
-  const holdsOwn = `${own.path}/`.startsWith(canonicalPrefix(prefix));
+  const holdsOwn = `${namespacePath(own.namespace_path)}${own.path}/`.startsWith(
+    fromRootNamespace(context, canonicalPrefix(prefix)),
+  );
   return [scopeFact(prefix, scope), leasesFact(prefix, below), ownFact(prefix, holdsOwn), permitted];
+}
+
+function revocationPath({ namespace, prefix }: LeasePlace): string {
+  return `${namespace}sys/leases/revoke-prefix/${prefix.slice(0, -1)}`;
 }
 
 function scopeFact(prefix: string, scope: PrefixScope): Precondition {
@@ -110,7 +125,8 @@ function scopeFact(prefix: string, scope: PrefixScope): Precondition {
   const text = scope.logsOut
     ? `${prefix} lies below the auth method ${scope.mount}: these leases are logins, and REVOKING THEM LOGS PEOPLE AND PROGRAMS OUT`
     : `${prefix} lies below the secrets engine ${scope.mount}`;
-  return { name: "scope", ok: true, value, text };
+  const where = scope.place.namespace === "" ? "" : `; in its namespace the call is PUT ${revocationPath(scope.place)}`;
+  return { name: "scope", ok: true, value, text: text + where };
 }
 
 function leasesFact(prefix: string, below: LeasesBelow): Precondition {
@@ -135,16 +151,19 @@ function ownFact(prefix: string, own: boolean): Precondition {
  */
 async function lookForLeases(context: ActionContext, prefix: string, since: Timestamp): Promise<Probe> {
   const active = await readActive(context);
-  const at = { prefix: canonicalPrefix(prefix), atMost: COUNTED, samples: LOOKED_UP };
+  const { place, why } = await readPrefixScope(context, active, prefix);
+  // A list in the wrong namespace is empty too.
+  if (why !== undefined) return { verdict: "unknown", evidence: `cannot count the leases below ${prefix}: ${why}` };
+  const at = { ...place, atMost: COUNTED, samples: LOOKED_UP };
   const first = await readLeasesBelow(context, active, at);
   if (isNone(first)) return { verdict: "done", evidence: `${active.name} lists no lease below ${prefix}` };
-  const irrevocable = await readIrrevocable(context, active, at.prefix);
+  const irrevocable = await readIrrevocable(context, active, place);
   const second = await readLeasesBelow(context, active, at);
   if (isNone(second)) return { verdict: "done", evidence: `${active.name} lists no lease below ${prefix}` };
   const left = `${describeCount(second)} left below ${prefix} on ${active.name}${irrevocable}`;
   if (second.more) return { verdict: "unknown", evidence: `${left}; too many to tell whether their number is falling` };
   if (second.count < first.count) return { verdict: "under-way", evidence: `${left}, and falling` };
-  const { older, newer } = await readLeasesSince(context, active, { ids: second.sampleIds, since });
+  const { older, newer } = await readLeasesSince(context, active, { ...place, ids: second.sampleIds, since });
   const young = older === 0 && irrevocable === "";
   if (young && newer === second.count)
     return { verdict: "done", evidence: `${left}, ${newer === 1 ? "" : "all "}made after the call` };
@@ -161,8 +180,13 @@ function isNone({ count, more }: LeasesBelow): boolean {
 }
 
 /** Leases that Vault gave up on stay in the list forever, and their secrets keep working in the backend. */
-async function readIrrevocable(context: ActionContext, active: VaultNode, prefix: string): Promise<string> {
-  const ids = (await active.read(irrevocableLeaseIds, nodeRead(context))).filter((id) => id.startsWith(prefix));
+async function readIrrevocable(
+  context: ActionContext,
+  active: VaultNode,
+  { namespace, prefix }: LeasePlace,
+): Promise<string> {
+  const all = await active.read(inNamespace(namespace, irrevocableLeaseIds), nodeRead(context));
+  const ids = all.filter((id) => id.startsWith(prefix));
   if (ids.length === 0) return "";
   const named = ids.slice(0, SHOWN_IRREVOCABLE).map(shortened).join(", ");
   return `, ${ids.length} of them irrevocable (${named}): repair the backend's credentials first`;
@@ -186,13 +210,13 @@ type LeasesSince = { readonly older: number; readonly newer: number };
 async function readLeasesSince(
   context: ActionContext,
   active: VaultNode,
-  { ids, since }: { readonly ids: readonly string[]; readonly since: Timestamp },
+  { namespace, ids, since }: LeasePlace & { readonly ids: readonly string[]; readonly since: Timestamp },
 ): Promise<LeasesSince> {
   const after = since + (await readClockAhead(context, active)) + DOUBT_MS;
   let older = 0;
   let newer = 0;
   for (const id of ids) {
-    const lease = await ifThere(active.read(leaseById(id), nodeRead(context)));
+    const lease = await readLease(context, active, namespace, id);
     if (lease === undefined) continue;
     if ((Time.safeParse(lease.issued).data ?? 0) > after) newer++;
     else older++;

@@ -1,8 +1,13 @@
 import { z } from "zod";
+import type { LeasePlace } from "../../diagnosis/leases/list-leases.ts";
+import { withChildNamespaces } from "../../lib/vault-policy.ts";
 import { sysAuthMethods } from "../../vault/endpoints/mounts.ts";
-import { defineCheck } from "../action.ts";
-import { nodeRead } from "../shared/calls.ts";
+import { inNamespace, NAMESPACES_POLICY } from "../../vault/endpoints/namespaces.ts";
+import type { VaultNode } from "../../vault/node.ts";
+import { defineCheck, type ActionContext } from "../action.ts";
+import { nodeRead, refusedCall, unlessFailed } from "../shared/calls.ts";
 import { canonicalPrefix } from "../shared/leases.ts";
+import { enterNamespace, fromRootNamespace, NAMESPACES_HIDDEN, readChildNamespaces } from "../shared/namespaces.ts";
 
 export const authMethod = defineCheck({
   name: "vault.auth-method",
@@ -11,20 +16,70 @@ export const authMethod = defineCheck({
     path: z
       .string()
       .regex(/^(?!auth\/)[^/\s]\S*$/u, "the path of an auth method without auth/ in front, like userpass")
-      .describe("The mount path without `auth/`: `userpass`, `oidc/staff`."),
+      .describe(
+        "The mount path without `auth/`: `userpass`, `oidc/staff`. In a namespace: `team/auth/approle` or `team/approle`.",
+      ),
   }),
   output: z.object({
     exists: z.boolean().describe("An auth method is mounted at exactly this path."),
     methods: z.int().describe("The number of auth methods, including `token/`."),
     paths: z
       .array(z.string())
-      .describe("The paths of all auth methods, sorted, without `auth/` and with a trailing slash."),
+      .describe("The paths of all auth methods of its namespace, sorted, without `auth/` and with a trailing slash."),
+    mount: z.string().describe("Its whole path from the root namespace, as a quota takes it: `team/auth/approle`."),
+    namespace: z.string().describe("Its namespace, as `-namespace` takes it; empty for the root namespace."),
+    name: z.string().describe("Its path within that namespace, without `auth/`."),
+    elsewhere: z
+      .array(z.string())
+      .describe("If it does not exist: the auth methods of up to 20 child namespaces, without `token/`."),
   }),
-  policy: [{ path: "sys/auth", capabilities: ["read"] }],
+  policy: [...withChildNamespaces([{ path: "sys/auth", capabilities: ["read"] }]), ...NAMESPACES_POLICY],
   read: async (context, { path }) => {
     const active = await context.cluster.activeNode(nodeRead(context));
-    const methods = await active.read(sysAuthMethods, nodeRead(context));
-    const paths = methods.map((method) => method.path.replace(/^auth\//u, "")).sort();
-    return { exists: paths.includes(canonicalPrefix(path)), methods: paths.length, paths };
+    const { namespace, name, paths } = await findMethod(context, active, {
+      namespace: "",
+      prefix: canonicalPrefix(path),
+    });
+    const exists = paths.includes(`${name}/`);
+    return {
+      exists,
+      methods: paths.length,
+      paths,
+      mount: fromRootNamespace(context, `${namespace}auth/${name}`),
+      namespace: fromRootNamespace(context, namespace).slice(0, -1),
+      name,
+      elsewhere: exists ? [] : await readElsewhere(context, active, namespace),
+    };
   },
 });
+
+/** `paths` are the methods of the deepest namespace that the given path names. */
+type Found = { readonly namespace: string; readonly name: string; readonly paths: string[] };
+
+async function findMethod(context: ActionContext, active: VaultNode, place: LeasePlace): Promise<Found> {
+  const { namespace, prefix } = place;
+  const paths = await readMethods(context, active, namespace);
+  const name = prefix.replace(/^auth\//u, "").slice(0, -1);
+  const inner =
+    paths.includes(`${name}/`) || !name.includes("/") ? "none" : await enterNamespace(context, active, place);
+  if (inner === "hidden" && prefix.includes("/auth/"))
+    throw refusedCall(`cannot look for ${namespace}${name}: ${NAMESPACES_HIDDEN}; add them to its token's policy`);
+  return typeof inner === "object" ? await findMethod(context, active, inner) : { namespace, name, paths };
+}
+
+async function readMethods(context: ActionContext, active: VaultNode, namespace: string): Promise<string[]> {
+  const methods = await active.read(inNamespace(namespace, sysAuthMethods), nodeRead(context));
+  return methods.map((method) => method.path.replace(/^auth\//u, "")).sort();
+}
+
+const MOST_NAMESPACES = 20;
+
+/** Only a hint for a person who left the namespace out, so what cannot be read is passed over. */
+async function readElsewhere(context: ActionContext, active: VaultNode, parent: string): Promise<string[]> {
+  const children = (await unlessFailed(context, async () => await readChildNamespaces(context, active, parent))) ?? [];
+  const found = children.slice(0, MOST_NAMESPACES).map(async (child) => {
+    const paths = (await unlessFailed(context, async () => await readMethods(context, active, child))) ?? [];
+    return paths.filter((path) => path !== "token/").map((path) => `${child}auth/${path}`);
+  });
+  return (await Promise.all(found)).flat().sort();
+}

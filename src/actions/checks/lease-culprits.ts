@@ -1,19 +1,25 @@
 import { z } from "zod";
-import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
-import type { VaultNode } from "../../vault/node.ts";
+import { largestPrefixes, NOTABLE_SHARE, pathOf, type LargePrefix } from "../../diagnosis/leases/lease-tree.ts";
+import { LEASE_SEARCH_POLICY, searchLeases, type LeaseSearch } from "../../diagnosis/leases/search.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import { FailureError, type Failure } from "../../lib/failure.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { nodeRead } from "../shared/calls.ts";
-import { describeCount, LEASES_BELOW_POLICY, readLeaseLevel, SCOPE_POLICY, type LeaseList } from "../shared/leases.ts";
+import { describeCount, readLeaseTotal } from "../shared/leases.ts";
+import { NAMESPACES_HIDDEN } from "../shared/namespaces.ts";
 
 const SHOWN = 5;
 
-/** Every cluster has these mounts, and they issue no leases. */
-const WITHOUT_LEASES = ["cubbyhole/", "identity/", "sys/"];
+/** Limits on the load that one search puts on the active node. */
+const LIMITS = { maxRequests: 2000, maxDepth: 10, atOnce: 4 };
+const MAX_MS = 5000;
+/** After a list this slow, the search stops: storage walks every lease below the prefix. */
+const SLOW_LIST_MS = 1000;
 
-/**
- * Searches the active node for the prefixes with the most leases. `findLeaseCulprits` has the limits of the search; at
- * most 5 MB of each list is read.
- */
+/** If Vault's total is unknown and the search unfinished, a prefix with fewer leases is not proposed. */
+const LARGE_ANYWHERE = 1000;
+
+/** Runs the lease search as fast as a waiting person needs it. */
 export const leaseCulprits = defineCheck({
   name: "vault.lease-culprits",
   summary: "Find the prefixes with the most leases",
@@ -22,10 +28,12 @@ export const leaseCulprits = defineCheck({
     prefix: z.string().describe("The largest prefix, such as `database/creds/readonly/`; empty if no lease was found."),
     leases: z
       .int()
-      .describe("How many leases lie directly below it. With `more`, 0 means more than Vault can list in 2 s."),
+      .describe(
+        "How many leases lie directly below it, or in all of its prefixes if it has over 30 small ones. With `more`, 0 means more than Vault can list in 2 s.",
+      ),
     more: z
       .boolean()
-      .describe("`leases` is a lower bound: the list was cut off, timed out, or has over 30 prefixes below it."),
+      .describe("`leases` is a lower bound: the list timed out, or not all prefixes below it were listed."),
     logins: z.boolean().describe("The largest prefix is below an auth method, so its leases are logins."),
     culprits: z
       .array(
@@ -38,123 +46,110 @@ export const leaseCulprits = defineCheck({
       .describe("The 5 prefixes with the most leases, the largest first."),
     text: z.string().describe("`culprits` as text, one per line."),
     counted: z.int().describe("How many leases the search counted, below all prefixes together."),
-    complete: z.boolean().describe("The search was finished; otherwise it may have missed a larger prefix."),
+    complete: z
+      .boolean()
+      .describe(
+        "The search was finished, and Vault counts no more than it found; otherwise it may have missed a larger prefix.",
+      ),
     ended: z
       .string()
       .describe(
-        "The limit that ended the search: `lists` (60), `time` (5 s) or `slow` (one list took 1 s); empty if none did.",
+        "Why it is not complete: `lists` (2000), `time` (5 s), `slow` (one list took 1 s), `namespaces` (one was not searched) or `unseen` (Vault counts more); else empty.",
       ),
     lists: z.int().describe("How many lists the search asked Vault for."),
+    total_known: z.boolean().describe("The active node's metrics tell `total`."),
+    total: z.int().describe("Vault's own count, over all namespaces; 0 if unknown."),
+    unseen: z.int().describe("How many more leases Vault counts than the search found; 0 if unknown."),
+    gap: z.string().describe("What the search has not seen and why, as text; empty if it is complete."),
+    significant: z
+      .boolean()
+      .describe("`prefix` lies below a mount and holds at least a tenth of all leases. If not, do not propose it."),
   }),
-  policy: [...SCOPE_POLICY, ...LEASES_BELOW_POLICY],
+  policy: LEASE_SEARCH_POLICY,
   read: async (context) => {
-    const active = await context.cluster.activeNode(nodeRead(context));
-    const [methods, engines] = await Promise.all([
-      active.read(sysAuthMethods, nodeRead(context)),
-      active.read(sysMounts, nodeRead(context)),
-    ]);
-    const mounts = [...methods, ...engines].map(({ path }) => path).filter((path) => !WITHOUT_LEASES.includes(path));
-    const { culprits, lists, ended } = await findLeaseCulprits(context, active, mounts);
-    const [first = { prefix: "", leases: 0, more: false }] = culprits;
-    const shown = culprits.slice(0, SHOWN);
+    const search = await searchQuickly(context);
+    const largest = largestPrefixes(search.mounts).slice(0, SHOWN);
+    const [first] = largest;
+    const ended = whyEnded(search);
+    const culprits = largest.map(({ level, leases, more }) => ({ prefix: pathOf(level), leases, more }));
     return {
-      ...first,
-      logins: first.prefix.startsWith("auth/"),
-      culprits: shown,
-      text: shown.map(inWords).join("\n"),
-      counted: culprits.reduce((sum, { leases }) => sum + leases, 0),
+      ...(culprits[0] ?? { prefix: "", leases: 0, more: false }),
+      logins: first?.level.prefix.startsWith("auth/") === true,
+      culprits,
+      text: culprits
+        .map(({ prefix, leases: count, more }) => `\`${prefix}\`: ${describeCount({ count, more })}`)
+        .join("\n"),
+      counted: search.counted,
       complete: ended === "",
       ended,
-      lists,
+      lists: search.requests,
+      total_known: search.total !== undefined,
+      total: search.total ?? 0,
+      unseen: search.unseen ?? 0,
+      gap: ended === "" ? "" : describeGap(search, ended),
+      significant: first !== undefined && isSignificant(first, search),
     };
   },
 });
 
-function inWords({ prefix, leases: count, more }: LeaseCulprit): string {
-  return `\`${prefix}\`: ${describeCount({ count, more })}`;
-}
+type Search = LeaseSearch<"time" | "slow">;
+type Ended = "lists" | "time" | "slow" | "namespaces" | "unseen";
 
-/** Limits on the load that one search puts on the active node: the number of lists, and the total time. */
-const MAX_LISTS = 60;
-const MAX_MS = 5000;
-
-/** After a list this slow, the search stops. */
-const SLOW_LIST_MS = 1000;
-
-/** A level with more prefixes than this (one per user or host, say) counts as a single culprit. */
-const MAX_PREFIXES = 30;
-
-type LeaseCulprit = {
-  readonly prefix: string;
-  readonly leases: number;
-  /** `leases` is a lower bound: the list was cut off, timed out, or has prefixes that were not searched. */
-  readonly more: boolean;
-};
-
-/** `culprits` has the largest first. `ended` names the limit that stopped the search, if any. */
-type LeaseSearch = {
-  readonly culprits: readonly LeaseCulprit[];
-  readonly lists: number;
-  readonly ended: "" | "lists" | "time" | "slow";
-};
-
-/**
- * Searches from the mounts down, one list at a time, and never below the level that holds the leases. To list a prefix,
- * storage walks every lease below it. So the search stops after 60 lists, after 5 s, or as soon as one list takes a
- * second.
- */
-async function findLeaseCulprits(
-  context: ActionContext,
-  active: VaultNode,
-  mounts: readonly string[],
-): Promise<LeaseSearch> {
-  const { clock } = context;
+async function searchQuickly(context: ActionContext): Promise<Search> {
+  const { clock, cluster, signal } = context;
   const startedAt = clock.now();
-  const open = [...mounts];
-  const culprits: LeaseCulprit[] = [];
-  for (let lists = 0; ; lists++) {
-    const prefix = open.shift();
-    if (prefix === undefined) return { culprits: culprits.toSorted(largestFirst), lists, ended: "" };
-    const askedAt = clock.now();
-    const list = await readLeaseLevel(context, active, prefix);
-    culprits.push(...judge(prefix, list));
-    if (!isWide(list)) open.push(...prefixesOf(list).map((name) => prefix + name));
-    const ended = whyEnd({ lists: lists + 1, listMs: clock.now() - askedAt, allMs: clock.now() - startedAt });
-    if (ended !== "" && open.length > 0) return { culprits: culprits.toSorted(largestFirst), lists: lists + 1, ended };
-  }
+  const node = await cluster.activeNode(nodeRead(context));
+  let askedAt: Timestamp | undefined;
+  const search: Search = await searchLeases({
+    ...LIMITS,
+    node,
+    clock,
+    call: nodeRead(context),
+    readTotal: async () => await readLeaseTotal(context, node),
+    before: async () => {
+      const now = clock.now();
+      if (now - (askedAt ?? now) >= SLOW_LIST_MS) return "slow";
+      askedAt = now;
+      return now - startedAt >= MAX_MS ? "time" : undefined;
+    },
+  });
+  const { shortfall, requests } = search;
+  // A list that times out is a finding.
+  if (typeof shortfall === "object" && (shortfall.reason !== "timeout" || requests === 0 || signal.aborted))
+    throw new FailureError(shortfall);
+  return search;
 }
 
-type Cost = { readonly lists: number; readonly listMs: number; readonly allMs: number };
-
-function whyEnd({ lists, listMs, allMs }: Cost): LeaseSearch["ended"] {
-  if (listMs >= SLOW_LIST_MS) return "slow";
-  if (allMs >= MAX_MS) return "time";
-  return lists >= MAX_LISTS ? "lists" : "";
+function whyEnded({ shortfall }: Search): Ended | "" {
+  if (typeof shortfall === "object") return "slow";
+  return shortfall === "max-requests" || shortfall === "max-depth" ? "lists" : (shortfall ?? "");
 }
 
-function judge(prefix: string, list: LeaseList | undefined): readonly LeaseCulprit[] {
-  // A prefix that cannot be listed in time is most likely the culprit.
-  if (list === undefined) return [{ prefix, leases: 0, more: true }];
-  const prefixes = prefixesOf(list).length;
-  const leases = list.names.length - prefixes;
-  // Vault has no empty prefixes, so each one holds at least one lease.
-  if (isWide(list)) return [{ prefix, leases: leases + prefixes, more: true }];
-  return leases === 0 ? [] : [{ prefix, leases, more: list.more }];
+function isSignificant({ level, leases }: LargePrefix, { total, counted, unseen, shortfall }: Search): boolean {
+  if (level.parent === undefined) return false;
+  const size = level.hasTimedOut ? (unseen ?? Infinity) : leases;
+  if (total === undefined && shortfall !== undefined && size < LARGE_ANYWHERE) return false;
+  return size >= Math.max(total ?? 0, counted) * NOTABLE_SHARE;
 }
 
-function prefixesOf(list: LeaseList | undefined): readonly string[] {
-  return list?.names.filter((name) => name.endsWith("/")) ?? [];
+const STOPS: Readonly<Partial<Record<Ended, string>>> = {
+  lists: "There are too many prefixes to list.",
+  time: `The search stopped after ${MAX_MS / 1000} s.`,
+  slow: "The search stopped because Vault lists slowly.",
+};
+
+function describeGap({ total, unseen = 0, skipped }: Search, ended: Ended): string {
+  const amount =
+    unseen === 0 ? "sealwatch may not have seen every lease." : `sealwatch has not seen ${unseen} of ${total} leases.`;
+  const closed = [...skipped].flatMap(([namespace, failure]) =>
+    failure === undefined ? [] : [describeClosed(namespace, failure)],
+  );
+  const more = closed.length > SHOWN ? [`${closed.length - SHOWN} more namespaces were not searched.`] : [];
+  return [amount, STOPS[ended] ?? [], closed.slice(0, SHOWN), more].flat().join(" ");
 }
 
-function isWide(list: LeaseList | undefined): boolean {
-  return prefixesOf(list).length > MAX_PREFIXES;
-}
-
-/** A prefix that could not be listed in time sorts first. */
-function largestFirst(left: LeaseCulprit, right: LeaseCulprit): number {
-  return sizeOf(right) - sizeOf(left);
-}
-
-function sizeOf({ leases, more }: LeaseCulprit): number {
-  return leases === 0 && more ? Infinity : leases;
+function describeClosed(namespace: string, failure: Failure): string {
+  if (failure.namespace !== undefined) return `The namespace \`${namespace}\` is ${failure.namespace}.`;
+  if (namespace === "" && failure.reason === "denied") return `${NAMESPACES_HIDDEN}.`;
+  return `It ${failure.message}.`;
 }

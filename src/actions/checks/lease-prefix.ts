@@ -1,16 +1,18 @@
 import { z } from "zod";
-import { leaseById } from "../../vault/endpoints/leases.ts";
+import { LIST_LEASES_POLICY } from "../../diagnosis/leases/list-leases.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { ifThere, nodeRead } from "../shared/calls.ts";
+import { nodeRead } from "../shared/calls.ts";
 import {
   canonicalPrefix,
   describeCount,
-  LEASES_BELOW_POLICY,
+  LEASE_LOOKUP_POLICY,
+  readLease,
   readLeasesBelow,
   readPrefixScope,
   SCOPE_POLICY,
 } from "../shared/leases.ts";
+import { fromRootNamespace } from "../shared/namespaces.ts";
 
 /** About as many leases as one list holds. */
 const COUNTED = 50_000;
@@ -27,7 +29,9 @@ export const leasePrefix = defineCheck({
     prefix: z
       .string()
       .min(1)
-      .describe("The prefix to look at, with or without a trailing slash: `database/creds/readonly`."),
+      .describe(
+        "The prefix to look at, with or without a trailing slash: `database/creds/readonly`. It may begin with a namespace.",
+      ),
   }),
   output: z.object({
     allowed: z
@@ -37,7 +41,11 @@ export const leasePrefix = defineCheck({
       ),
     why: z.string().describe("Why it is not allowed, or empty."),
     prefix: z.string().describe("The given prefix, with one trailing slash."),
-    path: z.string().describe("The API path that issues these leases, for use in a quota."),
+    path: z
+      .string()
+      .describe(
+        "The API path that issues these leases, for use in a quota: from the root namespace, and with `/*` if they lie in deeper prefixes.",
+      ),
     mount: z.string().describe("The secrets engine or auth method that it lies below; empty if it is not allowed."),
     logins: z.boolean().describe("The prefix is below an auth method, so its leases are logins."),
     leases: z.int().describe("How many leases lie below it, on all levels."),
@@ -52,16 +60,18 @@ export const leasePrefix = defineCheck({
       .int()
       .describe("The longest remaining TTL of the samples; 0 if there are none or they never expire."),
   }),
-  policy: [...SCOPE_POLICY, ...LEASES_BELOW_POLICY, { path: "sys/leases/lookup", capabilities: ["update"] }],
+  policy: [...SCOPE_POLICY, ...LIST_LEASES_POLICY, ...LEASE_LOOKUP_POLICY],
   read: async (context, { prefix: given }) => {
     const active = await context.cluster.activeNode(nodeRead(context));
     const scope = await readPrefixScope(context, active, given);
     const prefix = canonicalPrefix(given);
-    const place = { prefix, path: prefix.slice(0, -1) };
+    const place = { prefix, path: fromRootNamespace(context, prefix.slice(0, -1)) };
     if (scope.mount === undefined) return { ...NOTHING, ...place, why: scope.why };
-    const below = await readLeasesBelow(context, active, { prefix, atMost: COUNTED });
+    const below = await readLeasesBelow(context, active, { ...scope.place, atMost: COUNTED });
     return {
-      ...place,
+      prefix,
+      // A quota on auth/userpass/login does not limit auth/userpass/login/alice.
+      path: below.isNested ? `${place.path}/*` : place.path,
       allowed: true,
       why: "",
       mount: scope.mount,
@@ -70,7 +80,7 @@ export const leasePrefix = defineCheck({
       more: below.more,
       count: describeCount(below),
       samples: [...below.samples],
-      longest_seconds: await readLongest(context, active, below.sampleIds),
+      longest_seconds: await readLongest(context, active, scope.place.namespace, below.sampleIds),
     };
   },
 });
@@ -87,7 +97,12 @@ const NOTHING = {
 };
 
 /** Ignores leases that have ended since they were listed. */
-async function readLongest(context: ActionContext, active: VaultNode, ids: readonly string[]): Promise<number> {
-  const found = await Promise.all(ids.map(async (id) => await ifThere(active.read(leaseById(id), nodeRead(context)))));
+async function readLongest(
+  context: ActionContext,
+  active: VaultNode,
+  namespace: string,
+  ids: readonly string[],
+): Promise<number> {
+  const found = await Promise.all(ids.map(async (id) => await readLease(context, active, namespace, id)));
   return Math.max(0, ...found.map((lease) => Math.trunc(lease?.ttlSeconds ?? 0)));
 }

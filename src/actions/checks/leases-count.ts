@@ -1,14 +1,11 @@
 import { z } from "zod";
-import { FailureError } from "../../lib/failure.ts";
 import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
-import { sysMetrics } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { nodeRead } from "../shared/calls.ts";
-import { readMetricSamples } from "../shared/metrics.ts";
+import { readLeaseTotal } from "../shared/leases.ts";
 
 const MAX_MOUNTS = 20;
-const METRIC = { name: "vault_expire_num_leases", labels: {} };
 
 /**
  * Counts leases as cheaply as Vault allows: the total from the active node's metric (the only alternative is to walk
@@ -19,7 +16,11 @@ export const leasesCount = defineCheck({
   summary: "Count all leases, and the irrevocable ones by mount",
   input: z.strictObject({}),
   output: z.object({
-    total_known: z.boolean().describe("The active node's metrics tell `total`; false if its telemetry is off."),
+    total_known: z
+      .boolean()
+      .describe(
+        "The active node's metrics tell `total`; false if its telemetry is off, or the token is not of the root namespace.",
+      ),
     total: z
       .int()
       .describe(
@@ -47,7 +48,7 @@ export const leasesCount = defineCheck({
   read: async (context) => {
     const active = await context.cluster.activeNode(nodeRead(context));
     const [total, irrevocable, names] = await Promise.all([
-      readTotal(context, active),
+      readLeaseTotal(context, active),
       active.irrevocableLeases(nodeRead(context)),
       readMountNames(context, active),
     ]);
@@ -65,18 +66,6 @@ export const leasesCount = defineCheck({
     };
   },
 });
-
-/** With telemetry off, the node answers 400. */
-async function readTotal(context: ActionContext, active: VaultNode): Promise<number | undefined> {
-  try {
-    const { body } = await active.stream(sysMetrics, nodeRead(context));
-    const [total] = await readMetricSamples(body, METRIC, active.name);
-    return total === undefined || !Number.isFinite(total) ? undefined : Math.round(total);
-  } catch (error) {
-    if (error instanceof FailureError && (error.reason === "disabled" || error.reason === "refused")) return undefined;
-    throw error;
-  }
-}
 
 async function readMountNames(context: ActionContext, active: VaultNode): Promise<ReadonlyMap<string, string>> {
   const tables = await Promise.all([

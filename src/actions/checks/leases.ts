@@ -1,7 +1,11 @@
 import { z } from "zod";
-import { defineCheck } from "../action.ts";
+import { LIST_LEASES_POLICY, type LeasePlace } from "../../diagnosis/leases/list-leases.ts";
+import { NAMESPACES_POLICY } from "../../vault/endpoints/namespaces.ts";
+import type { VaultNode } from "../../vault/node.ts";
+import { defineCheck, type ActionContext } from "../action.ts";
 import { nodeRead } from "../shared/calls.ts";
-import { LEASES_BELOW_POLICY, listLeases } from "../shared/leases.ts";
+import { listLeases, type LeaseList } from "../shared/leases.ts";
+import { enterNamespace } from "../shared/namespaces.ts";
 
 const SAMPLE = 10;
 
@@ -27,10 +31,10 @@ export const leases = defineCheck({
     prefix_names: z.array(z.string()).describe("The first 10 of these prefixes, as whole paths."),
     more: z.boolean().describe("The list was cut off at 5 MB, which is about 50 000 leases."),
   }),
-  policy: LEASES_BELOW_POLICY,
+  policy: [...LIST_LEASES_POLICY, ...NAMESPACES_POLICY],
   read: async (context, { prefix }) => {
     const active = await context.cluster.activeNode(nodeRead(context));
-    const { names, more } = await listLeases(context, active, prefix);
+    const { names, more } = await listWhereItIs(context, active, { namespace: "", prefix });
     const prefixes = names.filter((name) => name.endsWith("/"));
     const ids = names.filter((name) => !name.endsWith("/"));
     return {
@@ -42,3 +46,10 @@ export const leases = defineCheck({
     };
   },
 });
+
+/** A prefix without leases may begin with a namespace. */
+async function listWhereItIs(context: ActionContext, active: VaultNode, place: LeasePlace): Promise<LeaseList> {
+  const list = await listLeases(context, active, place);
+  const inner = list.names.length > 0 ? "none" : await enterNamespace(context, active, place);
+  return typeof inner === "object" ? await listWhereItIs(context, active, inner) : list;
+}

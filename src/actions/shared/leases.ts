@@ -1,22 +1,26 @@
 import { z } from "zod";
-import { FailureError } from "../../lib/failure.ts";
+import type { LeasePlace } from "../../diagnosis/leases/list-leases.ts";
+import { FailureError, toFailure } from "../../lib/failure.ts";
 import { parseJson } from "../../lib/json.ts";
 import { parseUntrusted } from "../../lib/parse-untrusted.ts";
-import { leasesLookup } from "../../vault/endpoints/leases.ts";
-import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
+import { withChildNamespaces } from "../../lib/vault-policy.ts";
+import { leaseById, leasesLookup, type Lease } from "../../vault/endpoints/leases.ts";
+import { MOUNTS_POLICY, readMounts } from "../../vault/endpoints/mounts.ts";
+import { inNamespace, NAMESPACES_POLICY } from "../../vault/endpoints/namespaces.ts";
+import { sysMetrics } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
 import { ifThere, nodeRead, unlessFailed } from "./calls.ts";
+import { readMetricSamples } from "./metrics.ts";
+import { enterNamespace, NAMESPACES_HIDDEN } from "./namespaces.ts";
 
-export const SCOPE_POLICY = [
-  { path: "sys/mounts", capabilities: ["read"] },
-  { path: "sys/auth", capabilities: ["read"] },
-] as const;
+export const SCOPE_POLICY = [...MOUNTS_POLICY, ...NAMESPACES_POLICY];
 
-/** The mount that a lease prefix belongs to, or why the prefix may not be revoked. */
-export type PrefixScope =
+/** The namespace and mount that a lease prefix belongs to, or why the prefix may not be revoked. */
+export type PrefixScope = { readonly place: LeasePlace } & (
   | { readonly mount: string; readonly accessor: string; readonly logsOut: boolean; readonly why: undefined }
-  | { readonly mount: undefined; readonly why: string };
+  | { readonly mount: undefined; readonly why: string }
+);
 
 /** Anything that could make a prefix mean something other than what the approver reads. */
 const SURPRISING = /^\/|\/\/|(?:^|\/)\.{1,2}(?:\/|$)|[\s*+?#%\\\p{Cc}]/u;
@@ -31,28 +35,69 @@ export function canonicalPrefix(prefix: string): string {
  * or that matches none. A prefix below an auth method is allowed, although revoking it logs users out.
  */
 export async function readPrefixScope(context: ActionContext, active: VaultNode, prefix: string): Promise<PrefixScope> {
-  if (SURPRISING.test(prefix)) return refused("it has an empty or relative part, a wildcard or a space in it");
-  const [secrets, methods] = await Promise.all([
-    active.read(sysMounts, nodeRead(context)),
-    active.read(sysAuthMethods, nodeRead(context)),
-  ]);
-  const mounts = [...secrets, ...methods];
-  const wanted = canonicalPrefix(prefix);
-  const covered = mounts.filter(({ path }) => canonicalPrefix(path).startsWith(wanted)).map(({ path }) => path);
-  if (wanted === "/" || wanted === "auth/") return refused("it is everything, or every auth method");
-  if (covered.length > 0) return refused(`it covers the whole of ${covered.sort().join(", ")}: name a role below it`);
+  const place = { namespace: "", prefix: canonicalPrefix(prefix) };
+  if (SURPRISING.test(prefix)) return refused(place, "it has an empty or relative part, a wildcard or a space in it");
+  return await readScopeAt(context, active, place);
+}
+
+/** A namespace and a mount never have the same path, so a prefix that fits no mount may begin with a namespace. */
+async function readScopeAt(context: ActionContext, active: VaultNode, place: LeasePlace): Promise<PrefixScope> {
+  const { namespace, prefix } = place;
+  if (prefix === "") return refused(place, "it is a whole namespace: name a role in it");
+  const mounts = await readMounts(active, namespace, nodeRead(context));
+  const covered = mounts
+    .filter(({ path }) => canonicalPrefix(path).startsWith(prefix))
+    .map(({ path }) => namespace + path);
+  if (prefix === "/" || prefix === "auth/") return refused(place, "it is everything, or every auth method");
+  if (covered.length > 0)
+    return refused(place, `it covers the whole of ${covered.sort().join(", ")}: name a role below it`);
   const [mount] = mounts
-    .filter(({ path }) => wanted.startsWith(canonicalPrefix(path)))
+    .filter(({ path }) => prefix.startsWith(canonicalPrefix(path)))
     .sort((left, right) => right.path.length - left.path.length);
-  if (mount === undefined) return refused("no secrets engine and no auth method is mounted there");
-  return { mount: mount.path, accessor: mount.accessor, logsOut: mount.path.startsWith("auth/"), why: undefined };
+  if (mount !== undefined)
+    return {
+      place,
+      mount: namespace + mount.path,
+      accessor: mount.accessor,
+      logsOut: prefix.startsWith("auth/"),
+      why: undefined,
+    };
+  const inner = await enterNamespace(context, active, place);
+  if (typeof inner === "object") return await readScopeAt(context, active, inner);
+  return refused(
+    place,
+    `no secrets engine and no auth method is mounted there${inner === "hidden" ? `, and ${NAMESPACES_HIDDEN}` : ""}`,
+  );
 }
 
-function refused(why: string): PrefixScope {
-  return { mount: undefined, why };
+function refused(place: LeasePlace, why: string): PrefixScope {
+  return { place, mount: undefined, why };
 }
 
-export const LEASES_BELOW_POLICY = [{ path: "sys/leases/lookup/*", capabilities: ["list", "sudo"] }] as const;
+/** Vault's own count, over all namespaces. With telemetry off, the node answers 400. */
+export async function readLeaseTotal(context: ActionContext, active: VaultNode): Promise<number | undefined> {
+  try {
+    const { body } = await active.stream(sysMetrics, nodeRead(context));
+    const [total] = await readMetricSamples(body, { name: "vault_expire_num_leases", labels: {} }, active.name);
+    return total === undefined || !Number.isFinite(total) ? undefined : Math.round(total);
+  } catch (error) {
+    const { reason, namespace } = toFailure(error);
+    if (reason === "disabled" || reason === "refused" || namespace === "root-only") return undefined;
+    throw error;
+  }
+}
+
+export const LEASE_LOOKUP_POLICY = withChildNamespaces([{ path: "sys/leases/lookup", capabilities: ["update"] }]);
+
+/** Undefined if the lease has ended. */
+export async function readLease(
+  context: ActionContext,
+  active: VaultNode,
+  namespace: string,
+  id: string,
+): Promise<Lease | undefined> {
+  return await ifThere(active.read(inNamespace(namespace, leaseById(id)), nodeRead(context)));
+}
 
 /**
  * Limits the lists per count, because each one makes storage walk every lease below its prefix. A role has only one or
@@ -75,33 +120,42 @@ export type LeasesBelow = {
   readonly samples: readonly string[];
   /** Full ids, as many as requested (three by default). For lookups only: NEVER SHOW THEM. */
   readonly sampleIds: readonly string[];
+  /** It has more prefixes directly below it than leases, such as one for each user. */
+  readonly isNested: boolean;
 };
 
-type Bounds = { readonly prefix: string; readonly atMost: number; readonly samples?: number };
+type Bounds = LeasePlace & { readonly atMost: number; readonly samples?: number };
 
 /** Counts the leases below a prefix, level by level, until it has seen `atMost` or read 20 lists. */
 export async function readLeasesBelow(
   context: ActionContext,
   active: VaultNode,
-  { prefix, atMost, samples = SAMPLES }: Bounds,
+  { namespace, prefix, atMost, samples = SAMPLES }: Bounds,
 ): Promise<LeasesBelow> {
   const open = [prefix];
   const sampleIds: string[] = [];
   let count = 0;
   let cut = false;
+  let isNested = false;
   for (let lists = 0; open.length > 0 && lists < MAX_LISTS && count < atMost; lists++) {
     const at = open.shift() ?? prefix;
     // A list that times out has too many leases, which is the very reason to revoke them. So it must not block the
     // revocation.
-    const { names, more } = (await readLeaseLevel(context, active, at)) ?? { names: [], more: true };
+    const { names, more } = (await readLeaseLevel(context, active, { namespace, prefix: at })) ?? {
+      names: [],
+      more: true,
+    };
     const ids = names.filter((name) => !name.endsWith("/"));
     count += ids.length;
     cut ||= more;
+    if (lists === 0) isNested = names.length > 2 * ids.length;
     sampleIds.push(...ids.slice(0, samples - sampleIds.length).map((id) => at + id));
     open.push(...names.filter((name) => name.endsWith("/")).map((name) => at + name));
   }
   const more = cut || open.length > 0 || count >= atMost;
-  return { count, more, samples: sampleIds.slice(0, SAMPLES).map(shortened), sampleIds };
+  const shown = sampleIds.slice(0, SAMPLES).map((id) => namespace + shortened(id));
+  // Vault has no empty prefixes, so each that was not listed holds a lease.
+  return { count: count + open.length, more, samples: shown, sampleIds, isNested };
 }
 
 export function describeCount({ count, more }: Pick<LeasesBelow, "count" | "more">): string {
@@ -115,17 +169,21 @@ export function shortened(id: string): string {
 }
 
 /** Like `listLeases`, but undefined on a timeout, which means that the prefix has too many leases. */
-export async function readLeaseLevel(
+async function readLeaseLevel(
   context: ActionContext,
   active: VaultNode,
-  prefix: string,
+  place: LeasePlace,
 ): Promise<LeaseList | undefined> {
-  return await unlessFailed(context, async () => await listLeases(context, active, prefix), ["timeout"]);
+  return await unlessFailed(context, async () => await listLeases(context, active, place), ["timeout"]);
 }
 
 /** Lists one level of leases. Vault answers 404 instead of an empty list. */
-export async function listLeases(context: ActionContext, active: VaultNode, prefix: string): Promise<LeaseList> {
-  const stream = await ifThere(active.stream(leasesLookup(prefix), nodeRead(context)));
+export async function listLeases(
+  context: ActionContext,
+  active: VaultNode,
+  { namespace, prefix }: LeasePlace,
+): Promise<LeaseList> {
+  const stream = await ifThere(active.stream(inNamespace(namespace, leasesLookup(prefix)), nodeRead(context)));
   return stream === undefined ? { names: [], more: false } : await readLeaseList(stream.body, active.name);
 }
 

@@ -127,6 +127,7 @@ async function judgeConfigured(
 ): Promise<Precondition> {
   const held = await readCapabilities(context, active, calls);
   if (held === "invalid") return permittedFact(false, held, NO_TOKEN);
+  if (held === "root-only") return permittedFact(false, "missing", "this call needs a token of the root namespace");
   if (held === undefined) return permittedFact(true, "unchecked", UNCHECKED);
   const missing = calls.filter(({ path, capabilities }) => !permits(held[path] ?? [], capabilities));
   if (missing.length === 0) return permittedFact(true, "permitted", "the token for actions may do it");
@@ -139,7 +140,8 @@ async function readCapabilities(context: ActionContext, active: VaultNode, calls
     const paths = calls.map(({ path }) => path);
     return await active.operateCapabilities(paths, nodeRead(context));
   } catch (error) {
-    if (error instanceof FailureError && error.reason === "denied") return "invalid";
+    if (error instanceof FailureError && error.reason === "denied")
+      return error.namespace === "root-only" ? "root-only" : "invalid";
     throw error;
   }
 }

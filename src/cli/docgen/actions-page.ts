@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Action, Check } from "../../actions/action.ts";
 import { gateDemand } from "../../lib/danger.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { renderPolicyRule, type PolicyRule } from "../../lib/vault-policy.ts";
+import { isForChildNamespaces, renderPolicyRule, type PolicyRule } from "../../lib/vault-policy.ts";
 import { describeType, zodValueType } from "../../runbook/expression/types.ts";
 import { generatedNote, inCode, markdownTable } from "./markdown.ts";
 
@@ -88,7 +88,9 @@ function roleText({ kubernetes }: Check | Action): string {
 
 function policyText(policy: readonly PolicyRule[]): string {
   if (policy.length === 0) return "needs no token: works while everything is sealed";
-  return `policy\n\n  \`\`\`hcl\n${policy.map((rule) => `  ${renderPolicyRule(rule)}`).join("\n")}\n  \`\`\``;
+  const own = policy.filter((rule) => !isForChildNamespaces(rule));
+  const more = own.length < policy.length ? ", and [more for namespaces](namespaces.md#policies)" : "";
+  return `policy${more}\n\n  \`\`\`hcl\n${own.map((rule) => `  ${renderPolicyRule(rule)}`).join("\n")}\n  \`\`\``;
 }
 
 function fieldTables({ name, input, output }: Check | Action): string {

@@ -20,8 +20,8 @@ import type { OperatorEnd, Product, VaultCluster } from "../../vault/cluster.ts"
 import { isDrSecondary } from "../../vault/endpoints/health.ts";
 import type { RaftConfiguration } from "../../vault/endpoints/raft.ts";
 import { sysConfigState, type ServerSettings } from "../../vault/endpoints/server.ts";
-import { ownCapabilities, tokenLookupSelf, type Capabilities, type OwnToken } from "../../vault/endpoints/tokens.ts";
-import { readHeldCapabilities } from "../../vault/held-capabilities.ts";
+import { ownCapabilities, tokenLookupSelf, type OwnToken } from "../../vault/endpoints/tokens.ts";
+import { readHeldCapabilities, type HeldCapabilities } from "../../vault/held-capabilities.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { Env } from "../settings.ts";
 
@@ -37,7 +37,7 @@ export type NodeExam = {
 /** What the active node says about the read token. */
 export type TokenExam = {
   readonly token: Outcome<OwnToken>;
-  readonly capabilities: Outcome<Capabilities>;
+  readonly capabilities: Outcome<HeldCapabilities>;
   readonly raft: Outcome<RaftConfiguration>;
   /** Undefined if the token may not read them, which is fine: no collector needs them. */
   readonly settings: Outcome<ServerSettings | undefined>;
@@ -151,7 +151,7 @@ export async function examineCluster(options: ExaminationOptions): Promise<Omit<
   // The requests below carry the token, so they MUST NOT go to nodes of another cluster. The active node comes first,
   // because a standby learns of a new token a moment later.
   const known = hasToken(config) && !isSecondary;
-  const token = known ? await examineToken(leader, collectors, limits) : undefined;
+  const token = known ? await examineToken(leader, options, limits) : undefined;
   const nodes = await Promise.all(
     looks.map(async (look, index): Promise<NodeExam> => {
       const probe = probes[index] ?? look.probe;
@@ -216,7 +216,7 @@ function withoutToken(node: VaultNode): VaultNode {
 
 async function examineToken(
   node: VaultNode | undefined,
-  collectors: readonly Collector[],
+  { collectors, config: { namespace } }: ExaminationOptions,
   limits: Limits,
 ): Promise<TokenExam | undefined> {
   if (node === undefined) return undefined;
@@ -226,7 +226,7 @@ async function examineToken(
       readHeldCapabilities(
         node,
         collectors.flatMap(({ policy }) => policy),
-        limits,
+        { ...limits, namespace },
       ),
     ),
     outcome(node.raftConfiguration(limits)),

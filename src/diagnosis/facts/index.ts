@@ -3,6 +3,7 @@ import { auditDevices, auditing } from "./audit.ts";
 import { backups } from "./backups.ts";
 import { ceremonies } from "./ceremonies.ts";
 import { addresses, members } from "./members.ts";
+import { namespaces } from "./namespaces.ts";
 import { leaderless, progress } from "./progress.ts";
 import { answers, limits, revocations } from "./requests.ts";
 import { keyService, shares } from "./seal.ts";
@@ -22,6 +23,7 @@ export const FACTS = {
   leaderless,
   limits,
   members,
+  namespaces,
   product,
   progress,
   revocations,

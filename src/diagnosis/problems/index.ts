@@ -37,6 +37,7 @@ import { rejectedShares } from "./rejected-shares.ts";
 import { removedNode } from "./removed-node.ts";
 import { requestLimit } from "./request-limit.ts";
 import { requestsFail } from "./requests-fail.ts";
+import { sealedNamespace } from "./sealed-namespace.ts";
 import { sealedNode } from "./sealed-node.ts";
 import { severalClusters } from "./several-clusters.ts";
 import { silentNode } from "./silent-node.ts";
@@ -95,6 +96,7 @@ export const PROBLEMS: readonly Problem[] = [
   removedNode,
   requestLimit,
   requestsFail,
+  sealedNamespace,
   sealedNode,
   severalClusters,
   silentNode,

@@ -1,3 +1,4 @@
+import { LEASE_SEARCH_POLICY } from "../../diagnosis/leases/search.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { gauge, withSamples, withValue, type Collector, type Family, type Sample } from "../collector.ts";
 import {
@@ -16,7 +17,7 @@ const MOUNT = ["mount"];
 
 const leases = gauge(
   "sealwatch_lease_walk_leases",
-  `Leases below a mount, from the last walk that counted all of it, or what a later one had found before it ended when that was more. The ${MAX_MOUNTS} largest mounts of the token's namespace.`,
+  `Leases below a mount, from the last walk that counted all of it, or what a later one had found before it ended when that was more. The ${MAX_MOUNTS} largest mounts; one in a child namespace has that in front, as in team/auth/approle/.`,
   MOUNT,
 );
 const otherLeases = gauge(
@@ -30,11 +31,15 @@ const growth = gauge(
 );
 const complete = gauge(
   "sealwatch_lease_walk_complete",
-  "1 if the last walk counted every mount to its end, 0 if it ended early.",
+  "1 if the last walk counted every mount to its end, 0 if it ended early, skipped a namespace, or found clearly fewer leases than Vault counts.",
+);
+const unseen = gauge(
+  "sealwatch_lease_walk_unseen_leases",
+  "How many more leases Vault counted than the last walk found. No sample if Vault's own metrics cannot be read.",
 );
 const shortfall = gauge(
   "sealwatch_lease_walk_shortfall_info",
-  "1, with why the last walk did not count everything: slow (the node), standby (it lost leadership), max-requests, max-depth, or why a call failed. None after a complete walk.",
+  "1, with why the last walk did not count everything: slow (the node), standby (it lost leadership), max-requests, max-depth, namespaces (one is sealed, locked or not permitted), unseen (Vault counts more), or why a call failed. None after a complete walk.",
   ["reason"],
 );
 const lastSuccess = gauge(
@@ -59,12 +64,8 @@ export function createLeaseWalkCollector(options?: LeaseWalkOptions): Collector 
   return {
     name: "lease-walk",
     help: "Leases by mount, counted by listing them on the active node, rarely and slowly, by one replica. Off unless it is named in the configuration.",
-    families: [leases, otherLeases, growth, complete, shortfall, lastSuccess, duration, requests, walker],
-    policy: [
-      { path: "sys/auth", capabilities: ["read"] },
-      { path: "sys/leases/lookup/*", capabilities: ["list", "sudo"] },
-      { path: "sys/mounts", capabilities: ["read"] },
-    ],
+    families: [leases, otherLeases, growth, complete, unseen, shortfall, lastSuccess, duration, requests, walker],
+    policy: LEASE_SEARCH_POLICY,
     background: {
       start: () => {
         if (options === undefined) return;
@@ -119,6 +120,7 @@ function walkFamilies({ last, succeededAt, walker: walks }: WalkView): readonly 
   const reasons = last?.shortfall === undefined ? [] : [{ labels: { reason: reasonOf(last.shortfall) }, value: 1 }];
   return [
     withValue(complete, last && Number(last.shortfall === undefined)),
+    withValue(unseen, last?.unseen),
     withSamples(shortfall, reasons),
     withValue(lastSuccess, succeededAt && succeededAt / 1000),
     withValue(duration, last && last.durationMs / 1000),

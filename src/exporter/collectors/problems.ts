@@ -1,6 +1,7 @@
 import { createDiagnosis, DIAGNOSIS_NATIVE, DIAGNOSIS_POLICY, type Diagnosis } from "../../diagnosis/diagnosis.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { gauge, withSamples, type Collector } from "../collector.ts";
+import { namespaceFamily, namespaceSealed } from "../namespace-family.ts";
 
 const problem = gauge(
   "sealwatch_problem",
@@ -17,11 +18,11 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
   return {
     name: "problems",
     help: "What is wrong with the cluster, in the same words as everywhere in sealwatch.",
-    families: [problem, judged],
+    families: [problem, judged, namespaceSealed],
     policy: DIAGNOSIS_POLICY,
     native: DIAGNOSIS_NATIVE,
     async collect(context) {
-      const { problems, unknown } = await diagnosis.look(context);
+      const { problems, unknown, namespaces } = await diagnosis.look(context);
       return [
         withSamples(
           problem,
@@ -37,6 +38,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
             value: Number(unknown.every((each) => each.name !== name)),
           })),
         ),
+        namespaceFamily(namespaces),
       ];
     },
   };

@@ -23,6 +23,7 @@ const LEADER_GONE: readonly FailureReason[] = ["unreachable", "sealed", "standby
 type LastWalk = {
   readonly durationMs: number;
   readonly requests: number;
+  readonly unseen: number | undefined;
   readonly shortfall: Shortfall | undefined;
 };
 
@@ -97,12 +98,12 @@ export function createLeaseWalker(options: WalkerOptions): LeaseWalker {
   const walkOnce = async (signal: AbortSignal): Promise<Walk> => {
     const startedAt = clock.now();
     const walk = await walkActiveNode({ ...options, limits: settings, tally: view.tally, signal });
-    const { mounts, requests, shortfall } = walk;
+    const { mounts, requests, unseen, shortfall } = walk;
     const endedAt = clock.now();
     view = {
       walker: true,
       tally: mounts.size === 0 ? view.tally : addWalk(view.tally, walk),
-      last: { durationMs: endedAt - startedAt, requests, shortfall },
+      last: { durationMs: endedAt - startedAt, requests, unseen, shortfall },
       succeededAt: shortfall === undefined ? endedAt : view.succeededAt,
     };
     if (!signal.aborted) logWalk(logger, cluster.name, walk);

@@ -1,35 +1,29 @@
 import type { Exporter } from "../../config/sections/exporter.ts";
+import { pathOf } from "../../diagnosis/leases/lease-tree.ts";
+import { searchLeases, type LeaseSearch, type SearchLimit } from "../../diagnosis/leases/search.ts";
 import { maskForeignNodes } from "../../diagnosis/picture.ts";
 import { createSharedReads, probeNodes } from "../../diagnosis/probe-nodes.ts";
 import { cacheAge, wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
-import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { activeNode } from "../cluster-reads.ts";
-import { listLeases } from "./list-leases.ts";
+import { samplesWithin } from "../native/samples.ts";
 
-/** The time limit for finding the active node, and for reading its mounts. */
+/** The time limit for finding the active node, and for reading its metrics. */
 const CALL_MS = 5000;
+/** Below Vault's own limit of 90 s for a request. A list that takes longer is too expensive to ask for. */
+const LIST_MS = 60_000;
 
-/** `tally` holds the counts of earlier walks, by mount. */
-type ClusterWalkOptions = Omit<WalkOptions, "node" | "mounts"> & {
-  readonly cluster: VaultCluster;
-  readonly tally: ReadonlyMap<string, { readonly leases: number }>;
-};
+type ClusterWalkOptions = Omit<WalkOptions, "node"> & { readonly cluster: VaultCluster };
 
 /** Never throws. A walk that could not start has no mounts. */
 export async function walkActiveNode(options: ClusterWalkOptions): Promise<Walk> {
-  const { tally, signal } = options;
-  try {
-    const node = await findActiveNode(options);
-    const size = (mount: string): number => tally.get(mount)?.leases ?? 0;
-    // The largest mount comes last, so that the others are counted if a limit stops the walk.
-    const mounts = (await readMounts(node, signal)).toSorted((left, right) => size(left) - size(right));
-    return await walkLeases({ ...options, node, mounts });
-  } catch (error) {
-    return { mounts: new Map(), requests: 0, shortfall: toFailure(error) };
-  }
+  return await findActiveNode(options).then(async (node) => await walkLeases({ ...options, node }), notStarted);
+}
+
+function notStarted(error: unknown): Walk {
+  return { mounts: new Map(), requests: 0, unseen: undefined, shortfall: toFailure(error) };
 }
 
 async function findActiveNode({ cluster, clock, signal }: ClusterWalkOptions): Promise<VaultNode> {
@@ -39,16 +33,10 @@ async function findActiveNode({ cluster, clock, signal }: ClusterWalkOptions): P
   return await activeNode({ cluster, probes, ...reads, ...deadline });
 }
 
-async function readMounts(node: VaultNode, signal: AbortSignal): Promise<readonly string[]> {
-  const call = { timeoutMs: CALL_MS, signal };
-  const tables = await Promise.all([node.read(sysMounts, call), node.read(sysAuthMethods, call)]);
-  return tables.flat().map(({ path }) => path);
-}
-
 type WalkLimits = Omit<Exporter["leaseWalk"], "interval">;
 
 /** Why a walk did not count everything: one of our limits, the node's condition, or a failed call. */
-export type Shortfall = "max-requests" | "max-depth" | Warning | Failure;
+export type Shortfall = SearchLimit | Warning | Failure;
 
 /** `wholeAt` is when the mount was counted to its end. Without it, `leases` is a lower bound. */
 export type MountCount = { readonly leases: number; readonly wholeAt: Timestamp | undefined };
@@ -58,78 +46,52 @@ export type Walk = {
   /** By mount, for example `auth/userpass/`, including those that the walk did not reach. */
   readonly mounts: ReadonlyMap<string, MountCount>;
   readonly requests: number;
+  /** How many more leases Vault counts; undefined if it does not say. */
+  readonly unseen: number | undefined;
   readonly shortfall: Shortfall | undefined;
 };
 
-/** `node` is the active node. The mounts are counted in the given order. */
+/** `node` is the active node. `tally` holds the counts of earlier walks, by mount. */
 export type WalkOptions = {
   readonly node: VaultNode;
-  readonly mounts: readonly string[];
+  readonly tally?: ReadonlyMap<string, { readonly leases: number }>;
   readonly limits: WalkLimits;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly signal: AbortSignal;
 };
 
-type Progress = { readonly mounts: Map<string, MountCount>; requests: number };
-
-type Tools = WalkOptions & {
-  readonly pace: (signal: AbortSignal) => Promise<void>;
-  readonly watch: Watch;
-};
-
-/** Counts the leases below each mount, level by level and one list at a time. Never throws. */
+/** Runs the lease search slowly, one list at a time, for as long as the node stays active and fast. Never throws. */
 export async function walkLeases(options: WalkOptions): Promise<Walk> {
-  const { node, mounts, limits, clock, signal } = options;
-  const progress: Progress = {
-    mounts: new Map(mounts.map((mount) => [mount, { leases: 0, wholeAt: undefined }])),
-    requests: 0,
-  };
+  const { node, tally, limits, clock, signal } = options;
+  const pace = createPace(limits.requestsPerSecond, options);
   try {
-    const watch = await watchNode({ node, clock, signal, maxLatency: limits.maxLatency });
-    const pace = createPace(limits.requestsPerSecond, options);
-    const shortfall = await walkMounts(progress, { ...options, pace, watch });
-    return { ...progress, shortfall };
+    const search = await searchLeases<Warning>({
+      ...limits,
+      node,
+      clock,
+      call: { signal, timeoutMs: LIST_MS },
+      readTotal: async () =>
+        (await samplesWithin(node, ["expire_num_leases"], { signal, timeoutMs: CALL_MS }))[0]?.value,
+      sizeOf: (mount) => tally?.get(mount)?.leases ?? 0,
+      before: async () => await pace(signal).then(() => undefined),
+      after: await watchNode({ node, clock, signal, maxLatency: limits.maxLatency }),
+    });
+    const { requests, unseen, shortfall } = search;
+    return { mounts: countsOf(search, [...(tally?.keys() ?? [])]), requests, unseen, shortfall };
   } catch (error) {
-    return { ...progress, shortfall: toFailure(error) };
+    return notStarted(error);
   }
 }
 
-async function walkMounts(progress: Progress, tools: Tools): Promise<Shortfall | undefined> {
-  let tooDeep: Shortfall | undefined;
-  for (const mount of progress.mounts.keys()) {
-    const shortfall = await walkMount(progress, mount, tools);
-    // A mount that is too deep does not affect the others. Any other shortfall ends the walk.
-    if (shortfall === "max-depth") tooDeep = shortfall;
-    else if (shortfall !== undefined) return shortfall;
-  }
-  return tooDeep;
-}
-
-async function walkMount(progress: Progress, mount: string, tools: Tools): Promise<Shortfall | undefined> {
-  const { node, limits, clock, signal, pace, watch } = tools;
-  const waiting = [{ prefix: mount, depth: 1 }];
-  let leases = 0;
-  let tooDeep = false;
-  for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
-    if (progress.requests >= limits.maxRequests) return "max-requests";
-    await pace(signal);
-    progress.requests++;
-    // One prefix more than there are requests left: it is left over and shows that the count is incomplete.
-    const maxPrefixes = limits.maxRequests - progress.requests + 1;
-    const list = await listLeases(node, next.prefix, { maxPrefixes, signal });
-    leases += list.leases;
-    progress.mounts.set(mount, { leases, wholeAt: undefined });
-    const { prefix, depth } = next;
-    if (depth >= limits.maxDepth) tooDeep ||= list.prefixes.length > 0;
-    else for (const name of list.prefixes) waiting.push({ prefix: prefix + name, depth: depth + 1 });
-    // A mount counts as complete only if the node was still active and fast after its last list.
-    const warning = await watch(waiting.length === 0);
-    if (warning !== undefined) return warning;
-  }
-  if (tooDeep) return "max-depth";
-  progress.mounts.set(mount, { leases, wholeAt: clock.now() });
-  return undefined;
+/** A known mount in a namespace that was skipped is not gone, only not reached. */
+function countsOf({ mounts, finishedAt, skipped }: LeaseSearch<Warning>, known: readonly string[]): Walk["mounts"] {
+  const namespaces = [...skipped.keys()].filter((namespace) => namespace !== "");
+  const unreached = known.filter((mount) => namespaces.some((namespace) => mount.startsWith(namespace)));
+  return new Map<string, MountCount>([
+    ...unreached.map((mount) => [mount, { leases: 0, wholeAt: undefined }] as const),
+    ...mounts.map((mount) => [pathOf(mount), { leases: mount.leases, wholeAt: finishedAt.get(mount) }] as const),
+  ]);
 }
 
 /** Returns a function that waits until the next request may be sent. There is no burst after a pause. */

@@ -1,3 +1,4 @@
+import { splitNamespace, tablesOf } from "../../sandbox/vault/namespaces.ts";
 import { takeRootTokenStep } from "../../sandbox/vault/root-token.ts";
 import { errors } from "../../sandbox/vault/route.ts";
 import { rotateKeyring } from "../../sandbox/vault/routes/keys.ts";
@@ -63,8 +64,11 @@ function changeServices(world: World, change: Change, extra: ExtraFaults): void 
   if (change.kms !== undefined) createControls(world).setKms(change.kms === "up");
   if (change.drillLacks !== undefined) extra.drillLacks = change.drillLacks;
   if (change.kmsKey !== undefined) extra.kmsKey = { ...extra.kmsKey, ...change.kmsKey };
-  if (change.unmount !== undefined)
-    state.system.authMethods = state.system.authMethods.filter((method) => method !== change.unmount);
+  if (change.unmount !== undefined) {
+    const { namespace, path } = splitNamespace(state, change.unmount);
+    const tables = tablesOf(state, namespace);
+    tables.authMethods = tables.authMethods.filter((method) => method !== path);
+  }
   if (change.audit !== undefined) extra.audit.set(change.audit);
   if (change.auditMode !== undefined) world.state.system.auditMode = change.auditMode;
   if (change.leases !== undefined) state.leases = { ...state.leases, ...leasesOf(change.leases) };

@@ -1,6 +1,7 @@
 import type { Clock } from "../../lib/clock.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { answerFrom, answerRequest } from "../../sandbox/vault/answer-request.ts";
+import { setNamespace } from "../../sandbox/vault/namespaces.ts";
 import { createFaults, type SimulatedRequest } from "../../sandbox/vault/node-server.ts";
 import { errors, type Route } from "../../sandbox/vault/route.ts";
 import type { World } from "../../sandbox/vault/simulated-cluster.ts";
@@ -131,7 +132,8 @@ function createStagedWorld(setting: ClusterSetting, clock: Clock): World {
     node.address = `https://${host}:8200`;
     node.clusterAddress = setting.unmatched?.includes(node.name) === true ? "192.0.2.1:8201" : `${host}:8201`;
   }
-  const { leases = [] } = setting;
+  const { leases = [], namespaces = {} } = setting;
+  for (const [path, to] of Object.entries(namespaces)) setNamespace(state, path, to);
   state.leases = { irrevocable: {}, ...leasesOf(leases) };
   settle(state, clock.now());
   const access = createTokenAccess("nobody has it");

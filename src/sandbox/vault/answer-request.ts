@@ -1,3 +1,4 @@
+import { enterNamespace, NAMESPACE_ROUTES } from "./namespaces.ts";
 import { ANSWERS, errors, NO_CONTENT, type Route, type RouteContext, type SimulatedAnswer } from "./route.ts";
 import { AUDIT_ROUTES } from "./routes/audit.ts";
 import { DATABASE_ROUTES } from "./routes/database.ts";
@@ -17,6 +18,7 @@ const ROUTES: readonly Route[] = [
   ...KEY_ROUTES,
   ...LEASE_ROUTES,
   ...LOAD_ROUTES,
+  ...NAMESPACE_ROUTES,
   ...NODE_ROUTES,
   ...QUOTA_ROUTES,
   ...RAFT_ROUTES,
@@ -24,7 +26,8 @@ const ROUTES: readonly Route[] = [
 ];
 
 export function answerRequest(method: string, requested: string, asked: RouteContext): SimulatedAnswer {
-  return answerFrom(ROUTES, method, requested, asked);
+  const place = enterNamespace(asked, requested);
+  return "statusCode" in place ? place : answerFrom(ROUTES, method, place.path, { ...asked, ...place });
 }
 
 /** Checks the seal first, then the token, then which node has to answer, and then calls the route. */
@@ -68,13 +71,14 @@ function fits(route: Route, path: string): boolean {
 function refuse(
   path: string,
   route: Route | undefined,
-  { node, access, token }: RouteContext,
+  { node, access, token, namespace = "" }: RouteContext,
 ): SimulatedAnswer | undefined {
   // A sealed node accepts `sys/seal` without a token, because there is nothing left to do.
   if (node.sealed) return route?.path === "sys/seal" ? NO_CONTENT : ANSWERS.sealed;
   if (route !== undefined && route.needs === undefined) return undefined;
   if (access.capabilities(token, path) === undefined) return ANSWERS.badToken;
-  return access.allows(token, path, route?.needs ?? ["read"]) ? undefined : ANSWERS.denied;
+  const where = /^auth\/token\/\w+-self$/u.test(path) ? access.namespaceOf(token) : namespace;
+  return access.allows(token, where + path, route?.needs ?? ["read"]) ? undefined : ANSWERS.denied;
 }
 
 function answerOnStandby(route: Route, context: RouteContext): SimulatedAnswer {

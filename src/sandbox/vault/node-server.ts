@@ -9,6 +9,7 @@ export type SimulatedRequest = {
   readonly path: string;
   readonly query: URLSearchParams;
   readonly token: string | undefined;
+  readonly namespace?: string | undefined;
   readonly forwardingForbidden: boolean;
   readonly body: Readonly<Record<string, unknown>>;
 };
@@ -82,6 +83,7 @@ async function readRequest(incoming: IncomingMessage): Promise<SimulatedRequest>
     path: pathname.replace(/^\/v1\//u, ""),
     query: searchParams,
     token: Array.isArray(token) ? token[0] : token,
+    namespace: incoming.headers["x-vault-namespace"]?.toString(),
     forwardingForbidden: forbidden !== undefined,
     body: parseBody(Buffer.concat(chunks).toString("utf8")),
   };

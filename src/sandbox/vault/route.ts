@@ -33,6 +33,8 @@ export type RouteContext = {
   readonly token: string | undefined;
   /** Whether the caller forbids forwarding (`X-Vault-No-Request-Forwarding`). */
   readonly forwardingForbidden: boolean;
+  /** The header as it came. A route gets the whole namespace instead, such as `team/sub/`, and `path` within it. */
+  readonly namespace?: string | undefined;
   /** A list has a trailing slash. */
   readonly path: string;
   readonly query: URLSearchParams;

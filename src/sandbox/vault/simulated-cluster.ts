@@ -1,14 +1,15 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Clock } from "../../lib/clock.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { answerRequest } from "./answer-request.ts";
+import { setNamespace } from "./namespaces.ts";
 import { createFaults, createNodeServer, type Faults, type NodeServer } from "./node-server.ts";
 import { takeRootTokenStep, type RootTokenStep } from "./root-token.ts";
 import {
   createState,
   nodeOf,
   type ClusterState,
+  type NamespaceState,
   type NodeState,
   type SimulationOptions,
   type Slowness,
@@ -38,7 +39,9 @@ export type SimulatedCluster = AsyncDisposable &
     readonly failNext: Faults["failNext"];
     readonly failEvery: Faults["failEvery"];
     /** Registers a token with exactly these rules, plus Vault's `default` policy. */
-    readonly policy: (token: string, rules: readonly PolicyRule[]) => void;
+    readonly policy: TokenAccess["grant"];
+    /** Creates, seals, locks or opens a namespace, such as `team/sub`. */
+    readonly setNamespace: (name: string, to: NamespaceState["state"]) => void;
     readonly logins: Logins;
     readonly makeRootToken: (step: RootTokenStep) => void;
     readonly close: () => Promise<void>;
@@ -125,6 +128,7 @@ export async function startSimulatedCluster(options: SimulationOptions): Promise
     calls: world.calls,
     ...createControls(world),
     policy: world.access.grant,
+    setNamespace: (name, to) => setNamespace(state, name, to),
     logins: world.access.logins,
     makeRootToken: (step) => takeRootTokenStep(state, world.access, step),
     failNext: world.faults.failNext,

@@ -94,6 +94,8 @@ type SystemState = {
   auditDevices: readonly string[];
   /** Their mounts, without `auth/` and without a trailing slash. */
   authMethods: readonly string[];
+  /** By their path from the root namespace, such as `team/sub/`. The id of a lease in one begins with that path. */
+  readonly namespaces: Map<string, NamespaceState>;
   /** Requests that no audit device could write. */
   auditFailures: number;
   /** The devices' option `mode`, if set. */
@@ -112,6 +114,8 @@ type SystemState = {
   /** The metrics show the matching load. */
   slowness: Slowness;
 };
+
+export type NamespaceState = { state: "unsealed" | "sealed" | "locked"; authMethods: readonly string[] };
 
 export const DATABASE_FAULTS = ["none", "down", "password in url", "user shared", "unverified"] as const;
 
@@ -164,6 +168,7 @@ function createSystemState(now: Timestamp): SystemState {
   return {
     auditDevices: ["file-a/", "file-b/"],
     authMethods: ["approle", "token", "userpass"],
+    namespaces: new Map(),
     auditFailures: 0,
     auditWrites: new Map(),
     quotas: new Map(),

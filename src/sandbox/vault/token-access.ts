@@ -11,8 +11,9 @@ const DEFAULT_POLICY: readonly PolicyRule[] = [
 ];
 
 export type TokenAccess = {
-  /** Replaces the token's rules. */
-  readonly grant: (token: string, rules: readonly PolicyRule[]) => void;
+  /** Replaces the token's rules. With a namespace, such as `admin/`, the token and its rules belong to that. */
+  readonly grant: (token: string, rules: readonly PolicyRule[], namespace?: string) => void;
+  readonly namespaceOf: (token: string | undefined) => string;
   /** Makes one more root token, which can be withdrawn. */
   readonly grantRoot: (token: string) => void;
   /** `["deny"]` if the token has none on this path, `["root"]` for the root token, undefined for an unknown token. */
@@ -30,19 +31,28 @@ export type TokenAccess = {
 /** At first there is only the root token. */
 export function createTokenAccess(rootToken: string): TokenAccess {
   const granted = new Map<string, readonly PolicyRule[]>();
+  const homes = new Map<string | undefined, string>();
+  const namespaceOf = (token: string | undefined): string => homes.get(token) ?? "";
   const madeRoots = new Set<string | undefined>();
   const capabilities = (token: string | undefined, path: string): readonly string[] | undefined => {
     if (token === rootToken) return ["root"];
     const rules = token === undefined ? undefined : granted.get(token);
     if (rules === undefined) return undefined;
     if (madeRoots.has(token)) return ["root"];
-    const rule = mostSpecific([...rules, ...DEFAULT_POLICY], path);
+    const home = namespaceOf(token);
+    const rule = path.startsWith(home)
+      ? mostSpecific([...rules, ...DEFAULT_POLICY], path.slice(home.length))
+      : undefined;
     return rule === undefined || rule.capabilities.length === 0 ? ["deny"] : rule.capabilities;
   };
-  const grant = (token: string, rules: readonly PolicyRule[]): void => void granted.set(token, rules);
+  const grant = (token: string, rules: readonly PolicyRule[], namespace = ""): void => {
+    granted.set(token, rules);
+    homes.set(token, namespace);
+  };
   const logins = createLogins({ grant, withdraw: (token) => void granted.delete(token) });
   return {
     grant,
+    namespaceOf,
     grantRoot: (token) => {
       madeRoots.add(token);
       grant(token, []);
@@ -67,9 +77,9 @@ export function accessorOf(token: string): string {
   return createHash("sha256").update(token).digest("base64url").slice(0, 24);
 }
 
-/** An exact path wins, else the longest pattern (`+` is one segment, a trailing `*` is any rest). */
+/** An exact path wins, for a list also without its slash; else the longest pattern (`+` is one segment, a trailing `*` is any rest). */
 function mostSpecific(rules: readonly PolicyRule[], path: string): PolicyRule | undefined {
-  const exact = rules.find((rule) => rule.path === path);
+  const exact = rules.find((rule) => rule.path === path) ?? rules.find((rule) => `${rule.path}/` === path);
   if (exact !== undefined) return exact;
   const [longest] = rules
     .filter((rule) => patternOf(rule.path).test(path))

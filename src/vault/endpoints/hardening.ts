@@ -39,11 +39,3 @@ export function policySource(name: string): Endpoint<string> {
     answer: enveloped(z.object({ policy: z.string() })).transform(({ policy }) => policy),
   };
 }
-
-/** `LIST sys/namespaces` (`list`): those below the token's. `not-found` if there is none, or the product has none. */
-export const childNamespaces: Endpoint<readonly string[]> = {
-  path: "sys/namespaces",
-  query: { list: "true" },
-  token: "read",
-  answer: enveloped(z.object({ keys: z.array(z.string()).default([]) })).transform(({ keys }) => keys),
-};

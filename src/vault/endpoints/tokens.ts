@@ -2,6 +2,7 @@ import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
 import { parseAnswer, type CallOptions, type VaultTransport } from "../call.ts";
 import { enveloped, parseGoTime, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
+import { isRootOnly, namespacePath } from "./namespaces.ts";
 
 /** Leaves out the token itself, its accessor and its policies. */
 const OwnToken = z
@@ -13,8 +14,10 @@ const OwnToken = z
     renewable: z.boolean().default(false),
     /** It outlives the token that created it. */
     orphan: z.boolean().default(false),
+    namespace_path: z.string().optional(),
   })
-  .transform(({ expire_time, ttl, creation_ttl, ...token }) => ({
+  .transform(({ expire_time, ttl, creation_ttl, namespace_path, ...token }) => ({
+    ...(namespace_path === undefined ? {} : { namespace: namespacePath(namespace_path) }),
     /** Unix time; undefined if it never expires (a root token). */
     expiresAtSeconds: parseGoTime(expire_time ?? ""),
     /** Time left by Vault's clock; 0 if it never expires. */
@@ -39,6 +42,8 @@ const OwnOrigin = z.object({
   accessor: z.string().default(""),
   /** Where it was created, which is also the prefix of its lease: `auth/kubernetes/login`. */
   path: z.string().default(""),
+  /** The namespace that `path` is in; absent for the root namespace. */
+  namespace_path: z.string().optional(),
 });
 type OwnOrigin = Parsed<typeof OwnOrigin>;
 
@@ -89,13 +94,21 @@ export async function readOperateCapabilities(
 ): Promise<Capabilities | undefined> {
   const path = "sys/capabilities-self";
   const token = "operate";
+  const where = paths.every(isRootOnly) ? { namespace: "root" } : {};
   try {
-    const response = await transport.request({ ...options, method: "POST", path, body: { paths: [...paths] }, token });
+    const response = await transport.request({
+      ...options,
+      ...where,
+      method: "POST",
+      path,
+      body: { paths: [...paths] },
+      token,
+    });
     return parseAnswer(transport, path, Capabilities, response);
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
     if (error.reason !== "denied") throw asRead(transport, error);
-    if (await isValid(transport, options)) return undefined;
+    if (error.namespace !== "root-only" && (await isValid(transport, options))) return undefined;
     throw error;
   }
 }

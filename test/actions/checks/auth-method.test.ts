@@ -19,7 +19,7 @@ describe("vault.auth-method", () => {
     { path: "userpas", exists: false },
   ])("tells that $path is there: $exists", async ({ path, exists }) => {
     const answer = await authMethod.read(contextWithActive(methods), { path });
-    expect(answer).toEqual({ exists, methods: 3, paths: ["oidc/staff/", "token/", "userpass/"] });
+    expect(answer).toMatchObject({ exists, methods: 3, paths: ["oidc/staff/", "token/", "userpass/"] });
   });
 
   it.each(["auth/userpass", "/userpass", "", "user pass"])("does not ask for %p", async (path) => {

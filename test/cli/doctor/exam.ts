@@ -92,7 +92,7 @@ export function tokenExam(changes: Partial<TokenExam> = {}): TokenExam {
         orphan: true,
       },
     },
-    capabilities: { value: { "sys/metrics": ["read"], "sys/list/": ["list"] } },
+    capabilities: { value: { home: "", prefix: "", byPath: { "sys/metrics": ["read"], "sys/list/": ["list"] } } },
     raft: {
       value: {
         index: 1,

@@ -268,7 +268,9 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a root token",
     rule: "token",
-    judged: exam({ token: tokenExam({ capabilities: { value: { "sys/metrics": ["root"] } } }) }),
+    judged: exam({
+      token: tokenExam({ capabilities: { value: { home: "", prefix: "", byPath: { "sys/metrics": ["root"] } } } }),
+    }),
     expected: [
       "warning: it is a root token: anyone who reads it controls the cluster → give it a policy of its own: sealwatch policy exporter | vault policy write sealwatch-exporter -",
     ],
@@ -276,7 +278,11 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a policy that lacks a list",
     rule: "permissions",
-    judged: exam({ token: tokenExam({ capabilities: { value: { "sys/metrics": ["read"], "sys/list/": ["deny"] } } }) }),
+    judged: exam({
+      token: tokenExam({
+        capabilities: { value: { home: "", prefix: "", byPath: { "sys/metrics": ["read"], "sys/list/": ["deny"] } } },
+      }),
+    }),
     expected: ['problem: walk: may not list sys/list/ → add: path "sys/list/" { capabilities = ["list"] }'],
   },
   {
@@ -284,7 +290,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
     rule: "permissions",
     judged: exam({
       collectors: [{ name: "audit", policy: [{ path: "sys/audit", capabilities: ["read", "sudo"] }] }],
-      token: tokenExam({ capabilities: { value: { "sys/audit": ["read"] } } }),
+      token: tokenExam({ capabilities: { value: { home: "", prefix: "", byPath: { "sys/audit": ["read"] } } } }),
     }),
     expected: ['problem: audit: may not sudo sys/audit → add: path "sys/audit" { capabilities = ["read", "sudo"] }'],
   },
@@ -293,7 +299,9 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
     rule: "permissions",
     judged: exam({
       collectors: [{ name: "backup", policy: [{ path: "sys/auto/status/*", capabilities: ["read"] }] }],
-      token: tokenExam({ capabilities: { value: { "sys/auto/status/sealwatch": ["read"] } } }),
+      token: tokenExam({
+        capabilities: { value: { home: "", prefix: "", byPath: { "sys/auto/status/sealwatch": ["read"] } } },
+      }),
     }),
     expected: ["ok: has everything that the 1 collectors need"],
   },

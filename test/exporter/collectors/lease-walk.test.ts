@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createLeaseWalkCollector } from "../../../src/exporter/collectors/lease-walk.ts";
 import { mergePolicy } from "../../../src/lib/vault-policy.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
+import { isUsedByFakes } from "../../contracts/judge-policy.ts";
 import { createManualTime } from "../../runs/runner/manual-time.ts";
 import type { FakeCluster } from "../fake-cluster.ts";
 import { clusterWith } from "../lease-walk/watched-cluster.ts";
@@ -42,6 +43,7 @@ sealwatch_lease_walk_leases{vault_cluster="prod",mount="auth/token/"} 2
 sealwatch_lease_walk_leases{vault_cluster="prod",mount="secret/"} 0
 sealwatch_lease_walk_other_leases{vault_cluster="prod"} 0
 sealwatch_lease_walk_complete{vault_cluster="prod"} 1
+sealwatch_lease_walk_unseen_leases{vault_cluster="prod"} 0
 sealwatch_lease_walk_last_success_timestamp_seconds{vault_cluster="prod"} 1700000060.08
 sealwatch_lease_walk_duration_seconds{vault_cluster="prod"} 0.08
 sealwatch_lease_walk_requests{vault_cluster="prod"} 9
@@ -65,7 +67,7 @@ sealwatch_lease_walk_walker{vault_cluster="prod"} 1`,
       path: path.replace(/^(sys\/leases\/lookup\/).*/u, "$1*"),
       capabilities,
     }));
-    expect(mergePolicy(called)).toEqual(mergePolicy(collector.policy));
+    expect(mergePolicy(called)).toEqual(mergePolicy(collector.policy).filter(isUsedByFakes));
     await collector.background?.stop();
   });
 

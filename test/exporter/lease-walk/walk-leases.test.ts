@@ -4,7 +4,7 @@ import { FailureError } from "../../../src/lib/failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
 import { createManualTime, T0 } from "../../runs/runner/manual-time.ts";
 import type { FakeCluster } from "../fake-cluster.ts";
-import { clusterWith, impatient, listed, MOUNTS, nodeWith } from "./watched-cluster.ts";
+import { clusterWith, impatient, listed, nodeWith } from "./watched-cluster.ts";
 
 const LIMITS = { requestsPerSecond: 100, maxRequests: 100, maxDepth: 4, maxLatency: 3 };
 
@@ -19,7 +19,6 @@ const LEASES = {
 async function walk(cluster: FakeCluster, changes: Partial<WalkOptions> = {}): Promise<Walk> {
   return await walkLeases({
     node: nodeWith(cluster),
-    mounts: MOUNTS,
     limits: LIMITS,
     clock: { now: () => T0 },
     timers: impatient,
@@ -39,13 +38,14 @@ describe("walkLeases", () => {
     expect([...walked.mounts.values()].map(({ wholeAt }) => wholeAt)).toEqual([T0, T0, T0, T0]);
   });
 
-  it("asks one node for nothing but lists below the mounts, each once", async () => {
+  it("asks one node for its total, its mounts and the lists below them, each once", async () => {
     const cluster = clusterWith(LEASES);
 
     await walk(cluster);
 
     expect(new Set(cluster.calls.map(({ node }) => node))).toEqual(new Set(["vault-0"]));
-    expect(cluster.calls.every(({ capabilities }) => capabilities.join() === "list,sudo")).toBe(true);
+    const others = cluster.calls.filter(({ capabilities }) => capabilities.join() !== "list,sudo");
+    expect(others.map(({ path }) => path)).toEqual(["sys/metrics", "sys/mounts", "sys/auth"]);
     expect(new Set(listed(cluster)).size).toBe(listed(cluster).length);
     expect(listed(cluster).slice(0, 4)).toEqual([
       "database/",
@@ -101,14 +101,14 @@ describe("a walk that may cost only so much", () => {
     const walked = await walk(clusterWith(many), { limits: { ...LIMITS, maxRequests: 10 } });
 
     expect(walked).toMatchObject({ shortfall: "max-requests", requests: 10 });
-    expect(walked.mounts.get("database/")).toEqual({ leases: 8, wholeAt: undefined });
+    expect(walked.mounts.get("database/")).toEqual({ leases: 50, wholeAt: undefined });
   });
 
   it("counts the other mounts when one is deeper than it may go", async () => {
     const walked = await walk(clusterWith({ ...LEASES, "database/a/b/c/d/": 9 }), { limits: LIMITS });
 
     expect(walked.shortfall).toBe("max-depth");
-    expect(walked.mounts.get("database/")).toEqual({ leases: 12, wholeAt: undefined });
+    expect(walked.mounts.get("database/")).toEqual({ leases: 13, wholeAt: undefined });
     expect(walked.mounts.get("auth/userpass/")).toEqual({ leases: 4, wholeAt: T0 });
   });
 
@@ -150,15 +150,15 @@ describe("a walk that meets trouble", () => {
       { listMs: 40, asked: 4 + 2 },
     ]) {
       const cluster = clusterWith(LEASES);
-      const { node, clock, healths } = slowAfter(cluster, 5, [0], listMs);
+      const { node, clock, healths } = slowAfter(cluster, 6, [0], listMs);
       await walk(cluster, { node, clock });
-      expect(healths()).toBe(5 + asked);
+      expect(healths()).toBe(6 + asked);
     }
   });
 
   it("ends when the node answers several times as slowly as before", async () => {
     const cluster = clusterWith(LEASES);
-    const { node, clock } = slowAfter(cluster, 5, [100, 301, 301, 301]);
+    const { node, clock } = slowAfter(cluster, 6, [100, 301, 301, 301]);
 
     const walked = await walk(cluster, { node, clock });
 
@@ -172,7 +172,7 @@ describe("a walk that meets trouble", () => {
     { name: "answers that are fast by any measure, however fast they were before", took: [0, 50, 50, 50] },
   ])("goes on after $name", async ({ took }) => {
     const cluster = clusterWith(LEASES);
-    const { node, clock } = slowAfter(cluster, 5, took);
+    const { node, clock } = slowAfter(cluster, 6, took);
 
     expect(await walk(cluster, { node, clock })).toMatchObject({ shortfall: undefined });
   });

@@ -14,7 +14,9 @@ export function clusterWith(leases: Leases, answers: Readonly<Record<string, unk
     { name: "vault-0", state: "active" as const },
     { name: "vault-1", state: "standby" as const },
   ];
-  return fakeCluster({ nodes, answers: { ...tables(), ...EMPTY, ...listsOf(leases), ...answers } });
+  const total = Object.values(leases).reduce((sum, count) => sum + count, 0);
+  const metrics = `# TYPE vault_expire_num_leases gauge\nvault_expire_num_leases ${total}\n`;
+  return fakeCluster({ nodes, metrics, answers: { ...tables(), ...EMPTY, ...listsOf(leases), ...answers } });
 }
 
 /** The active node of such a cluster, with its `sys/health` changed. */

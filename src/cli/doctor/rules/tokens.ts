@@ -1,9 +1,9 @@
 import { formatDuration } from "../../../lib/duration.ts";
 import type { Failure } from "../../../lib/failure.ts";
-import { mergePolicy, renderPolicyRule, type PolicyRule } from "../../../lib/vault-policy.ts";
+import { isRequired, mergePolicy, renderPolicyRule, type PolicyRule } from "../../../lib/vault-policy.ts";
 import { DR_SECONDARY } from "../../../vault/endpoints/health.ts";
-import type { Capabilities } from "../../../vault/endpoints/tokens.ts";
-import { missingCapabilities } from "../../../vault/held-capabilities.ts";
+import { LIST_NAMESPACES, namespacePath } from "../../../vault/endpoints/namespaces.ts";
+import { asWritten, missingCapabilities, type HeldCapabilities } from "../../../vault/held-capabilities.ts";
 import { ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { failureOf, hasToken, valueOf, type ClusterExam, type OperatorTrial } from "../examine.ts";
 import type { Rule } from "../rule.ts";
@@ -33,7 +33,7 @@ function judgeAbsence({ collectors, config }: ClusterExam): Verdict {
 }
 
 function judgeLife({ config, token: exam }: ClusterExam): Verdict {
-  const capabilities = Object.values(valueOf(exam?.capabilities) ?? {}).flat();
+  const capabilities = Object.values(valueOf(exam?.capabilities)?.byPath ?? {}).flat();
   const life = valueOf(exam?.token);
   if (capabilities.includes("root")) {
     const fix = "give it a policy of its own: sealwatch policy exporter | vault policy write sealwatch-exporter -";
@@ -51,7 +51,10 @@ function judgeLife({ config, token: exam }: ClusterExam): Verdict {
 /** The token's policy allows everything that the enabled collectors need. */
 export const permissions: Rule = {
   name: "permissions",
-  judge: ({ token, collectors }) => {
+  judge: (exam) => {
+    const { token, collectors } = exam;
+    const misplaced = judgeNamespace(exam);
+    if (misplaced !== undefined) return [misplaced];
     const failure = failureOf(token?.capabilities);
     const held = valueOf(token?.capabilities);
     // The rule `token` reports an invalid token.
@@ -64,20 +67,39 @@ export const permissions: Rule = {
         ),
       ];
     if (held === undefined) return [];
-    const lines = mergePolicy(collectors.flatMap(({ policy }) => policy)).filter((rule) => !allows(held, rule));
-    if (lines.length === 0) return [ok(`has everything that the ${collectors.length} collectors need`)];
+    const lines = mergePolicy(collectors.flatMap(({ policy }) => policy.filter(isRequired))).filter(
+      (rule) => !allows(held, rule),
+    );
+    if (lines.length === 0) return [judgeSufficient(exam, held)];
     return lines.map((rule) => {
       const users = collectors.filter(({ policy }) => policy.some(({ path }) => path === rule.path));
       const names = users.map(({ name }) => name).join(", ");
       return problem(
         `${names}: may not ${missingCapabilities(held, rule).join(", ")} ${rule.path}`,
-        `add: ${renderPolicyRule(rule)}`,
+        `add: ${renderPolicyRule(asWritten(held, rule) ?? rule)}`,
       );
     });
   },
 };
 
-function allows(held: Capabilities, rule: PolicyRule): boolean {
+/** No policy reaches a namespace above or beside the token's own. */
+function judgeNamespace({ token, config }: ClusterExam): Verdict | undefined {
+  const home = valueOf(token?.token)?.namespace;
+  if (home === undefined || namespacePath(config.namespace).startsWith(home)) return undefined;
+  return problem(`the token belongs to the namespace ${home}`, `set clusters[].namespace to ${home.slice(0, -1)}`);
+}
+
+function judgeSufficient({ collectors, product }: ClusterExam, held: HeldCapabilities): Verdict {
+  const where = held.home === "" ? "" : ` in the namespace ${held.home}`;
+  const seen = `has everything that the ${collectors.length} collectors need${where}`;
+  const wantsList = product === "openbao" && collectors.some(({ policy }) => policy.includes(LIST_NAMESPACES));
+  if (!wantsList || allows(held, LIST_NAMESPACES)) return ok(seen);
+  return ok(
+    `${seen}, but cannot see sealed namespaces; if you use namespaces, write \`sealwatch policy\` to OpenBao again`,
+  );
+}
+
+function allows(held: HeldCapabilities, rule: PolicyRule): boolean {
   return missingCapabilities(held, rule).length === 0;
 }
 

@@ -1,3 +1,4 @@
+import { splitNamespace, tablesOf } from "../namespaces.ts";
 import {
   ANSWERS,
   doubled,
@@ -44,24 +45,35 @@ export const LEASE_ROUTES: readonly Route[] = [
     path: "sys/auth",
     needs: ["read"],
     onStandby: "read",
-    answer: ({ state }) => tableAnswer(state.system.authMethods, "auth_"),
+    answer: ({ state, namespace }) => tableAnswer(tablesOf(state, namespace).authMethods, "auth_"),
   },
 ];
 
 /** The names one level below the prefix; 404 if there are none. */
-function leaseListAnswer({ state, path, query }: RouteContext): SimulatedAnswer {
+function leaseListAnswer({ state, path, query, namespace = "" }: RouteContext): SimulatedAnswer {
   if (query.get("list") !== "true") return ANSWERS.unsupported;
-  const prefix = path.slice(LOOKUP.length);
-  const below = (state.leases.ids ?? []).filter((id) => id.startsWith(prefix)).map((id) => id.slice(prefix.length));
+  const prefix = namespace + path.slice(LOOKUP.length);
+  const below = (state.leases.ids ?? [])
+    .filter((id) => isBelow(state, id, { namespace, prefix }))
+    .map((id) => id.slice(prefix.length));
   const names = below.map((rest) => rest.slice(0, rest.indexOf("/") + 1) || rest);
   return names.length === 0 ? ANSWERS.nothing : enveloped({ keys: [...new Set(names)].sort() });
 }
 
+/** A namespace neither lists nor revokes the leases of its children. */
+function isBelow(
+  state: ClusterState,
+  id: string,
+  at: { readonly namespace: string; readonly prefix: string },
+): boolean {
+  return id.startsWith(at.prefix) && splitNamespace(state, id).namespace === at.namespace;
+}
+
 /** Every simulated lease was issued when the cluster started, and has just been renewed for an hour. */
-function leaseAnswer({ state, body, now }: RouteContext): SimulatedAnswer {
+function leaseAnswer({ state, body, now, namespace = "" }: RouteContext): SimulatedAnswer {
   const { lease_id: id } = body;
   if (typeof id !== "string" || id === "") return errors(400, "lease_id must be specified");
-  if (state.leases.ids?.includes(id) !== true) return errors(400, "invalid lease");
+  if (state.leases.ids?.includes(namespace + id) !== true) return errors(400, "invalid lease");
   return enveloped({
     id,
     issue_time: new Date(state.system.startedAt).toISOString(),
@@ -78,9 +90,9 @@ function leaseCountAnswer({ state, query }: RouteContext): SimulatedAnswer {
   return enveloped({ counts, lease_count: Object.values(counts).reduce((sum, count) => sum + count, 0) });
 }
 
-function irrevocableAnswer({ state, query }: RouteContext): SimulatedAnswer {
+function irrevocableAnswer({ state, query, namespace = "" }: RouteContext): SimulatedAnswer {
   if (query.get("type") !== "irrevocable") return ANSWERS.nothing;
-  const leases = irrevocableOf(state);
+  const leases = namespace === "" ? irrevocableOf(state) : [];
   return enveloped({ lease_count: leases.length, leases });
 }
 
@@ -106,11 +118,11 @@ function revokeAnswer({ state, body }: RouteContext): SimulatedAnswer {
 }
 
 /** Revokes at once; a real server works in the background. */
-function revokePrefixAnswer({ state, path, body }: RouteContext): SimulatedAnswer {
+function revokePrefixAnswer({ state, path, body, namespace = "" }: RouteContext): SimulatedAnswer {
   if (path.endsWith("/")) return errors(400, "cannot write to a path ending in '/'");
-  const prefix = `${decodeURIComponent(path.slice(REVOKE_PREFIX.length))}/`;
+  const prefix = `${namespace}${decodeURIComponent(path.slice(REVOKE_PREFIX.length))}/`;
   const held = state.leases.ids ?? [];
-  const ids = held.filter((id) => !id.startsWith(prefix));
+  const ids = held.filter((id) => !isBelow(state, id, { namespace, prefix }));
   state.leases = { ...state.leases, ids, total: state.leases.total - (held.length - ids.length) };
   return body["sync"] === false ? { ...enveloped(null), statusCode: 202 } : NO_CONTENT;
 }
@@ -122,7 +134,9 @@ function tableAnswer(types: readonly string[], accessorPrefix: string): Simulate
   return doubled(table);
 }
 
-export function isMounted({ system: { authMethods } }: ClusterState, path: string): boolean {
+export function isMounted(state: ClusterState, whole: string): boolean {
+  const { namespace, path } = splitNamespace(state, whole);
+  const { authMethods } = tablesOf(state, namespace);
   const [root = "", method = ""] = path.split("/");
   return root === "auth" ? authMethods.includes(method) : SECRETS_ENGINES.includes(root);
 }

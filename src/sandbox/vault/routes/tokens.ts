@@ -40,6 +40,14 @@ export const TOKEN_ROUTES: readonly Route[] = [
     onStandby: "forwarded",
     answer: revokeSelfAnswer,
   },
+  // Any valid token may ask. sealwatch does not read which mounts it is shown.
+  {
+    method: "GET",
+    path: "sys/internal/ui/mounts",
+    needs: [],
+    onStandby: "read",
+    answer: () => enveloped({ auth: {}, secret: {} }),
+  },
   { method: "PUT", path: "sys/capabilities-self", needs: ["update"], onStandby: "read", answer: capabilitiesAnswer },
   {
     method: "GET",
@@ -104,6 +112,7 @@ function lookupSelfAnswer({ access, token, now }: RouteContext): SimulatedAnswer
       : { expire_time: new Date(now + DAY_MS).toISOString(), ttl: DAY_MS / 1000, renewable: true }),
     explicit_max_ttl: 0,
     meta: null,
+    ...(access.namespaceOf(token) === "" ? {} : { namespace_path: access.namespaceOf(token) }),
     num_uses: 0,
     orphan: true,
     path: root ? "auth/token/root" : "auth/token/create",
@@ -123,9 +132,9 @@ function revokeSelfAnswer({ access, token }: RouteContext): SimulatedAnswer {
   return NO_CONTENT;
 }
 
-function capabilitiesAnswer({ access, token, body }: RouteContext): SimulatedAnswer {
+function capabilitiesAnswer({ access, token, body, namespace = "" }: RouteContext): SimulatedAnswer {
   const paths = Array.isArray(body["paths"]) ? body["paths"].map(String) : [];
-  return doubled(Object.fromEntries(paths.map((path) => [path, access.capabilities(token, path)])));
+  return doubled(Object.fromEntries(paths.map((path) => [path, access.capabilities(token, namespace + path)])));
 }
 
 function accessorAnswer({ access, body, now }: RouteContext): SimulatedAnswer {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { scanKeys, type LeaseList } from "../../../src/exporter/lease-walk/list-leases.ts";
+import { scanKeys, type LeaseList } from "../../../src/diagnosis/leases/list-leases.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 
 const LEASE = `h${"0123456789abcdef".repeat(4)}`;

@@ -1,6 +1,9 @@
 import { FailureError } from "../../lib/failure.ts";
 import { parseJson } from "../../lib/json.ts";
+import { withChildNamespaces } from "../../lib/vault-policy.ts";
+import type { CallOptions } from "../../vault/call.ts";
 import { leasesLookup } from "../../vault/endpoints/leases.ts";
+import { inNamespace } from "../../vault/endpoints/namespaces.ts";
 import type { VaultNode } from "../../vault/node.ts";
 
 /** One level of the tree of leases: how many leases end there, and the prefixes below it, each with its slash. */
@@ -11,18 +14,22 @@ export type LeaseList = {
   readonly prefixCount: number;
 };
 
-/** Below Vault's own limit of 90 s for a request. A list that takes longer is too expensive to ask for. */
-const LIST_MS = 60_000;
+/** A prefix of leases within a namespace; `namespace` is empty for the cluster's own. */
+export type LeasePlace = { readonly namespace: string; readonly prefix: string };
+
+export const LIST_LEASES_POLICY = withChildNamespaces([
+  { path: "sys/leases/lookup/*", capabilities: ["list", "sudo"] },
+]);
 
 /** Lists one level of a node's leases. Vault answers 404 instead of an empty list. */
 export async function listLeases(
   node: VaultNode,
-  prefix: string,
-  { maxPrefixes, signal }: { readonly maxPrefixes: number; readonly signal: AbortSignal },
+  { namespace, prefix }: LeasePlace,
+  { maxPrefixes, ...call }: CallOptions & { readonly maxPrefixes: number },
 ): Promise<LeaseList> {
-  const endpoint = leasesLookup(prefix);
+  const endpoint = inNamespace(namespace, leasesLookup(prefix));
   try {
-    const { body } = await node.stream(endpoint, { signal, timeoutMs: LIST_MS });
+    const { body } = await node.stream(endpoint, call);
     return await scanKeys(body, { maxPrefixes, what: `${endpoint.path} on ${node.name}` });
   } catch (error) {
     if (error instanceof FailureError && error.reason === "not-found") return emptyList();

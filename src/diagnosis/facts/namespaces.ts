@@ -1,0 +1,106 @@
+import { cacheAge, type Timestamp } from "../../lib/clock.ts";
+import { FailureError } from "../../lib/failure.ts";
+import { listNamespaces, namespacePath, NAMESPACES_POLICY } from "../../vault/endpoints/namespaces.ts";
+import { callBudget } from "../call-budget.ts";
+import { defineFact, type FactReads } from "../fact.ts";
+import { leaderOf, viewOf } from "../lead.ts";
+import { product } from "./server.ts";
+
+/** `path` starts at the root namespace. `askedAt` is absent until the present leader was asked. */
+type Namespace = { readonly path: string; readonly isSealed?: boolean; readonly askedAt?: Timestamp };
+
+export type Namespaces = {
+  /** The leader and since when it leads: a restart seals every namespace that has its own seal. */
+  readonly tenure: string;
+  /** The cluster's own namespace first. Those below a sealed one cannot be seen. */
+  readonly all: readonly Namespace[];
+};
+
+const SHARE = 0.25;
+/** Limits the requests of one look, for namespaces that are new, that were sealed, and that were unsealed. */
+const PER_LOOK = { new: 200, sealed: 20, unsealed: 5 };
+/** A cluster without namespaces is asked this often whether it has one now. */
+const WITHOUT_ANY_MS = 60_000;
+
+/** Which namespaces are sealed; only OpenBao can seal one. Listing a namespace's children tells that too. */
+export const namespaces = defineFact<Namespaces>({
+  policy: NAMESPACES_POLICY,
+  read: async (reads, before) => {
+    if ((await product.read(reads, undefined)) === "vault") return { tenure: "", all: [] };
+    if (before !== undefined && isStillWithout(before.value, reads)) return before.value;
+    const { name } = await reads.active();
+    const tenure = `${name} ${viewOf(reads.look.nodes, name)?.word?.leader?.activeTime ?? ""}`;
+    return { tenure, all: await refresh(reads, recall(before?.value, tenure, namespacePath(reads.cluster.namespace))) };
+  },
+  isFirst: ({ all }) =>
+    !all.some(({ isSealed }) => isSealed === true) && all.some(({ askedAt }) => askedAt === undefined),
+  isOptional: (before) => before === undefined || hasNone(before),
+});
+
+function hasNone({ all }: Namespaces): boolean {
+  return all.every(({ path }) => path === "");
+}
+
+function isStillWithout(before: Namespaces, { look }: FactReads): boolean {
+  const age = cacheAge(before.all[0]?.askedAt ?? 0, look.at);
+  return hasNone(before) && (age < WITHOUT_ANY_MS || leaderOf(look.lead) === undefined);
+}
+
+function recall(before: Namespaces | undefined, tenure: string, own: string): readonly Namespace[] {
+  if (before?.all[0]?.path !== own) return [{ path: own }];
+  return before.tenure === tenure ? before.all : before.all.map(({ askedAt: _askedAt, ...rest }) => rest);
+}
+
+async function refresh(reads: FactReads, before: readonly Namespace[]): Promise<readonly Namespace[]> {
+  const { clock, look } = reads;
+  const known = new Map(before.map((each) => [each.path, each]));
+  const due = dueOf(before);
+  const endsAt = clock.now() + callBudget(reads, SHARE).timeoutMs;
+  for (let asked = 0; asked < PER_LOOK.new && clock.now() <= endsAt; asked++) {
+    const path = due.shift();
+    if (path === undefined) break;
+    if (!known.has(path)) continue;
+    const { isSealed, children } = await ask(reads, path);
+    known.set(path, { path, isSealed, askedAt: look.at });
+    forgetOthers(known, path, new Set(children));
+    for (const child of children.filter((each) => !known.has(each))) {
+      known.set(child, { path: child });
+      due.push(child);
+    }
+  }
+  return [...known.values()];
+}
+
+/** Known namespaces take turns, so a thousand of them cost no more per look than five. */
+function dueOf(all: readonly Namespace[]): string[] {
+  const oldestFirst = all.toSorted((left, right) => (left.askedAt ?? 0) - (right.askedAt ?? 0));
+  const groups = Object.groupBy(oldestFirst, ({ askedAt, isSealed }) => {
+    if (askedAt === undefined) return "new";
+    return isSealed === true ? "sealed" : "unsealed";
+  });
+  return (["new", "sealed", "unsealed"] as const).flatMap((kind) =>
+    (groups[kind] ?? []).slice(0, PER_LOOK[kind]).map(({ path }) => path),
+  );
+}
+
+function forgetOthers(known: Map<string, Namespace>, parent: string, children: ReadonlySet<string>): void {
+  for (const path of known.keys()) {
+    const child = path.slice(0, path.indexOf("/", parent.length) + 1);
+    if (path !== parent && path.startsWith(parent) && !children.has(child)) known.delete(path);
+  }
+}
+
+async function ask(reads: FactReads, path: string): Promise<{ isSealed: boolean; children: readonly string[] }> {
+  const own = namespacePath(reads.cluster.namespace);
+  try {
+    const children = await listNamespaces(await reads.active(), path.slice(own.length), callBudget(reads, SHARE));
+    return { isSealed: false, children: children.map((child) => own + child) };
+  } catch (error) {
+    if (!(error instanceof FailureError)) throw error;
+    if (error.namespace === "sealed") return { isSealed: true, children: [] };
+    // A sealed namespace would have said so first.
+    if (error.namespace === "locked" || (error.reason === "denied" && path !== own))
+      return { isSealed: false, children: [] };
+    throw error;
+  }
+}

@@ -1,0 +1,64 @@
+import { ANSWERS, enveloped, errors, type Route, type RouteContext, type SimulatedAnswer } from "./route.ts";
+import type { ClusterState, NamespaceState } from "./state.ts";
+
+export const NAMESPACE_ROUTES: readonly Route[] = [
+  { method: "GET", path: "sys/namespaces/", needs: ["list"], onStandby: "read", answer: listAnswer },
+];
+
+/** Creates it and its parents if they are new. Each has the mounts that the root namespace begins with. */
+export function setNamespace({ system }: ClusterState, name: string, state: NamespaceState["state"]): void {
+  const paths = lineOf(`${name}/`);
+  for (const path of paths) {
+    const held = system.namespaces.get(path) ?? { state: "unsealed", authMethods: ["approle", "token", "userpass"] };
+    system.namespaces.set(path, path === paths.at(-1) ? { ...held, state } : held);
+  }
+}
+
+/** `team/` and `team/sub/` for `team/sub/rest`. */
+function lineOf(path: string): readonly string[] {
+  return [...path.matchAll(/[^/]\//gu)].map(({ index }) => path.slice(0, index + 2));
+}
+
+type Place = { readonly namespace: string; readonly path: string };
+
+export function splitNamespace({ system }: ClusterState, whole: string): Place {
+  const namespace = lineOf(whole).findLast((path) => system.namespaces.has(path)) ?? "";
+  return { namespace, path: whole.slice(namespace.length) };
+}
+
+/** What holds the auth methods of a namespace. */
+export function tablesOf({ system }: ClusterState, namespace = ""): Pick<NamespaceState, "authMethods"> {
+  return system.namespaces.get(namespace) ?? system;
+}
+
+const ROOT_ONLY =
+  /^sys\/(?:audit|config|health|host-info|in-flight-req|metrics|quotas|seal|step-down|storage)(?:\/|$)/u;
+
+/** Finds the namespace that header and path name together, or refuses the request before its token is checked. */
+export function enterNamespace(
+  { state, node, namespace: header }: RouteContext,
+  requested: string,
+): Place | SimulatedAnswer {
+  const { namespaces } = state.system;
+  // Vault's community edition ignores the header.
+  if (node.sealed || (state.settings.product === "vault" && namespaces.size === 0))
+    return { namespace: "", path: requested };
+  const named = header === undefined ? "" : header.replace(/\/*$/u, "/");
+  if (named !== "" && !namespaces.has(named)) return errors(404, "namespace not found");
+  const place = splitNamespace(state, named + requested);
+  return place.namespace === "" ? place : (refusalAt(state, place) ?? place);
+}
+
+function refusalAt({ system }: ClusterState, { namespace, path }: Place): SimulatedAnswer | undefined {
+  const states = lineOf(namespace).map((each) => system.namespaces.get(each)?.state);
+  if (states.includes("sealed")) return errors(503, "namespace is sealed");
+  if (states.includes("locked")) return errors(503, "API access to this namespace has been locked by an administrator");
+  return ROOT_ONLY.test(path) ? errors(400, "operation only available in root namespace") : undefined;
+}
+
+function listAnswer({ state, namespace = "" }: RouteContext): SimulatedAnswer {
+  const children = [...state.system.namespaces.keys()].filter((path) => (lineOf(path).at(-2) ?? "") === namespace);
+  return children.length === 0
+    ? ANSWERS.nothing
+    : enveloped({ keys: children.map((path) => path.slice(namespace.length)) });
+}

@@ -1,0 +1,61 @@
+import type { FailureError } from "../lib/failure.ts";
+import type { Secret } from "../lib/secret.ts";
+import type { Call, VaultRequest, VaultTransport } from "./call.ts";
+import { namespacePath, ownNamespace } from "./endpoints/namespaces.ts";
+import { sysMetrics } from "./endpoints/server.ts";
+
+/** Explains a 403 once the namespaces of request and token are known. */
+export type Locate = (explain: (namespaces: NonNullable<Call["namespaces"]>) => FailureError) => Promise<FailureError>;
+
+type TokenNamespaces = {
+  /** Throws the earlier refusal if this token can never make the request, which spares the audit log a denial per scrape. */
+  readonly of: (asked: VaultRequest, token: Secret | undefined, namespace: string) => Locate | undefined;
+};
+
+type Held = {
+  readonly token: Secret;
+  home?: Promise<string | undefined> | undefined;
+  readonly refusals: Map<string, FailureError>;
+};
+
+/**
+ * A 403 does not say whether a policy rule could help; the token's namespace does. That is looked up once for each
+ * token, at its first 403. Undefined for a cluster in the root namespace.
+ */
+export function createTokenNamespaces(
+  ofCluster: string | undefined,
+  send: VaultTransport["request"],
+): TokenNamespaces | undefined {
+  if (namespacePath(ofCluster) === "") return undefined;
+  const byPurpose = new Map<string, Held>();
+  return {
+    of: (asked, token, request) => {
+      if (token === undefined) return undefined;
+      // A minted token may not look itself up, and may have only one use.
+      if (typeof asked.token !== "string") return async (explain) => explain({ request, token: undefined });
+      const last = byPurpose.get(asked.token);
+      const held: Held = last?.token.reveal() === token.reveal() ? last : { token, refusals: new Map() };
+      byPurpose.set(asked.token, held);
+      const key = `${asked.method} ${request}${asked.path}`;
+      const refusal = held.refusals.get(key);
+      if (refusal !== undefined) throw refusal;
+      return async (explain) => {
+        const home = await (held.home ??= lookUp(send, { ...asked, token }));
+        if (home === undefined) held.home = undefined;
+        const failure = explain({ request, token: home });
+        // A listener can be opened for metrics at any time.
+        if (failure.namespace === "root-only" && asked.path !== sysMetrics.path) held.refusals.set(key, failure);
+        return failure;
+      };
+    },
+  };
+}
+
+async function lookUp(
+  send: VaultTransport["request"],
+  { token, signal, timeoutMs }: VaultRequest,
+): Promise<string | undefined> {
+  const limits = { ...(signal === undefined ? {} : { signal }), ...(timeoutMs === undefined ? {} : { timeoutMs }) };
+  const response = await send({ ...limits, method: "GET", path: ownNamespace.path, token }).catch(() => undefined);
+  return ownNamespace.answer.safeParse(response?.body).data;
+}

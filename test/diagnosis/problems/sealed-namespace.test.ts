@@ -1,0 +1,84 @@
+import { describe, expect, it } from "@jest/globals";
+import { createDiagnosis, createDiagnosisMemory, DIAGNOSIS_POLICY } from "../../../src/diagnosis/diagnosis.ts";
+import { sealedNamespace } from "../../../src/diagnosis/problems/sealed-namespace.ts";
+import { unknownLines } from "../../../src/diagnosis/told-cluster.ts";
+import { createReads } from "../../../src/exporter/cluster-reads.ts";
+import { isRequired } from "../../../src/lib/vault-policy.ts";
+import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
+import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
+
+const QUIET = { sealed: undefined, unknown: [] };
+
+async function start(product: "vault" | "openbao" = "openbao", namespace = "") {
+  let now = Date.UTC(2026, 10, 22);
+  const clock = { now: () => now };
+  const server = await startSimulatedCluster({ clock, product });
+  server.policy("s.reader", DIAGNOSIS_POLICY, namespace);
+  const cluster = createVaultCluster(
+    { name: "prod", product: "auto", nodes: [...server.nodes], tls: {}, token: { env: "TOKEN" }, namespace },
+    { identityMemory: { load: () => undefined, save: () => {} }, env: { TOKEN: "s.reader" } },
+  );
+  const diagnosis = createDiagnosis(createDiagnosisMemory(), [sealedNamespace]);
+  const look = async (afterMs = 15_000) => {
+    now += afterMs;
+    const from = server.calls.length;
+    const { problems, unknown } = await diagnosis.look(
+      createReads(cluster, { clock, native: [], timeoutMs: 30_000, signal: new AbortController().signal }),
+    );
+    const lists = server.calls.slice(from).filter(({ path }) => path.endsWith("sys/namespaces")).length;
+    return { sealed: problems[0]?.detail, unknown: unknownLines(unknown), lists };
+  };
+  return { server, look, [Symbol.asyncDispose]: async () => await cluster.close().then(server.close) };
+}
+
+describe("sealed-namespace", () => {
+  it.each([
+    { product: "vault", lists: [0, 0, 0, 0, 0] },
+    { product: "openbao", lists: [1, 0, 0, 0, 1] },
+  ] as const)("is quiet and cheap on $product without namespaces", async ({ product, lists: each }) => {
+    await using world = await start(product);
+    for (const lists of each) expect(await world.look()).toEqual({ ...QUIET, lists });
+  });
+
+  it("names the topmost sealed namespace until it is unsealed, and no locked one", async () => {
+    await using world = await start();
+    world.server.setNamespace("team/sub/deep", "unsealed");
+    world.server.setNamespace("barred", "locked");
+    expect(await world.look()).toMatchObject(QUIET);
+    world.server.setNamespace("team/sub", "sealed");
+    expect(await world.look()).toMatchObject({ sealed: "team/sub" });
+    world.server.setNamespace("team/sub", "unsealed");
+    expect(await world.look()).toMatchObject(QUIET);
+  });
+
+  it("names the configured namespace itself", async () => {
+    await using world = await start("openbao", "admin/");
+    world.server.setNamespace("admin", "sealed");
+    expect(await world.look()).toMatchObject({ sealed: "admin" });
+  });
+
+  it("is unknown until each namespace was asked, then asks five at a look, and all again under a new leader", async () => {
+    await using world = await start();
+    for (let at = 0; at < 220; at++) world.server.setNamespace(`n${at}`, "unsealed");
+    expect(await world.look()).toMatchObject({ lists: 200, unknown: [expect.any(String)] });
+    expect(await world.look()).toMatchObject(QUIET);
+    expect(await world.look()).toEqual({ ...QUIET, lists: 5 });
+    world.server.setNamespace("n150", "sealed");
+    world.server.seal(world.server.leader() ?? "");
+    expect(await world.look()).toMatchObject({ sealed: "n150" });
+  });
+
+  it("says nothing to a token whose policy has no rule for namespaces, and does not keep asking", async () => {
+    await using world = await start();
+    world.server.policy("s.reader", DIAGNOSIS_POLICY.filter(isRequired));
+    for (const lists of [1, 0]) expect(await world.look()).toEqual({ ...QUIET, lists });
+  });
+
+  it("is unknown when the token loses sight of namespaces that it saw", async () => {
+    await using world = await start();
+    world.server.setNamespace("team", "sealed");
+    await world.look();
+    world.server.policy("s.reader", []);
+    expect((await world.look(120_000)).unknown).toEqual([expect.stringContaining('path "sys/namespaces/"')]);
+  });
+});
