@@ -411,7 +411,7 @@ groups:
           severity: critical
           runbook: diagnose
         annotations:
-          summary: "A namespace of {{ $labels.vault_cluster }} is sealed, so every request to it fails."
+          summary: "A namespace of {{ $labels.vault_cluster }} is sealed, so every request to that namespace fails."
           description: "Next: Ask its owner whether it was sealed on purpose. To unseal it, each of its key holders runs `bao namespace unseal NAME`, with `-namespace=PARENT` before a nested one's name. The cluster's own key shares do not fit."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultSeveralClusters

@@ -130,12 +130,11 @@ steps:
     when: '!culprits.significant || (has(steps.which) && steps.which.answer == "another")'
     ask:
       - when: "!culprits.significant"
-        say: sealwatch found no prefix that explains the leases. The audit log tells which path is called most.
-      - when: "!culprits.significant && !culprits.complete"
-        say: ${culprits.gap}
+        say: |
+          No prefix that sealwatch found explains the leases. ${culprits.gap}
       - >-
-        Type the exact prefix, down to the role: `database/creds/ROLE/`, `auth/userpass/login/USER/`. A namespace goes
-        in front. A whole mount is refused.
+        Find the busiest path in the audit log and type it, down to the role: `database/creds/ROLE/`,
+        `auth/userpass/login/USER/`. A namespace goes in front. A whole mount is refused.
     answer: { type: string, pattern: "[^/ ]+(/[^/ ]+)+/?" }
   - id: no_prefix
     title: No prefix was named

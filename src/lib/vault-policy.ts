@@ -22,7 +22,7 @@ export function withChildNamespaces(rules: readonly PolicyRule[]): readonly Poli
 }
 
 export function isForChildNamespaces({ path }: PolicyRule): boolean {
-  return path.startsWith("+/");
+  return /^(?:\+\/)+sys\//u.test(path);
 }
 
 export function isRequired({ isOptional }: PolicyRule): boolean {
@@ -46,8 +46,13 @@ export function mergePolicy(rules: Iterable<PolicyRule>): PolicyRule[] {
 
 /** Writes rules as HCL that both Vault and OpenBao take, one stanza a line. */
 export function renderPolicy(rules: readonly PolicyRule[]): string {
-  return rules.map((rule) => `${renderPolicyRule(rule)}\n`).join("");
+  const own = rules.filter((rule) => !isForChildNamespaces(rule)).map(renderPolicyRule);
+  const below = rules.filter(isForChildNamespaces).map(renderPolicyRule);
+  return [...own, ...(below.length === 0 ? [] : [NAMESPACES_NOTE]), ...below].map((line) => `${line}\n`).join("");
 }
+
+const NAMESPACES_NOTE =
+  "# for three levels of namespaces. Leave these out if you have none: + also matches a mount, so they cover a secret at such a path";
 
 /** One stanza. Errors quote it when a token lacks it. */
 export function renderPolicyRule(rule: PolicyRule): string {

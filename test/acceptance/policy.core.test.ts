@@ -63,7 +63,9 @@ describeWith(["openbao", "openssl"], "the policy that sealwatch prints", () => {
     const settings = await settingsOf(await around.configure(), around.env);
     const all = policyText(settings, "all")
       .split("\n")
-      .filter((line) => line.startsWith("path "));
+      .filter((line) => line.startsWith("path "))
+      // Optional, for namespaces and many mounts: test/deployments/namespaces.slow.test.ts runs with and without them.
+      .filter((line) => !/^path "(?:\+\/|sys\/(?:namespaces|leases\/lookup)\/")/u.test(line));
     const lines = all.filter((line) => !ELSEWHERE.some((path) => line.startsWith(`path "${path}"`)));
     // Whatever stands here is in the policy, and this cluster is read whole without it.
     expect(all.length).toBe(lines.length + ELSEWHERE.length);

@@ -67,7 +67,7 @@ const action = defineAction({
   ],
   grants: withChildNamespaces([{ path: "sys/leases/revoke-prefix/*", capabilities: ["update", "sudo"] }]),
   explain: ({ prefix }) => ({
-    call: `PUT sys/leases/revoke-prefix/${canonicalPrefix(prefix).slice(0, -1)} on the active node, with sync: false`,
+    call: `PUT sys/leases/revoke-prefix for ${canonicalPrefix(prefix).slice(0, -1)} on the active node, with sync: false`,
     cost: `Every secret that was lent below ${prefix} stops working, and every client that uses one fails until it gets another. Below auth/ every such login ends. It cannot be undone. New leases can be made meanwhile: stop their source first.`,
     proof: `The list of the leases below ${prefix} is empty, or has only such as were made after the call.`,
   }),
@@ -125,7 +125,7 @@ function scopeFact(prefix: string, scope: PrefixScope): Precondition {
   const text = scope.logsOut
     ? `${prefix} lies below the auth method ${scope.mount}: these leases are logins, and REVOKING THEM LOGS PEOPLE AND PROGRAMS OUT`
     : `${prefix} lies below the secrets engine ${scope.mount}`;
-  const where = scope.place.namespace === "" ? "" : `; in its namespace the call is PUT ${revocationPath(scope.place)}`;
+  const where = scope.place.namespace === "" ? "" : `; the call goes to the namespace ${scope.place.namespace}`;
   return { name: "scope", ok: true, value, text: text + where };
 }
 

@@ -4,7 +4,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
 import { nodeRead, unauditedRead, unlessFailed } from "./calls.ts";
 
-export const NAMESPACES_HIDDEN = "sealwatch may not list namespaces (`sealwatch policy` prints the rules)";
+export const NAMESPACES_HIDDEN = "sealwatch is not permitted to list namespaces (`sealwatch policy` prints the rules)";
 
 /** Undefined if the token may not list them. */
 export async function readChildNamespaces(

@@ -15,13 +15,7 @@ import type { Config } from "../../config/schema.ts";
 import { Operator, type ClusterConfig } from "../../config/sections/cluster.ts";
 import { HARDENING_POLICY, ROOT_TOKENS_POLICY } from "../../diagnosis/hardening/read.ts";
 import { suggestion } from "../../lib/nearest.ts";
-import {
-  isForChildNamespaces,
-  mergePolicy,
-  mintedPolicyName,
-  renderPolicy,
-  type PolicyRule,
-} from "../../lib/vault-policy.ts";
+import { mergePolicy, mintedPolicyName, renderPolicy, type PolicyRule } from "../../lib/vault-policy.ts";
 import { withIncluded } from "../../runbook/catalog/load.ts";
 import { restoreDrillPolicy } from "../../vault/endpoints/inventory.ts";
 import { SNAPSHOT_POLICY } from "../../vault/endpoints/raft.ts";
@@ -81,14 +75,8 @@ export function policyText(settings: Settings, part: PolicyPart): string {
   if (part === "actions") return actionsText(settings);
   if (part === "kubernetes") return kubernetesRolesText(settings);
   const header = [`# sealwatch policy ${part}: ${PURPOSE[part]}`, ...notesFor(settings, part)];
-  const rules = policyRules(settings, part);
-  const below = rules.filter(isForChildNamespaces);
-  const own = renderPolicy(rules.filter((rule) => !below.includes(rule)));
-  return `${header.join("\n")}\n${own}${below.length === 0 ? "" : NAMESPACES_NOTE}${renderPolicy(below)}`;
+  return `${header.join("\n")}\n${renderPolicy(policyRules(settings, part))}`;
 }
-
-const NAMESPACES_NOTE =
-  "# for three levels of namespaces. Leave these out if you have none: + also matches a mount, so they cover a secret at such a path\n";
 
 const IN_USE = "exactly the enabled collectors and the runbooks in use";
 

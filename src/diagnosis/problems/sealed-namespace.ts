@@ -6,7 +6,7 @@ const MOST_NAMED = 5;
 export const sealedNamespace = defineProblem({
   name: "sealed-namespace",
   severity: "critical",
-  says: "A namespace of {cluster} is sealed, so every request to it fails.",
+  says: "A namespace of {cluster} is sealed, so every request to that namespace fails.",
   helps:
     "Ask its owner whether it was sealed on purpose. To unseal it, each of its key holders runs `bao namespace unseal NAME`, with `-namespace=PARENT` before a nested one's name. The cluster's own key shares do not fit.",
   alert: "VaultNamespaceSealed",

@@ -3,7 +3,13 @@ import { FailureError } from "../../lib/failure.ts";
 import { withChildNamespaces, type PolicyRule } from "../../lib/vault-policy.ts";
 import type { CallOptions } from "../call.ts";
 import { enveloped, escapePath, type Endpoint } from "../endpoint.ts";
-import type { VaultNode } from "../node.ts";
+import type { SysHealth } from "./health.ts";
+
+/** The part of `VaultNode` that is used here. That type imports this folder. */
+type Reader = {
+  readonly read: <T>(endpoint: Endpoint<T>, options?: CallOptions) => Promise<T>;
+  readonly health: (options?: CallOptions) => Promise<SysHealth>;
+};
 
 /** A namespace as the start of a path: `team/sub/`, and empty for the root namespace. */
 export function namespacePath(namespace = ""): string {
@@ -28,7 +34,7 @@ export const LIST_NAMESPACES: PolicyRule = { path: "sys/namespaces/", capabiliti
 export const NAMESPACES_POLICY = withChildNamespaces([LIST_NAMESPACES]);
 
 /** The namespaces directly below one, each with the parent in front. OpenBao refuses a sealed one before it checks the token. */
-export async function listNamespaces(node: VaultNode, parent: string, call: CallOptions): Promise<readonly string[]> {
+export async function listNamespaces(node: Reader, parent: string, call: CallOptions): Promise<readonly string[]> {
   try {
     const names = await node.read(inNamespace(parent, childNamespaces), call);
     return names.map((name) => parent + namespacePath(name)).filter((path) => path !== parent);
@@ -39,7 +45,7 @@ export async function listNamespaces(node: VaultNode, parent: string, call: Call
 }
 
 /** False for Vault's community edition, which would only write a denied request to its audit log if it were asked. */
-export async function supportsNamespaces(node: VaultNode, call: CallOptions): Promise<boolean> {
+export async function supportsNamespaces(node: Reader, call: CallOptions): Promise<boolean> {
   const { hasVaultOnlyKeys, enterprise } = await node.health(call);
   return enterprise || !hasVaultOnlyKeys;
 }

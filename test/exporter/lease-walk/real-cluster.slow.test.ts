@@ -80,7 +80,7 @@ describeWith(["openbao", "openssl"], "walking the leases of a real cluster", () 
       activeNode: async (options) => {
         const node = await vault.activeNode(options);
         const stream: typeof node.stream = async (...call) => {
-          if (++lists === 4) await stepDown(bao);
+          if (call[0].path.startsWith("sys/leases/") && ++lists === 4) await stepDown(bao);
           return await node.stream(...call);
         };
         return { ...node, stream };

@@ -10,7 +10,7 @@ import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { createVaultCluster, type ClusterAddress } from "../../../src/vault/create-cluster.ts";
-import { isRootOnly } from "../../../src/vault/transport.ts";
+import { isRootOnly } from "../../../src/vault/endpoints/namespaces.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
