@@ -38,7 +38,7 @@ EOF
 
 bao policy write sealwatch-vault-revoke-prefix - <<'EOF'
 path "sys/leases/revoke-prefix/*" { capabilities = ["update", "sudo"] }
-# for three levels of namespaces. Leave these out if you have none: + also matches a mount, so they cover a secret at such a path
+# Three levels of namespaces. Leave these out if you have none: + also matches a mount, so they cover a secret at such a path
 path "+/+/+/sys/leases/revoke-prefix/*" { capabilities = ["update", "sudo"] }
 path "+/+/sys/leases/revoke-prefix/*" { capabilities = ["update", "sudo"] }
 path "+/sys/leases/revoke-prefix/*" { capabilities = ["update", "sudo"] }

@@ -40,7 +40,7 @@ path "sys/storage/raft/autopilot/state" { capabilities = ["read"] }
 path "sys/storage/raft/configuration" { capabilities = ["read"] }
 path "sys/storage/raft/remove-peer" { capabilities = ["update"] }
 path "sys/storage/raft/snapshot" { capabilities = ["read"] }
-# for three levels of namespaces. Leave these out if you have none: + also matches a mount, so they cover a secret at such a path
+# Three levels of namespaces. Leave these out if you have none: + also matches a mount, so they cover a secret at such a path
 path "+/+/+/sys/auth" { capabilities = ["read"] }
 path "+/+/+/sys/leases" { capabilities = ["read", "sudo"] }
 path "+/+/+/sys/leases/lookup" { capabilities = ["update"] }

@@ -52,7 +52,7 @@ export function renderPolicy(rules: readonly PolicyRule[]): string {
 }
 
 const NAMESPACES_NOTE =
-  "# for three levels of namespaces. Leave these out if you have none: + also matches a mount, so they cover a secret at such a path";
+  "# Three levels of namespaces. Leave these out if you have none: + also matches a mount, so they cover a secret at such a path";
 
 /** One stanza. Errors quote it when a token lacks it. */
 export function renderPolicyRule(rule: PolicyRule): string {

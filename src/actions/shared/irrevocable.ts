@@ -1,5 +1,6 @@
 import { plain } from "../../lib/plain-text.ts";
 import { redact } from "../../lib/secret.ts";
+import { isRequired } from "../../lib/vault-policy.ts";
 import { irrevocableLeaseList, type IrrevocableLease } from "../../vault/endpoints/leases.ts";
 import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -8,7 +9,7 @@ import { nodeRead, refusedCall } from "./calls.ts";
 import { canonicalPrefix, SCOPE_POLICY } from "./leases.ts";
 
 export const IRREVOCABLE_POLICY = [
-  ...SCOPE_POLICY,
+  ...SCOPE_POLICY.filter(isRequired),
   { path: "sys/leases/count", capabilities: ["read"] },
   { path: "sys/leases", capabilities: ["read", "sudo"] },
 ] as const;

@@ -74,7 +74,15 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
   },
   "vault.auth-method": {
     with: () => ({ path: "userpass" }),
-    gives: () => ({ exists: true, methods: 2, paths: ["token/", "userpass/"] }),
+    gives: () => ({
+      exists: true,
+      methods: 2,
+      paths: ["token/", "userpass/"],
+      mount: "auth/userpass",
+      namespace: "",
+      name: "userpass",
+      elsewhere: [],
+    }),
   },
   "vault.autopilot": {
     with: NOTHING,
@@ -274,6 +282,11 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
       complete: true,
       ended: "",
       lists: whole(4, 30),
+      total_known: true,
+      total: whole(LOGINS, 2 * LOGINS),
+      unseen: 0,
+      gap: "",
+      significant: true,
     }),
   },
   "vault.lease-prefix": {
@@ -525,7 +538,9 @@ const OPTIONAL_LINES = [
 
 const GUARDED = CASES.filter(({ name }) => !TELL_LESS.includes(name)).flatMap(({ name, ...rest }) => {
   const optional = OPTIONAL_LINES.filter(({ check = name }) => check === name).map(({ path }) => path);
-  const asked = checkNamed(name).policy.filter(({ path }) => !optional.includes(path));
+  const asked = checkNamed(name).policy.filter(
+    ({ path, isOptional }) => isOptional !== true && !optional.includes(path),
+  );
   return asked.map((missing) => ({ ...rest, name, missing, path: missing.path }));
 });
 
