@@ -9,6 +9,7 @@ path "sys/leases/count" { capabilities = ["read"] }
 path "sys/license/status" { capabilities = ["read"] }
 path "sys/metrics" { capabilities = ["read"] }
 path "sys/mounts" { capabilities = ["read"] }
+path "sys/namespaces/" { capabilities = ["list"] }
 path "sys/quotas/config" { capabilities = ["read"] }
 path "sys/quotas/rate-limit/" { capabilities = ["list"] }
 path "sys/quotas/rate-limit/*" { capabilities = ["read"] }
@@ -18,3 +19,7 @@ path "sys/rotate/recovery/init" { capabilities = ["read"] }
 path "sys/rotate/root/init" { capabilities = ["read"] }
 path "sys/storage/raft/autopilot/state" { capabilities = ["read"] }
 path "sys/storage/raft/configuration" { capabilities = ["read"] }
+# Three levels of namespaces. Leave these out if you have none: + also matches a mount, so they cover a secret at such a path
+path "+/+/+/sys/namespaces/" { capabilities = ["list"] }
+path "+/+/sys/namespaces/" { capabilities = ["list"] }
+path "+/sys/namespaces/" { capabilities = ["list"] }

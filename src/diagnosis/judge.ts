@@ -48,6 +48,7 @@ export type Judgement = {
   readonly operations?: Facts["operations"] | undefined;
   /** Only in looks that show the cluster's status to people. */
   readonly alerts?: FiringAlerts;
+  readonly namespaces?: Seen["facts"]["namespaces"];
 };
 
 export type UnknownProblem = {
@@ -103,6 +104,7 @@ export function judge(
       }),
       unknown: unknown.filter(({ isOff }) => isOff !== true),
       unchecked: unknown.filter(({ isOff }) => isOff === true),
+      namespaces: seen.facts.namespaces,
       operations: seen.last.operations?.value,
     },
     memory: {

@@ -129,8 +129,9 @@ async function runCollector(collector: Collector, reads: ClusterReads): Promise<
   const startedAt = clock.now();
   const failures: Failure[] = [];
   const note = (failure: Failure): void => {
-    // What one address cannot show is no fault of a collector. `status` says it once.
-    if (failure.reason !== "standby" || cluster.oneAddress?.entry() === undefined) failures.push(failure);
+    // What one address or a namespace's token cannot show is no fault of a collector. `status` says it once.
+    const isBeyondEntry = failure.reason === "standby" && cluster.oneAddress?.entry() !== undefined;
+    if (!isBeyondEntry && failure.namespace !== "root-only") failures.push(failure);
   };
   let families: readonly Family[] = [];
   try {

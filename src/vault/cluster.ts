@@ -8,6 +8,8 @@ import type { OneAddress } from "./one-address/one-address.ts";
 export type VaultCluster = {
   /** The name in the configuration, and the label `vault_cluster`. */
   readonly name: string;
+  /** `clusters[].namespace`. Paths and lease prefixes are relative to it. */
+  readonly namespace?: string | undefined;
   /** Read this when it is needed: discovery adds and removes nodes. The array stays the same until they change. */
   readonly nodes: readonly VaultNode[];
   /** From the configuration, else the highest number seen since the start. */

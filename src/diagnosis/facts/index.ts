@@ -7,6 +7,7 @@ import { kmsKeys } from "./kms-keys.ts";
 import { machines } from "./machines.ts";
 import { balancers, layout } from "./layout.ts";
 import { addresses, members } from "./members.ts";
+import { namespaces } from "./namespaces.ts";
 import { operations } from "./operations.ts";
 import { leaderless, progress } from "./progress.ts";
 import { answers, limits, revocations } from "./requests.ts";
@@ -39,6 +40,7 @@ export const FACTS = {
   limits,
   machines,
   members,
+  namespaces,
   operations,
   product,
   progress,

@@ -55,6 +55,7 @@ import { replicationLagging } from "./replication-lagging.ts";
 import { requestLimit } from "./request-limit.ts";
 import { requestsFail } from "./requests-fail.ts";
 import { sealBackendFails } from "./seal-backend-fails.ts";
+import { sealedNamespace } from "./sealed-namespace.ts";
 import { sealedNode } from "./sealed-node.ts";
 import { sealedOnPurpose } from "./sealed-on-purpose.ts";
 import { severalClusters } from "./several-clusters.ts";
@@ -136,6 +137,7 @@ export const PROBLEMS: readonly Problem[] = [
   requestLimit,
   requestsFail,
   sealBackendFails,
+  sealedNamespace,
   sealedNode,
   sealedOnPurpose,
   severalClusters,

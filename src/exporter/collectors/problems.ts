@@ -3,6 +3,7 @@ import type { Operation, Operations } from "../../diagnosis/facts/operations.ts"
 import { sealsInForce } from "../../diagnosis/on-purpose.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { gauge, withSamples, type Collector, type Sample } from "../collector.ts";
+import { namespaceFamily, namespaceSealed } from "../namespace-family.ts";
 
 const problem = gauge(
   "sealwatch_problem",
@@ -25,7 +26,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
   return {
     name: "problems",
     help: "What is wrong with the cluster, in the same words as everywhere in sealwatch.",
-    families: [problem, judged, operation],
+    families: [problem, judged, operation, namespaceSealed],
     policy: DIAGNOSIS_POLICY,
     native: DIAGNOSIS_NATIVE,
     async collect(context) {
@@ -49,6 +50,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
           })),
         ),
         withSamples(operation, operationSamples(judgement.operations)),
+        namespaceFamily(judgement.namespaces),
       ];
     },
   };
