@@ -181,7 +181,7 @@ inhibit_rules:
   # From the problems, by `npm run generate`: a cause silences the alerts that are only its consequence.
   - source_matchers:
       [
-        alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultLeaderHangs|VaultNodeWithoutStorage|VaultTakeoverHangs",
+        alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultLeaderHangs|VaultTakeoverHangs",
       ]
     target_matchers: [alertname = "VaultNodeUnreachable"]
     equal: [vault_cluster, vault_node]
@@ -212,9 +212,6 @@ inhibit_rules:
     equal: [vault_cluster, vault_node]
   - source_matchers: [alertname =~ "VaultStorageDown"]
     target_matchers: [alertname = "VaultLeaderHangs"]
-    equal: [vault_cluster]
-  - source_matchers: [alertname =~ "VaultStorageDown"]
-    target_matchers: [alertname = "VaultNodeUnreachable"]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultStorageDown"]
     target_matchers: [alertname = "VaultRequestsFail"]

@@ -9,6 +9,10 @@ groups:
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_node_up) == 0
             unless on (vault_cluster, vault_node) sealwatch_problem{problem=~"certificate-ended|certificate-not-begun|certificate-other-name|certificate-unknown-authority|client-certificate-refused|foreign-node"}
+            unless on (vault_cluster, vault_node) (
+              sealwatch_node_failure_info{reason=~"server-error|timeout"} and on (vault_cluster) sealwatch_problem{problem="storage-down"}
+                or sealwatch_problem{problem="node-without-storage"}
+            )
         for: 5m
         labels:
           severity: warning

@@ -40,6 +40,12 @@ export function findStorageErrors(seen: Seen): StorageErrors {
   return { failing, isOutage: isOutage && failing.length > 0 };
 }
 
+/** The nodes whose failures the storage does not explain. */
+export function withWorkingStorage(seen: Seen): readonly NodeView[] {
+  const { failing } = findStorageErrors(seen);
+  return seen.nodes.filter(({ name }) => failing.every(({ node }) => node !== name));
+}
+
 function usesStorage({ kin, contact, word }: NodeView): boolean {
   return kin !== "stranger" && contact !== "closed" && contact !== "unreached" && word?.state !== "sealed";
 }

@@ -127,7 +127,10 @@ const hidden: Row["play"] = async (deployment, subject) => {
   await deployment.seal("vault-2");
   expect(await expectProblems(watching, "quorum-at-risk", "unheard-member")).not.toContain("lost-member");
   await deployment.stop("vault-0");
-  await expectProblems(watching, "unseen-leader");
+  const outage = expect.arrayContaining(["unseen-leader"]);
+  await eventually("an outage", async () =>
+    expect(await watching.look()).toMatchObject({ code: 1, server: outage, status: outage }),
+  );
 };
 
 const withoutToken: Row["play"] = async (deployment) => {

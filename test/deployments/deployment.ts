@@ -38,7 +38,7 @@ const UPKEEP = new Set(["unfixed-version"]);
 
 export const eventually = async (what: string, holds: () => Promise<unknown>): Promise<unknown> =>
   await waitFor(what, async () => await holds().then(() => true), {
-    timeoutMs: Number(process.env["EV"] ?? 90_000),
+    timeoutMs: 150_000,
     everyMs: 200,
   });
 

@@ -57,7 +57,7 @@ export const clusterNodes = defineCheck({
     balancer: z.string().describe("The name of the only configured address, if it is no node's own; else empty."),
     hidden: z.boolean().describe("The cluster has nodes that cannot be asked, behind the only configured address."),
   }),
-  policy: RAFT_VIEW_POLICY,
+  policy: RAFT_VIEW_POLICY.map((rule) => ({ ...rule, isOptional: true as const })),
   read: async (context) => {
     const [product, readings] = await Promise.all([readProduct(context), readNodeStates(context)]);
     throwIfNoneIsStopped(context.cluster.name, readings);

@@ -1,4 +1,5 @@
 import { defineProblem } from "../problem.ts";
+import { withWorkingStorage } from "../storage-errors.ts";
 
 /**
  * Problems with certificates name the usual causes, and hide this one. `request-limit` must not: it concerns the whole
@@ -13,8 +14,8 @@ export const refusingNode = defineProblem({
   runbook: "lost-peer",
   alert: "VaultNodeUnreachable",
   settlesMs: 300_000,
-  find: ({ nodes }) =>
-    nodes.flatMap((node) =>
+  find: (seen) =>
+    withWorkingStorage(seen).flatMap((node) =>
       node.contact === "refuses-us" && node.refusals.every(({ reason }) => reason !== "rate-limited")
         ? [{ node: node.name, detail: node.why.message }]
         : [],

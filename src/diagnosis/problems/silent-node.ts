@@ -1,4 +1,5 @@
 import { defineProblem } from "../problem.ts";
+import { withWorkingStorage } from "../storage-errors.ts";
 
 export const silentNode = defineProblem({
   name: "silent-node",
@@ -9,5 +10,6 @@ export const silentNode = defineProblem({
   runbook: "lost-peer",
   alert: "VaultNodeUnreachable",
   settlesMs: 300_000,
-  find: ({ nodes }) => nodes.flatMap(({ name, contact }) => (contact === "silent" ? [{ node: name }] : [])),
+  find: (seen) =>
+    withWorkingStorage(seen).flatMap(({ name, contact }) => (contact === "silent" ? [{ node: name }] : [])),
 });

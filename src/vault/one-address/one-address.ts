@@ -98,9 +98,9 @@ export function createOneAddress(options: Options): Parts {
         ),
       survey: () => state.survey,
       recall: (earlier) => {
-        if (state.hasRecalled || earlier?.address !== configured.address || options.expectedNodes === 1) return;
+        if (state.hasRecalled || earlier?.address !== configured.address) return;
         state.hasRecalled = true;
-        adopt(configured, state, join(earlier, state.survey));
+        adopt(configured, state, join(options.expectedNodes === 1 ? { ...earlier, peers: [] } : earlier, state.survey));
       },
     },
     source: {

@@ -107,7 +107,6 @@ const CASES: readonly Case[] = [
     facts: measured({
       requests: times(20, 320),
       writes: times(20, 310),
-      hasRaft: true,
       commits: times(20, 300),
       disk: times(20, 280),
     }),
