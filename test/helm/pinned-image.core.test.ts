@@ -12,8 +12,8 @@ const EXTRA = { "mine.yaml": "id: mine" };
 
 type Container = { command: string[]; args: string[]; volumeMounts: object[]; livenessProbe: object };
 
-async function podWith(image: object, extra = {}, config = {}) {
-  const rendered = await render({ image, runbooks: { extra }, config: { clusters: [cluster()], ...config } });
+async function podWith(image: object, extra = {}, config = {}, more = {}) {
+  const rendered = await render({ image, runbooks: { extra }, config: { clusters: [cluster()], ...config }, ...more });
   const { template } = Object(rendered.of("Deployment")[0]?.["spec"]);
   const pod: { initContainers?: Container[]; containers: Container[] } = template.spec;
   return {
@@ -69,6 +69,12 @@ describeWith(["helm"], "the chart with a pinned image", () => {
   it("gives a later version the own runbooks beside the shipped ones", async () => {
     await using root = await temporaryDirectory();
     expect(await initialise(root.path, "1.0.0")).toEqual({ directories: [`${root.path}/etc/sealwatch/runbooks`] });
+  });
+
+  it("also adds a runbook that is mounted into their directory", async () => {
+    const mount = { name: "mine", mountPath: "/etc/sealwatch/runbooks/mine.yaml", subPath: "mine.yaml" };
+    const { initContainers } = await podWith(DIGEST, {}, {}, { extraVolumeMounts: [mount] });
+    expect(initContainers?.[0]?.volumeMounts).toContainEqual(mount);
   });
 
   it("probes 0.1.0 on its only port", async () => {

@@ -2,7 +2,11 @@
 {{- $probePort := include "sealwatch.hasWebConfig" . | empty | ternary "http" "health" -}}
 {{- /* 0.1.0 has no port for the probes. */ -}}
 {{- if regexMatch "^v?0[.]1[.]0" (toString .Values.image.tag) }}{{ $probePort = "http" }}{{ end -}}
-{{- $addsRunbooks := and (include "sealwatch.mayLackDirectories" .) .Values.runbooks.extra -}}
+{{- $runbookMounts := list -}}
+{{- range .Values.extraVolumeMounts -}}
+{{- if hasPrefix "/etc/sealwatch/runbooks/" (toString .mountPath) }}{{ $runbookMounts = append $runbookMounts . }}{{ end -}}
+{{- end -}}
+{{- $addsRunbooks := and (include "sealwatch.mayLackDirectories" .) (or .Values.runbooks.extra $runbookMounts) -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -73,6 +77,9 @@ spec:
           volumeMounts:
             - { name: config, mountPath: /etc/sealwatch/written, readOnly: true }
             - { name: runbooks, mountPath: /etc/sealwatch/runbooks, readOnly: true }
+            {{- with $runbookMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
             - { name: config-with-runbooks, mountPath: /etc/sealwatch/config }
         {{- end }}
       {{- end }}
