@@ -133,7 +133,8 @@ async function readFact(name: FactName, reads: FactReads, { before, denials }: R
   const key = `${reads.cluster.name}/${name}`;
   const isOptional = (): boolean => (FACTS[name] as Fact<unknown>).isOptional?.(before?.last[name]?.value) === true;
   const denied = (untold: Failure): Told<unknown> =>
-    recentValue(name, reads.look, before) ?? (isOptional() ? { untold, isNever: true } : { untold });
+    recentValue(name, reads.look, before) ??
+    (isOptional() ? { untold: { ...untold, message: "not permitted" }, isNever: true } : { untold });
   const denial = denials.get(key);
   if (denial !== undefined && at >= denial.at && at - denial.at < RETRY_DENIED_MS) return denied(denial.untold);
   const fact = FACTS[name] as Fact<unknown>;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { margin, quorum, without } from "../../src/lib/raft.ts";
+import { afterRemoval, tally } from "../../src/diagnosis/topology.ts";
+import { quorum } from "../../src/lib/raft.ts";
 
 describe("quorum", () => {
   it.each([
@@ -24,7 +25,17 @@ describe("quorum", () => {
   });
 });
 
-describe("margin", () => {
+/** The healthy voters come first. The non-voter is healthy. */
+function raft({ voters, healthy }: { voters: number; healthy: number }) {
+  const seats = Array.from({ length: voters }, (_, index) => ({
+    name: `vault-${index}`,
+    voter: true,
+    health: index < healthy ? ("healthy" as const) : ("lost" as const),
+  }));
+  return { ha: "raft", seats: [...seats, { name: "reader", voter: false, health: "healthy" }] } as const;
+}
+
+describe("failure tolerance", () => {
   it.each([
     { name: "all of three healthy", voters: 3, healthy: 3, left: 1 },
     { name: "one of three lost", voters: 3, healthy: 2, left: 0 },
@@ -32,24 +43,26 @@ describe("margin", () => {
     { name: "all of four healthy: no better than three", voters: 4, healthy: 4, left: 1 },
     { name: "all of five healthy", voters: 5, healthy: 5, left: 2 },
   ])("is $left with $name", ({ voters, healthy, left }) => {
-    expect(margin({ voters, healthy })).toBe(left);
+    expect(tally(raft({ voters, healthy })).tolerance).toBe(left);
   });
 });
 
-describe("without", () => {
+describe("a removal", () => {
   it.each([
-    { name: "a dead voter", member: { voter: true, healthy: false }, after: { voters: 4, healthy: 4 } },
-    { name: "a healthy voter", member: { voter: true, healthy: true }, after: { voters: 4, healthy: 3 } },
-    { name: "one that does not vote", member: { voter: false, healthy: true }, after: { voters: 5, healthy: 4 } },
+    { name: "a dead voter", member: "vault-4", after: { voters: 4, healthy: 4 } },
+    { name: "a healthy voter", member: "vault-0", after: { voters: 4, healthy: 3 } },
+    { name: "one that does not vote", member: "reader", after: { voters: 5, healthy: 4 } },
   ])("counts what is left after $name", ({ member, after }) => {
-    expect(without({ voters: 5, healthy: 4 }, member)).toEqual(after);
+    expect(afterRemoval(raft({ voters: 5, healthy: 4 }), member)).toMatchObject(after);
   });
 
   it("never lowers the margin by taking out a dead voter", () => {
     fc.assert(
       fc.property(fc.integer({ min: 2, max: 9 }), fc.nat(8), (voters, dead) => {
         const before = { voters, healthy: Math.max(0, voters - 1 - dead) };
-        expect(margin(without(before, { voter: true, healthy: false }))).toBeGreaterThanOrEqual(margin(before));
+        expect(afterRemoval(raft(before), `vault-${voters - 1}`).tolerance).toBeGreaterThanOrEqual(
+          tally(raft(before)).tolerance,
+        );
       }),
     );
   });

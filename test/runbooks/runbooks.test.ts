@@ -5,6 +5,7 @@ import { policyFor } from "../../src/actions/policy.ts";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { MEMBERS_POLICY } from "../../src/actions/shared/raft.ts";
 import { findSecret } from "../../src/lib/secret.ts";
+import { isRequired } from "../../src/lib/vault-policy.ts";
 import type { Library } from "../../src/runbook/library.ts";
 import { lintRunbook } from "../../src/runbook/lint.ts";
 import { parseRunbook } from "../../src/runbook/parse.ts";
@@ -64,7 +65,7 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
 function policyNeeded(runbook: Runbook): ReturnType<typeof policyFor> {
   const withoutDiagnosis = [...checks].map(([name, check]) => {
     const policy = name === "vault.survivors" ? MEMBERS_POLICY : name === "cluster.problems" ? [] : check.policy;
-    return [name, { ...check, policy }] as const;
+    return [name, { ...check, policy: policy.filter(isRequired) }] as const;
   });
   return policyFor({ runbooks: [runbook], checks: new Map(withoutDiagnosis), actions });
 }
@@ -208,7 +209,7 @@ describe("the runbooks", () => {
       return small.has(step.id) ? [] : [step];
     });
     const withoutCalls = lookingOnly.filter((step) => !("do" in step)) as Runbook["steps"];
-    expect(policyFor({ runbooks: [{ ...rest, steps: withoutCalls }], checks, actions })).toEqual([]);
+    expect(policyNeeded({ ...rest, steps: withoutCalls })).toEqual([]);
   });
 
   it("in emergency-seal make sure of the way back and switch off what restarts nodes, before they seal", () => {
@@ -258,7 +259,17 @@ describe("the runbooks", () => {
     const order = runbook("upgrade").steps.flatMap((step) =>
       "manual" in step || "do" in step || "forEach" in step ? [step.id] : [],
     );
-    expect(order).toEqual(["pause", "notes", "notes_of_target", "rehearsed", "snapshot", "image", "rolling", "resume"]);
+    expect(order).toEqual([
+      "pause",
+      "notes",
+      "notes_of_target",
+      "rehearsed",
+      "snapshot",
+      "storage_backup",
+      "image",
+      "rolling",
+      "resume",
+    ]);
   });
 
   it("need no token in rebuild-from-snapshot until the node has shown that it is the old cluster", () => {

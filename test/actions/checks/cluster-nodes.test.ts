@@ -2,9 +2,12 @@ import { describe, expect, it } from "@jest/globals";
 import type { ActionContext } from "../../../src/actions/action.ts";
 import { clusterNodes } from "../../../src/actions/checks/cluster-nodes.ts";
 import { createLookAtCluster } from "../../../src/app/diagnose.ts";
+import { systemClock } from "../../../src/app/system.ts";
 import { createDiagnosis, createDiagnosisMemory, type DiagnosisMemory } from "../../../src/diagnosis/diagnosis.ts";
 import type { Memory } from "../../../src/diagnosis/judge.ts";
 import { readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";
+import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
+import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 
@@ -84,5 +87,20 @@ describe("vault.cluster-nodes", () => {
     fake.node("vault-2").clusterId = "other";
     const answer = await clusterNodes.read(contextOf(fake), {});
     expect(answer).toMatchObject({ unsealed: 1, majority: false, unknown_nodes: ["vault-2"] });
+  });
+});
+
+it("counts every node as a voter when it has no token", async () => {
+  await using simulated = await startSimulatedCluster({ clock: systemClock });
+  const cluster = createVaultCluster(
+    { name: "prod", product: "auto", nodes: [...simulated.nodes], tls: {} },
+    { identityMemory: { load: () => undefined, save: () => {} } },
+  );
+  const context = { cluster, clock: systemClock, services: {}, signal: new AbortController().signal };
+
+  expect(await clusterNodes.read(context, {}).finally(cluster.close)).toMatchObject({
+    unsealed: 3,
+    quorum: 2,
+    voters_assumed: true,
   });
 });

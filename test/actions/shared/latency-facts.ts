@@ -12,6 +12,7 @@ export const CALM: LeaderMetrics = {
   slowestDevice: { name: "file", spent: times(400, 0.1) },
   reads: times(400, 0.1),
   writes: times(100, 6),
+  hasRaft: true,
   commits: times(100, 5),
   disk: times(100, 2),
   replication: times(200, 3),

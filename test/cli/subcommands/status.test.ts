@@ -19,7 +19,9 @@ describe("sealwatch status", () => {
       expect.stringMatching(/^ {2}vault-0 {2}active {3}\S+ {2}seal shamir$/u),
       expect.stringMatching(/^ {2}vault-1 {2}standby {2}\S+ {2}seal shamir$/u),
       expect.stringMatching(/^ {2}vault-2 {2}standby {2}\S+ {2}seal shamir$/u),
-      expect.stringContaining("not checked: requests-fail (OpenBao does not report it); disk-full"),
+      expect.stringContaining(
+        "not checked: requests-fail (OpenBao does not report it); sealed-namespace (not permitted); disk-full",
+      ),
     ]);
     const paths = new Set(files.cluster.calls.map(({ method, path }) => `${method} ${path}`));
     expect([...paths].sort()).toEqual(
