@@ -18,26 +18,25 @@ const OF_STORAGE =
 /** The storage has answered, and the node cannot use what it got. */
 const OF_KEYS = /decrypt|seal type/u;
 
+const TIMES_OUT = "it runs, and its calls that read the storage time out";
+
 /** An unsealed node reads its storage for `sys/leader` and `sys/seal-status`, and passes the error on without a token. */
 export function findStorageErrors(seen: Seen): StorageErrors {
   const { storage } = topologyOf(seen);
   const asked = seen.nodes.filter(usesStorage);
   if (storage === "raft" || asked.some((node) => "followsRaft" in node)) return { failing: [], isOutage: false };
+  // One node that waits may be taking over.
+  const { nodes: waiting = [] } = seen.last.storageWaits?.value ?? {};
+  const hangs = waiting.length > 1;
   const failing = asked.flatMap((node) => {
-    const error = errorOf(node, storage !== undefined);
+    const error =
+      errorOf(node, storage !== undefined) ?? (hangs && waiting.includes(node.name) ? TIMES_OUT : undefined);
     return error === undefined ? [] : [{ node: node.name, error }];
   });
-  const isOutage = asked.every((node) => waits(node) || failing.some((each) => each.node === node.name));
-  // A storage that hangs gives no error. But it is all that the nodes share, and a standby would replace a hanging leader.
-  if (isOutage && failing.length === 0 && storage !== undefined && asked.length > 1)
-    return {
-      failing: asked.map(({ name }) => ({
-        node: name,
-        error: "no error, but calls that read the storage time out on every unsealed node",
-      })),
-      isOutage,
-    };
-  return { failing, isOutage: isOutage && failing.length > 0 };
+  // While its storage hangs, a leader keeps its lock and answers from its cache.
+  const works = (node: NodeView): boolean =>
+    !waits(node) && failing.every((each) => each.node !== node.name) && !(hangs && node.word?.state === "active");
+  return { failing, isOutage: failing.length > 0 && !asked.some(works) };
 }
 
 /** The nodes whose failures the storage does not explain. */

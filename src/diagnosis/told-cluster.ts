@@ -204,11 +204,16 @@ export function forbiddenWords(problems: readonly Pick<FoundProblem, "forbids">[
   return [...new Set(each)].join("; ");
 }
 
+const NO_LEADER = "no node says it is active; first fix the problem above";
+
 /** One line per reason. Leaves out problems that this product never reports. */
 export function unknownLines(unknown: readonly UnknownProblem[]): readonly string[] {
   const tellable = unknown.filter(({ isNeverTold }) => isNeverTold !== true);
-  const byCause = Map.groupBy(tellable, ({ why }) => causeOf(why));
-  return [...byCause].map(([why, of]) => `not known: ${of.map(({ name }) => name).join(", ")}, because ${why}`);
+  const byCause = Map.groupBy(tellable, ({ why }) => (why.includes(" says it is active") ? NO_LEADER : causeOf(why)));
+  return [...byCause].map(
+    ([why, of]) =>
+      `not known: ${why === NO_LEADER ? "all that only the leader reports" : of.map(({ name }) => name).join(", ")}, because ${why}`,
+  );
 }
 
 /** Our errors read `cannot <do> <what> on <where>: <why>; <what to do>`. Several reads often fail with the same why. */

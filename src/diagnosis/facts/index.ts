@@ -15,6 +15,7 @@ import { keyService, shares } from "./seal.ts";
 import { servedIndex } from "./served.ts";
 import { gaugeNames, product } from "./server.ts";
 import { storageSpeed } from "./storage-speed.ts";
+import { storageWaits } from "./storage-waits.ts";
 import { irrevocable, keyringSince, leaseCount } from "./upkeep.ts";
 import { writes } from "./writes.ts";
 
@@ -49,6 +50,7 @@ export const FACTS = {
   servedIndex,
   shares,
   storageSpeed,
+  storageWaits,
   writes,
 };
 

@@ -219,3 +219,6 @@ export const forwardedCall: Endpoint<true> = {
   accept: [405],
   answer: z.object({ errors: z.array(z.string()) }).transform(() => true as const),
 };
+
+/** A node refuses this GET with 405 before it touches its storage, so the answer proves only that its process runs. */
+export const storageFreeCall: Endpoint<true> = { ...forwardedCall, path: "sys/unseal" };

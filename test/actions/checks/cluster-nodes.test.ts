@@ -98,7 +98,10 @@ it("counts every node as a voter when it has no token", async () => {
   );
   const context = { cluster, clock: systemClock, services: {}, signal: new AbortController().signal };
 
-  expect(await clusterNodes.read(context, {}).finally(cluster.close)).toMatchObject({
+  const nodes = await clusterNodes.read(context, {});
+  await cluster.close();
+
+  expect(nodes).toMatchObject({
     unsealed: 3,
     quorum: 2,
     voters_assumed: true,

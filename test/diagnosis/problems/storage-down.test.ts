@@ -21,7 +21,7 @@ const ofStorage = (sketch: Sketch) => judged(sketch).problems.filter(({ name }) 
 it.each([
   ["PostgreSQL's error, with nothing remembered", REFUSED, undefined, true],
   ["any error of a storage that is known", saying("ProvisionedThroughputExceededException"), "dynamodb", true],
-  ["the silence of all nodes on one storage", WAITING, "consul", true],
+  ["the silence of frozen nodes", WAITING, "consul", false],
   ["the silence of all nodes on raft", WAITING, "raft", false],
   ["an unknown error of an unknown storage", saying("internal error"), undefined, false],
   ["a missing key", saying("no decryption key available for term 2"), "consul", false],
@@ -30,6 +30,13 @@ it.each([
   expect(ofStorage({ nodes: all(node), last: on(storage) }).map(({ name }) => name)).toEqual(
     isOutage ? ["storage-down"] : [],
   );
+});
+
+it("sees a storage hang behind a leader that answers from its cache", () => {
+  const nodes = { ...all(WAITING), "vault-0": { seal: { storageType: "consul" } } };
+  const storageWaits = { storage: "consul", nodes: ["vault-1", "vault-2"] };
+
+  expect(judged({ nodes, facts: { storageWaits } }).problems.map(({ name }) => name)).toEqual(["storage-down"]);
 });
 
 it("names the one node that cannot use a storage which the others use", () => {

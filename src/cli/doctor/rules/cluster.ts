@@ -41,7 +41,9 @@ export const certificate: Rule = {
     const told = tellProblems(exam, "certificate");
     return exam.nodes.flatMap((node) => {
       const of = told.filter((each) => each.node === node.probe.node.name);
-      return of.length > 0 ? of : judgeListener(node);
+      const { entry } = exam.judgement.topology;
+      const getsNoToken = entry?.kind === "node" && entry.name !== node.probe.node.name;
+      return of.length > 0 || getsNoToken ? of : judgeListener(node);
     });
   },
 };
