@@ -33,7 +33,7 @@ names:
   # Discovery finds only pods that exist. While some are missing, the data claims say which nodes there are.
   by_claims: at_zero || (has(set) && set.replicas > nodes.expected && set.replicas_with_data > 0)
   members: "at_zero ? set.names_with_data.size() : by_claims ? set.replicas : nodes.expected"
-  quorum: members / 2 + 1
+  quorum: "nodes.voters_assumed ? members / 2 + 1 : nodes.quorum"
   closed_nodes: >-
     by_claims ? set.names_with_data.filter(name, !(name in nodes.unsealed_nodes))
     : nodes.sealed_nodes + nodes.unreachable_nodes
@@ -45,7 +45,7 @@ names:
     has(steps.scale_by_hand) ? steps.scale_by_hand.replicas
     : has(steps.scale_up) ? set.replicas_with_data : set.replicas
   # These are for the nodes of the majority, and then for the others.
-  enough: "by_claims ? steps.now.unsealed >= quorum : steps.now.majority"
+  enough: "by_claims && steps.now.voters_assumed ? steps.now.unsealed >= quorum : steps.now.majority"
   needs_restart: has(steps.seal) && steps.seal.auto_unseal && steps.seal.sealed && !at_zero
   pod_name: "has(steps.pod) ? steps.pod.name : node"
   is_new_pod: at_zero || has(steps.restart) || (has(steps.pod_now) && steps.pod_now.uid != steps.pod.uid)

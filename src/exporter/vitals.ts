@@ -84,8 +84,16 @@ export function createVitals(clock: Clock): Vitals {
           kept.set(key, follow(rule, { outcome, at: clock.now() }, kept.get(key)));
         }
     },
-    of: (cluster) => RULES.map((rule) => tell(rule, kept.get(`${cluster} ${rule.name}`), clock.now())),
+    of: (cluster) =>
+      RULES.flatMap((rule) => {
+        const last = kept.get(`${cluster} ${rule.name}`);
+        return last !== undefined && isWithoutRaft(last.outcome) ? [] : [tell(rule, last, clock.now())];
+      }),
   };
+}
+
+function isWithoutRaft({ collector, families, failure }: Outcome): boolean {
+  return collector === "raft" && families.length === 0 && failure === undefined;
 }
 
 function follow(rule: Rule, { outcome, at }: Pick<Kept, "outcome" | "at">, before: Kept | undefined): Kept {
