@@ -1,14 +1,18 @@
-import { describe, expect, it } from "@jest/globals";
+import { describe, expect, it, jest } from "@jest/globals";
 import { sealCluster } from "../../src/actions/changes/seal-cluster.ts";
 import { sealNode } from "../../src/actions/changes/seal-node.ts";
+import { sealThroughBalancer } from "../../src/actions/shared/seal-through-balancer.ts";
+import { lookAtEverySeal } from "../../src/actions/shared/seal.ts";
 import { systemClock as clock } from "../../src/app/system.ts";
+import { FailureError } from "../../src/lib/failure.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import type { SimulationOptions } from "../../src/sandbox/vault/state.ts";
-import type { VaultRequest } from "../../src/vault/call.ts";
+import type { VaultRequest, VaultTransport } from "../../src/vault/call.ts";
 import { createVaultCluster, type ClusterAddress } from "../../src/vault/create-cluster.ts";
 import { sysMetrics } from "../../src/vault/endpoints/server.ts";
 import { isSafeToAsk } from "../../src/vault/one-address/peers.ts";
+import { repeatUntilLeader } from "../../src/vault/one-address/to-leader.ts";
 import { createVaultTransport } from "../../src/vault/transport.ts";
 
 /** The configured address is that of the standby vault-1. */
@@ -84,6 +88,48 @@ describe.each(["vault", "openbao"] as const)("through a standby of %s", (product
     for (const name of ["vault-2", "vault-0"]) await world.simulated.stop(name);
     await expect(world.cluster.activeNode()).rejects.toMatchObject({ reason: "no-leader" });
   });
+});
+
+it("a seal is not done while a member that was never found may be unsealed", async () => {
+  await using world = await atStandby({ product: "openbao", deadAfterMs: 0 });
+  world.simulated.seal("vault-2");
+  expect(await world.find()).toEqual(["entry", "vault-0"]);
+  for (const name of ["vault-1", "vault-0"]) world.simulated.seal(name);
+
+  expect(await lookAtEverySeal(world.context)).toMatchObject({ verdict: "unknown" });
+});
+
+it.each([
+  ["GET", "sys/mounts", 2],
+  ["PUT", "sys/seal", 2],
+  ["PUT", "sys/rotate", 1],
+  ["DELETE", "sys/audit/file", 1],
+] as const)("behind a round robin, %s %s that meets a sealed node is sent %i time(s)", async (method, path, times) => {
+  let sent = 0;
+  const request = async () => {
+    if (sent++ === 0) throw new FailureError({ reason: "sealed", retryable: true, message: "Vault is sealed" });
+    return { statusCode: 204, headers: {}, text: "", body: undefined };
+  };
+  const transport = { nodeName: "lb", request } as unknown as VaultTransport;
+  const repeating = repeatUntilLeader({ transport, rotation: () => ({ standbysAnswer: false }) });
+  await Promise.allSettled([repeating.request({ method, path, token: "operate" })]);
+
+  expect(sent).toBe(times);
+});
+
+it.each([
+  ["another cluster", "theirs", 0],
+  ["a node that denies it", undefined, 1],
+])("sealing through a load balancer that leads to %s ends at once", async (_what, clusterId, calls) => {
+  await using world = await atStandby();
+  const node = world.cluster.node("entry");
+  const seal = jest.fn(async () => {
+    throw new FailureError({ reason: "denied", retryable: false, message: "cannot seal: permission denied" });
+  });
+  const health = async () => ({ ...(await node.health()), ...(clusterId && { clusterId }) });
+
+  await expect(sealThroughBalancer(world.context, { ...node, health, seal })).rejects.toThrow("cannot seal");
+  expect(seal).toHaveBeenCalledTimes(calls);
 });
 
 it("another cluster gets no token and supplies no nodes", async () => {

@@ -22,7 +22,7 @@ export async function sealThroughBalancer(context: ActionContext, balancer: Vaul
   const sealed = calls.find(({ result }) => result === "sealed");
   if (sealed === undefined)
     throw refusedCall(
-      `cannot seal through ${balancer.name}: it leads to no unsealed node; stop the processes on their machines`,
+      `cannot seal through ${balancer.name}: it leads to no unsealed node of ${context.cluster.name}; stop the processes on their machines`,
     );
   if (before.some(({ node }) => node.name === balancer.name)) return [sealed];
   const wasOpen = new Set(before.filter(({ state }) => state === "unsealed").map(({ node }) => node.name));
@@ -36,16 +36,22 @@ export async function sealThroughBalancer(context: ActionContext, balancer: Vaul
 async function sealWhileItServes(context: ActionContext, balancer: VaultNode): Promise<readonly NodeSeal[]> {
   const { clock } = context;
   const anew = { ...nodeRead(context), closesConnection: true };
+  const clusterId = (await context.cluster.identity(nodeRead(context)))?.clusterId;
   const calls: NodeSeal[] = [];
   const latest = clock.now() + LONGEST_MS;
   let end = clock.now() + HANDOVER_MS;
   // Also limited by count, because the clock may be set back.
   for (let look = 0; look * PAUSE_MS < LONGEST_MS && clock.now() < end; look++) {
     const health = await unlessFailed(context, async () => await balancer.health(anew));
-    const call = health?.sealed === false ? await sealNow(context, balancer) : undefined;
-    if (call !== undefined) calls.push(call);
-    if (call?.result === "sealed") end = Math.min(latest, clock.now() + HANDOVER_MS);
-    else if (health?.sealed !== true && (await cannotElect(context))) break;
+    if (health?.sealed === false) {
+      // A load balancer may fail over to another cluster, and a replica may accept the same token.
+      if (health.clusterId !== clusterId) break;
+      const call = await sealNow(context, balancer);
+      calls.push(call);
+      if (call.failure?.reason === "denied") break;
+      if (call.result === "sealed") end = Math.min(latest, clock.now() + HANDOVER_MS);
+      else if (await cannotElect(context)) break;
+    } else if (health === undefined && (await cannotElect(context))) break;
     await pause(context, PAUSE_MS);
   }
   return calls;

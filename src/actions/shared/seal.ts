@@ -141,8 +141,8 @@ export async function lookAtEverySeal(context: ActionContext): Promise<Probe> {
   const seen = await Promise.all(cluster.nodes.map(async (node) => await look(context, node)));
   const said = seen.map(({ name, word }) => `${name} ${WORDS[word]}`).join(", ");
   const open = seen.filter(({ word }) => word === "unsealed");
-  if (cluster.oneAddress?.entry()?.hidesNodes === true)
-    return { verdict: "unknown", evidence: `${said}; the nodes behind it cannot be asked: check each on its machine` };
+  if (hasUnfoundNodes(cluster))
+    return { verdict: "unknown", evidence: `${said}; the other nodes cannot be asked: check each on its machine` };
   if (open.length === 0) {
     const all = seen.length > 0 && seen.every(({ word }) => word === "sealed");
     if (all) return { verdict: "done", evidence: said };
@@ -160,6 +160,11 @@ export async function lookAtEverySeal(context: ActionContext): Promise<Probe> {
     };
   const evidence = `${said}; with auto-unseal, a restart may have unsealed a sealed node again`;
   return { verdict: "not-done", evidence };
+}
+
+/** With one address, a member that was cut off from the leader was never found, and may run unsealed. */
+function hasUnfoundNodes({ oneAddress, nodes }: ActionContext["cluster"]): boolean {
+  return oneAddress?.entry()?.hidesNodes === true || (oneAddress?.survey()?.size ?? 0) > nodes.length;
 }
 
 const WORDS = { sealed: "is sealed", unsealed: "is unsealed", silent: "does not answer" } as const;

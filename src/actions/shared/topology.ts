@@ -44,11 +44,9 @@ async function readCurrentMembers(
   )?.node;
   if (node === undefined) return undefined;
   const call = nodeRead({ signal: context.signal });
-  const told = await unlessFailed(
-    context,
-    async () => await Promise.all([node.raftConfiguration(call), node.autopilotState(call)]),
+  return await unlessFailed(context, async () =>
+    toMembers(context, (await node.raftConfiguration(call)).servers, await node.autopilotState(call)),
   );
-  return told && toMembers(context, told[0].servers, told[1]);
 }
 
 type Listed = Pick<TopologySources, "storage" | "members" | "isCurrent">;

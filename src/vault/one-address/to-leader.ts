@@ -37,7 +37,7 @@ export function repeatUntilLeader({ transport, rotation }: Entrance): VaultTrans
         const answer = await send({ ...asked, ...signal, closesConnection: attempt > 1 || asked.path === "sys/seal" });
         if (answer !== undefined) return answer;
       } catch (error) {
-        if (attempt === ATTEMPTS || !wasTurnedAway(asked.path, error)) throw error;
+        if (attempt === ATTEMPTS || !mayRepeat(asked, error)) throw error;
       }
     }
     throw outOfReach(transport.nodeName, asked.path);
@@ -67,10 +67,12 @@ function withDeadline({ signal, timeoutMs }: CallOptions): CallOptions {
   return { signal: signal === undefined ? deadline : AbortSignal.any([signal, deadline]) };
 }
 
-function wasTurnedAway(path: string, error: unknown): boolean {
+/** A node that seals during a change also answers "sealed", so that answer does not prove that nothing happened. */
+function mayRepeat({ path, method = "GET", asks }: Streamed & Partial<VaultRequest>, error: unknown): boolean {
   if (!(error instanceof FailureError)) return false;
   if (error.message.includes("cannot seal when in standby mode")) return true;
-  return error.reason === "sealed" || (NOT_FORWARDED.has(path) && statusCodeOf(error) === 307);
+  if (error.reason !== "sealed") return NOT_FORWARDED.has(path) && statusCodeOf(error) === 307;
+  return error.namespace === undefined && (method === "GET" || asks === true || path === "sys/seal");
 }
 
 async function ifOfLeader({ headers, body }: VaultStream): Promise<VaultStream | undefined> {
