@@ -2,6 +2,7 @@ import { cacheAge, type Clock, type Timestamp } from "../lib/clock.ts";
 import { toFailure, type Failure, type FailureReason } from "../lib/failure.ts";
 import { quorum } from "../lib/raft.ts";
 import type { PolicyRule } from "../lib/vault-policy.ts";
+import { compareVersions, parseVersion } from "../lib/version.ts";
 import type { CallOptions } from "../vault/call.ts";
 import type { Product } from "../vault/cluster.ts";
 import { DR_SECONDARY, isDrSecondary } from "../vault/endpoints/health.ts";
@@ -148,7 +149,7 @@ async function readFact(name: FactName, reads: FactReads, { before, denials }: R
     const untold = toFailure(error);
     if (needsToken(fact) && REFUSALS.has(untold.reason) && isOnDrSecondary(reads.look))
       return { untold: TAKES_NO_TOKEN };
-    if (untold.reason !== "denied") return { untold };
+    if (untold.reason !== "denied") return ifTooOld(fact, reads.look, untold) ?? { untold };
     denials.set(key, { at, untold });
     return denied(untold);
   }
@@ -165,6 +166,14 @@ function whyNotRead({ only, collector }: Fact<unknown>, { look, collectors }: Fa
     return { untold: notRead(`${only === "vault" ? "OpenBao" : "Vault"} does not report it`), isNever: true };
   if (collector === undefined || collectors?.has(collector) === true) return undefined;
   return { untold: notRead(`collector ${collector} is off`), isOff: true };
+}
+
+function ifTooOld({ since = "" }: Fact<unknown>, { nodes }: Look, { reason }: Failure): Told<never> | undefined {
+  const { word } = nodes.find((node) => node.word?.state === "active") ?? nodes[0] ?? {};
+  const [first, runs] = [parseVersion(since), parseVersion(word?.health?.version ?? "")];
+  if (reason !== "not-found" || first === undefined || runs === undefined || compareVersions(runs, first) >= 0)
+    return undefined;
+  return { untold: notRead("this version does not report it"), isNever: true };
 }
 
 function needsToken({ policy, collector }: Fact<unknown>): boolean {

@@ -42,6 +42,8 @@ export type Fact<T> = {
   readonly native?: readonly string[];
   /** Set if only one product reports the fact. */
   readonly only?: Exclude<Product, "unknown">;
+  /** Older versions may not report it, which is then no fault. */
+  readonly since?: string;
   /** The collector whose requests and policy it shares. It is read only while that is in use. */
   readonly collector?: string;
   /** Throws `FailureError` if the fact cannot be read. */

@@ -17,6 +17,7 @@ export type Refusal = Failure & {
   readonly path: "sys/health" | "sys/seal-status" | "sys/leader";
   /** What kept us out, if the node itself may be fine. */
   readonly obstacle: Obstacle | undefined;
+  readonly internalError?: string | undefined;
 };
 
 /** What one node reports without a token. An answer is undefined if its request failed. */
@@ -132,8 +133,8 @@ export async function askNode(node: VaultNode, { clock, call, only, healthOf, le
 
 function refusalOf(path: Refusal["path"], result: PromiseSettledResult<unknown>): readonly Refusal[] {
   if (result.status === "fulfilled") return [];
-  const obstacle = result.reason instanceof FailureError ? result.reason.obstacle : undefined;
-  return [{ path, ...toFailure(result.reason), obstacle }];
+  const { obstacle, internalError } = result.reason instanceof FailureError ? result.reason : {};
+  return [{ path, ...toFailure(result.reason), obstacle, internalError }];
 }
 
 function valueOf<T>(result: PromiseSettledResult<T>): T | undefined {

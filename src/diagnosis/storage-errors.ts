@@ -8,9 +8,6 @@ type StorageErrors = {
   readonly isOutage: boolean;
 };
 
-/** The server's own words in a failed call's message. */
-const QUOTED = /server error "(.+)" \(500\)/u;
-
 /** What tells a storage's error from others while the storage type is not known. */
 const OF_STORAGE =
   /failed to (?:check|fetch)[\w ]* seal configuration|failed to connect to `|SQLSTATE|\/v1\/kv\/|Unexpected response code/u;
@@ -56,7 +53,7 @@ function waits({ refusals }: NodeView): boolean {
 /** The shortest one, because long messages are cut off before the cause. */
 function errorOf({ refusals }: NodeView, isStorageKnown: boolean): string | undefined {
   const [error] = refusals
-    .flatMap(({ message }) => QUOTED.exec(message)?.[1] ?? [])
+    .flatMap(({ internalError }) => internalError ?? [])
     .filter((text) => !OF_KEYS.test(text) && (isStorageKnown || OF_STORAGE.test(text)))
     .toSorted((left, right) => left.length - right.length);
   return error;

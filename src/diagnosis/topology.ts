@@ -168,6 +168,9 @@ export function objectToPeersJson(topology: Topology): string | undefined {
   const sealed = votersThatAre(topology, "sealed");
   if (ha !== "raft")
     return `its data is in ${storage ?? "other"} storage and not in raft, so any one unsealed node can lead`;
-  if (recovery === "unseal") return `unsealing ${sealed.join(", ")} restores the quorum`;
+  if (recovery === "unseal")
+    return canElect(topology, votersThatAre(topology, "unsealed", "sealed", "unseen"))
+      ? `unsealing ${sealed.join(", ")} restores the quorum`
+      : `the missing pods may only be waiting until ${sealed.join(", ")} is unsealed`;
   return entry?.hidesNodes === true ? "sealwatch has one address, and cannot ask the nodes behind it" : undefined;
 }

@@ -76,6 +76,8 @@ export type Outcome = {
   readonly families: readonly Family[];
   readonly durationMs: number;
   readonly failure: Failure | undefined;
+  /** Why something is missing that this deployment cannot show. It is no fault of the collector. */
+  readonly outOfSight?: Failure | undefined;
 };
 
 export function gauge(name: Family["name"], help: string, labels: readonly string[] = []): FamilyDeclaration {

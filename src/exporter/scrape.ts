@@ -128,10 +128,11 @@ async function runCollector(collector: Collector, reads: ClusterReads): Promise<
   const { cluster, clock, signal } = reads;
   const startedAt = clock.now();
   const failures: Failure[] = [];
+  const unseen: Failure[] = [];
   const note = (failure: Failure): void => {
     // What one address or a namespace's token cannot show is no fault of a collector. `status` says it once.
     const isBeyondEntry = failure.reason === "standby" && cluster.oneAddress?.entry() !== undefined;
-    if (!isBeyondEntry && failure.namespace !== "root-only") failures.push(failure);
+    (isBeyondEntry || failure.namespace === "root-only" ? unseen : failures).push(failure);
   };
   let families: readonly Family[] = [];
   try {
@@ -147,6 +148,7 @@ async function runCollector(collector: Collector, reads: ClusterReads): Promise<
     families: excused ? [] : families,
     durationMs: clock.now() - startedAt,
     failure: excused ? undefined : failures[0],
+    outOfSight: excused ? failures[0] : unseen[0],
   };
 }
 

@@ -92,14 +92,15 @@ export function createVitals(clock: Clock): Vitals {
   };
 }
 
-function isWithoutRaft({ collector, families, failure }: Outcome): boolean {
-  return collector === "raft" && families.length === 0 && failure === undefined;
+function isWithoutRaft({ collector, families, failure, outOfSight }: Outcome): boolean {
+  return collector === "raft" && families.length === 0 && (failure ?? outOfSight) === undefined;
 }
 
 function follow(rule: Rule, { outcome, at }: Pick<Kept, "outcome" | "at">, before: Kept | undefined): Kept {
   const values = rule.read(outcome, before?.outcome);
   const points = (before?.points ?? []).filter(([step]) => step > at - KEPT_MS && step <= at);
-  if (values.length === 0) return { at, outcome, points, value: undefined, why: outcome.failure?.message ?? NOTHING };
+  if (values.length === 0)
+    return { at, outcome, points, value: undefined, why: (outcome.failure ?? outcome.outOfSight)?.message ?? NOTHING };
   const value = rule.worst(...values);
   const step = at - (at % VITAL_STEP_MS);
   const earlier = points.at(-1)?.[0] === step ? points.pop()?.[1] : undefined;

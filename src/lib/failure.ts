@@ -57,13 +57,16 @@ export class FailureError extends Error implements Failure {
   /** Set when the reason is `unreachable` but the server may be running. */
   readonly obstacle: Obstacle | undefined;
   readonly namespace?: Failure["namespace"];
+  /** The server's own words in an answer with code 500, redacted. */
+  readonly internalError?: string | undefined;
 
-  constructor(failure: Failure & { readonly obstacle?: Obstacle | undefined }, options?: ErrorOptions) {
+  constructor(failure: Failure & Partial<Pick<FailureError, "obstacle" | "internalError">>, options?: ErrorOptions) {
     super(failure.message, options);
     this.name = "FailureError";
     this.reason = failure.reason;
     this.retryable = failure.retryable;
     this.obstacle = failure.obstacle;
+    this.internalError = failure.internalError;
     this.namespace = failure.namespace;
   }
 }

@@ -241,6 +241,7 @@ function explainServerError(call: Call, response: VaultResponse): Explanation {
     reason: "server-error",
     why: `server error ${message === "" ? "" : `"${message}" `}(${statusCode})`,
     advice: serverErrorAdvice(message),
+    internalError: statusCode === 500 && message !== "" ? message : undefined,
     namespace: message.includes(LOCKED) ? "locked" : undefined,
   });
 }

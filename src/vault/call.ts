@@ -128,6 +128,7 @@ export type Explanation = {
   /** Set if `unreachable` does not mean that the server is down. */
   readonly obstacle?: Obstacle | undefined;
   readonly namespace?: FailureError["namespace"];
+  readonly internalError?: FailureError["internalError"];
 };
 
 /** The message reads `cannot read <path> on <node>: <why>; <advice>`. */
@@ -139,6 +140,7 @@ export function callFailure(call: Call, explanation: Explanation, cause?: unknow
       retryable: explanation.retryable,
       obstacle: explanation.obstacle,
       namespace: explanation.namespace,
+      internalError: explanation.internalError,
       message: `cannot ${verb} ${call.path} on ${call.nodeName}: ${explanation.why}; ${explanation.advice}`,
     },
     { cause },

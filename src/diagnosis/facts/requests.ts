@@ -28,6 +28,7 @@ export const answers = defineFact<Answers>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: [CODES],
   only: "vault",
+  since: "1.21.0",
   read: async ({ active, native, look }, before) => {
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
     const codes = samples.filter(({ name }) => name === CODES);

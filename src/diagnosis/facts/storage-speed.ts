@@ -24,7 +24,8 @@ export const storageSpeed = defineFact<StorageSpeed | null>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: Object.values(TIMERS).flatMap((name) => [name, `${name}_sum`, `${name}_count`]),
   read: async ({ look, active, native }, before) => {
-    if ((storageOf(look.nodes) ?? "raft") === "raft") return null;
+    const storage = storageOf(look.nodes);
+    if (storage === "raft" || (storage === undefined && (before?.value ?? null) === null)) return null;
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
     const last = before?.value?.leader === leader && look.at - before.at < RECENT_MS ? before.value : undefined;
     if (samples.every(({ name }) => !name.startsWith("barrier_"))) {

@@ -18,6 +18,9 @@ export function metricsPage(state: ClusterState, node: NodeState, now: Timestamp
     ),
     gauge(`vault_core_active{${cluster}}`, Number(active)),
     gauge(`vault_core_in_flight_requests{${cluster}}`, 0),
+    ...(state.settings.product === "vault"
+      ? [counter('vault_core_response_status_code{code="200",type="2xx"}', 19)]
+      : []),
     gauge(`vault_core_unsealed{${cluster}}`, Number(!node.sealed)),
     ...(state.settings.storage === "raft"
       ? [gauge(`vault_raft_storage_stats_applied_index{${cluster},peer_id="${node.raftNodeId}"}`, node.appliedIndex)]
@@ -82,8 +85,9 @@ function gauge(series: string, value: number, help?: string): string[] {
   return [`# HELP ${name} ${help ?? name}`, `# TYPE ${name} gauge`, `${series} ${value}`];
 }
 
-function counter(name: string, value: number): string[] {
-  return [`# HELP ${name} ${name}`, `# TYPE ${name} counter`, `${name} ${value}`];
+function counter(series: string, value: number): string[] {
+  const name = series.replace(/\{.*/u, "");
+  return [`# HELP ${name} ${name}`, `# TYPE ${name} counter`, `${series} ${value}`];
 }
 
 /** For each operation: how many run per second, and how many milliseconds each takes. */
