@@ -144,12 +144,12 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, runbook: no-leader, vault_cluster: prod }
             exp_annotations:
-              summary: "The unsealed nodes of prod have no vote yet and cannot elect a leader: no request is answered."
+              summary: "The unsealed nodes of prod have no vote and cannot elect a leader: no request is answered."
               description: >-
                 None of the 3 nodes of prod tells sealwatch that it is active.
                 Answering: unknown.
                 Unsealed: unknown.
-                Next: Start and unseal the nodes that had a vote, with the data that they have. Nothing else helps.
+                Next: Start and unseal the nodes that have a vote, with the data that they have.
               runbook_url: "/runbooks/no-leader?cluster=prod"
 
   - name: "fires: VaultClusterUnreachable together with VaultNoActiveNode, with each node's reason"

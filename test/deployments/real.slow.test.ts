@@ -1,11 +1,12 @@
 import { expect, jest } from "@jest/globals";
 import { describeDeployments } from "../contracts/deployments.contract.ts";
+import { requireBinary } from "../support/binaries.ts";
 import { startPrometheus } from "../support/prometheus.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { writeRules } from "../support/rules.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { eventually } from "./deployment.ts";
-import type { Watch } from "./deployment.ts";
+import type { Shape, Watch } from "./deployment.ts";
 import { realDeployment } from "./real.ts";
 
 jest.setTimeout(360_000);
@@ -31,3 +32,8 @@ describeOnBoth(
     describeDeployments(product, { start: async (shape) => await realDeployment(product, shape), expectAlert });
   },
 );
+
+describeOnBoth(["vault-previous", "openbao-previous", "prometheus"], "deployments of an older version", (product) => {
+  const start = async (shape: Shape) => await realDeployment(product, shape, requireBinary(`${product}-previous`));
+  describeDeployments(product, { rows: /one node, raft/u, start, expectAlert });
+});

@@ -1,15 +1,20 @@
+import { readFile, writeFile } from "node:fs/promises";
+import { parseDocument } from "yaml";
 import type { OpenBaoCluster, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import type { DrillWorld } from "../runbooks/drills/drill-world.ts";
 import { startHaproxy } from "../support/haproxy.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { SHARED_STORAGES } from "../support/shared-storage.ts";
 import type { Deployment, Shape } from "./deployment.ts";
 
-export async function realDeployment(product: ServerProduct, shape: Shape): Promise<Deployment> {
+export async function realDeployment(product: ServerProduct, shape: Shape, binary?: string): Promise<Deployment> {
   await using stack = new AsyncDisposableStack();
   const { nodes, nonVoters = 0, storage, tls = false } = shape;
   const shared = storage === undefined || storage === "file" ? undefined : stack.use(await SHARED_STORAGES[storage]());
   const stanza = storage && { storageStanza: shared?.stanza ?? 'storage "file" { path = "data" }' };
-  const cluster = stack.use(await openBaoForTest({ product, nodes, nonVoters, tls, multiplier: 3, ...stanza }));
+  const cluster = stack.use(
+    await openBaoForTest({ product, nodes, nonVoters, tls, multiplier: 3, ...stanza, ...(binary && { binary }) }),
+  );
   let writer: Disposable | undefined;
   const held = stack.move();
   return {
@@ -34,4 +39,13 @@ export async function realDeployment(product: ServerProduct, shape: Shape): Prom
 export function keepWriting(cluster: OpenBaoCluster): Disposable {
   const write = () => void cluster.call(cluster.node("vault-0"), "PUT", "cubbyhole/load", { a: 1 }).catch(() => {});
   return setInterval(write, 700);
+}
+
+/** Restarts sealwatch with other keys in the cluster's entry. */
+export async function reconfigure(world: DrillWorld, entry: object): Promise<void> {
+  const startAgain = await world.stopApp();
+  const config = parseDocument(await readFile(world.configFile, "utf8"));
+  for (const [key, value] of Object.entries(entry)) config.setIn(["clusters", 0, key], value);
+  await writeFile(world.configFile, String(config));
+  await startAgain();
 }

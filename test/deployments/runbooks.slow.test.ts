@@ -20,10 +20,8 @@ import { startHaproxy } from "../support/haproxy.ts";
 import { pathOf } from "../support/kubernetes/objects.ts";
 import { describeOnBoth, describeWith } from "../support/real.ts";
 import { SHARED_STORAGES } from "../support/shared-storage.ts";
-import { readFile, writeFile } from "node:fs/promises";
-import { parseDocument } from "yaml";
 import { eventually } from "./deployment.ts";
-import { keepWriting } from "./real.ts";
+import { reconfigure, keepWriting } from "./real.ts";
 
 jest.setTimeout(420_000);
 
@@ -47,14 +45,6 @@ async function run(world: DrillWorld, command: string, result: string, script: S
 
 async function expectAllSealed(cluster: OpenBaoCluster): Promise<void> {
   for (const node of cluster.nodes) expect((await cluster.call(node, "GET", "sys/health")).statusCode).toBe(503);
-}
-
-async function reconfigure(world: DrillWorld, nodes: readonly object[]): Promise<void> {
-  const startAgain = await world.stopApp();
-  const config = parseDocument(await readFile(world.configFile, "utf8"));
-  config.setIn(["clusters", 0, "nodes"], nodes);
-  await writeFile(world.configFile, String(config));
-  await startAgain();
 }
 
 const upgrading = (touched: string[]): Script => ({
@@ -119,7 +109,7 @@ describeOnBoth([...NEEDS, "haproxy"], "runbooks through a load balancer", (produ
       binary: requireBinary(`${product}-previous`),
     });
     await using balancer = await startHaproxy(world.cluster.nodes, balancing);
-    await reconfigure(world, [{ name: "lb", address: balancer.address }]);
+    await reconfigure(world, { nodes: [{ name: "lb", address: balancer.address }] });
     await eventually("the nodes", async () =>
       expect(await world.scrape()).toContain('reachable_nodes{vault_cluster="prod"} 3'),
     );

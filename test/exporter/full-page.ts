@@ -88,6 +88,11 @@ export async function createFullWorld(): Promise<FullWorld> {
         autopilotServer("new", { status: "non-voter" }),
       ]),
     }),
+    fakeCluster({
+      name: "tenants",
+      nodes: [{ name: "vault-0", state: "active" }],
+      answers: { "sys/namespaces?list=true": { data: { keys: ["team/"] } } },
+    }),
     ...walked,
   ];
   const settings = { interval: 60_000, requestsPerSecond: 100, maxRequests: 1000, maxDepth: 4, maxLatency: 3 };

@@ -47,11 +47,11 @@ export async function startTroubledWorld(
   await using resources = new AsyncDisposableStack();
   const { path: backups } = resources.use(await temporaryDirectory());
   const entry: DrillOptions["entry"] = (place) => ({
-    backups: [{ name: "local", directory: backups, refresh: "5s" }],
+    backups: cluster.storageStanza === undefined ? [{ name: "local", directory: backups, refresh: "5s" }] : [],
     ...options.entry?.(place),
   });
   const drill = resources.use(await startDrill(cluster, { ...options, entry }));
-  await saveSnapshot(drill.cluster, join(backups, FIRST_BACKUP));
+  if (cluster.storageStanza === undefined) await saveSnapshot(drill.cluster, join(backups, FIRST_BACKUP));
   const home = join(drill.directory, "prometheus");
   const alertmanagerHome = join(drill.directory, "alertmanager");
   await Promise.all([mkdir(home), mkdir(alertmanagerHome)]);

@@ -20,6 +20,13 @@ const ONLY_OPENBAO = [
   "enough nodes are unsealed, and the network between them is cut",
   "a disk is full and processors are busy",
   "the leader's machine alone is short of CPU",
+  "a survivor is sealed, and the lost come back",
+  // Vault's community edition has neither non-voters nor namespaces.
+  "non-voters are gone",
+  "most nodes run, and most voters do not",
+  "a role in a nested namespace",
+  "an unfinished search that found nothing",
+  "after an unfinished search",
   // Its standbys tell their own term.
   "the key is rotated, and OpenBao's standby",
   // Its nodes do not notice their removal.
