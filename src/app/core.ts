@@ -117,7 +117,7 @@ export function openRuns(
       logger,
       keepsUnreadGroups: rereadConfig !== undefined,
     };
-    return { people: await identifyAgain(sources, persons), breakGlassRole: breakGlassRoleIn(access) };
+    return { people: await identifyAgain(sources, persons), breakGlassRole: breakGlassRoleIn(access), team: access };
   };
   const registry = registryFor(config.calls);
   const runs = createRunService({
@@ -136,6 +136,7 @@ export function openRuns(
     timers: systemTimers,
     logger,
     readRights,
+    team: () => current().access,
     breakGlass: () => breakGlassRoleIn(current().access),
     ...(options.observeRuns === undefined ? {} : { observer: options.observeRuns }),
   });

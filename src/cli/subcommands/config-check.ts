@@ -6,6 +6,7 @@ import type { Config } from "../../config/schema.ts";
 import { loadWebConfig } from "../../config/web-config.ts";
 import type { Finding } from "../../lib/finding.ts";
 import type { LoadedCatalog } from "../../runbook/catalog/load.ts";
+import { impassableGates } from "../impassable-gates.ts";
 import { EXIT, reportFindings, type Io } from "../io.ts";
 import type { Env } from "../settings.ts";
 
@@ -59,7 +60,14 @@ function replacements({ runbooks, broken }: LoadedCatalog): readonly string[] {
 }
 
 async function alsoJudge(config: Config): Promise<readonly ConfigProblem[]> {
-  return [...(await judgeStore(config)), ...(await judgeSchedules(config))];
+  return [...(await judgeStore(config)), ...(await judgeSchedules(config)), ...(await judgeGates(config))];
+}
+
+async function judgeGates(config: Config): Promise<readonly ConfigProblem[]> {
+  if (config.access.people.length === 0) return [];
+  const { runbooks } = await loadRunbooks({ config });
+  const place = { path: ["access", "people"], rule: "too-few-approvers", severity: "warning" } as const;
+  return impassableGates(config, runbooks.values()).map((message) => ({ ...place, message }));
 }
 
 async function judgeSchedules(config: Config): Promise<readonly ConfigProblem[]> {

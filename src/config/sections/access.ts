@@ -95,6 +95,12 @@ const BreakGlass = z.strictObject({
 export const Access = z.strictObject({
   people: z.array(PersonEntry).default([]),
   groups: z.array(GroupEntry).default([]),
+  starterMayApprove: z
+    .boolean()
+    .optional()
+    .describe(
+      "Where a gate needs two or more approvers, the one who started the run may be one of them; default: false.",
+    ),
   breakGlass: BreakGlass.prefault({}),
   oidc: Oidc.optional().describe(
     "The issuer of the ID tokens that identify people at a shared terminal, and for `signIn.oidc`.",

@@ -20,6 +20,7 @@ export type ListedGroup = {
   readonly slackUserGroup?: string | undefined;
   readonly people: readonly string[];
   readonly claim?: GroupClaim | undefined;
+  readonly onCall?: object | undefined;
 };
 
 /** The `access` section of the configuration. */

@@ -1,6 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { Actor, Person, Role } from "../../people/access/person.ts";
+import type { Team } from "../../people/access/team.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { LockHolder, Origin, Plan, PreconditionValue, Printed, Values } from "./run.ts";
 
@@ -9,7 +10,7 @@ export type RunCommand = { readonly at: Timestamp } & (StartCommand | (PersonCom
 
 export type Command<T extends RunCommand["type"]> = Extract<RunCommand, { type: T }>;
 
-type StartCommand = {
+type StartCommand = Staffed & {
   readonly type: "start";
   readonly runId: string;
   readonly runbook: Runbook;
@@ -63,7 +64,10 @@ export type PersonCommand = { readonly by: Actor } & (
 /**
  * The role that break-glass requires; undefined if it is turned off. Comes from the configuration, NEVER the caller.
  */
-type BreakGlassRule = { readonly breakGlassRole?: Role | undefined };
+type BreakGlassRule = Staffed & { readonly breakGlassRole?: Role | undefined };
+
+/** From the configuration, and never stored. Absent in a rehearsal. */
+type Staffed = { readonly team?: Team | undefined };
 
 /** What the runner reports: the answers to effects, and what happened around the run. */
 type RunnerCommand =
@@ -106,7 +110,7 @@ type RunnerCommand =
 export type Outcome<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly failure: Failure };
 
 /** What is read before a gate opens, and again after it is approved. */
-export type PreconditionReading = {
+export type PreconditionReading = Staffed & {
   readonly clusterId: string | undefined;
   readonly preconditions: readonly PreconditionValue[];
   readonly explain: Plan["explain"];

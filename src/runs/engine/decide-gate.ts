@@ -1,5 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
+import type { Team } from "../../people/access/team.ts";
 import type { DoStep } from "../../runbook/schema.ts";
 import { advance, fail, requestCall, wantsLock } from "./advance.ts";
 import { stepOf } from "./blocks.ts";
@@ -14,6 +15,7 @@ import { planDifferences, planHash } from "./plan.ts";
 import type { Program } from "./program.ts";
 import { RESTORE_WARNING } from "./restored.ts";
 import type { Gate, OpenRun, Plan, ResolvedCall } from "./run.ts";
+import { warnAtGate } from "./shortage.ts";
 import { approvalsReached } from "./vote-expiry.ts";
 
 /** Preconditions are read twice: before the gate opens, and again after it is approved. */
@@ -48,7 +50,14 @@ function openGate(
   }
   const plan = planOf(run, call, outcome.value, program);
   if (isHeld(run, plan.danger)) return [{ type: "StepHeld", at, step, call }];
-  return [{ type: "GateOpened", at, gate: gateFor(run, plan, { step, at, differences }) }];
+  const team = teamOf(outcome.value);
+  const gate = gateFor(run, plan, { step, at, differences }, team);
+  return [{ type: "GateOpened", at, gate }, ...warnAtGate(gate, run, { team, at })];
+}
+
+/** `rights` come from the file as it is now, also in a terminal that read it earlier. */
+function teamOf({ rights, team }: PreconditionReading): Team | undefined {
+  return rights?.team ?? team;
 }
 
 /** Ends the step in a dry run: says what would be called, who would have to approve, and what prevents it now. */
@@ -60,10 +69,12 @@ function planned(
   const { outcome, at, step } = command;
   if (!outcome.ok) return [];
   const plan = planOf(run, call, outcome.value, program);
-  const gate = gateFor(run, plan, { step, at, differences: [] });
+  const gate = gateFor(run, plan, { step, at, differences: [] }, teamOf(outcome.value));
   const people = gate.approvals === 1 ? "1 person" : `${gate.approvals} people`;
   const broken = plan.preconditions.filter(({ ok }) => !ok).map(({ text }) => text);
-  const now = broken.length === 0 ? "It could be done now." : `Now it would be refused: ${broken.join("; ")}.`;
+  const isShort = warnAtGate(gate, run, { team: teamOf(outcome.value), at }).length > 0;
+  const possible = isShort ? "There are too few approvers for that." : "It could be done now.";
+  const now = broken.length === 0 ? possible : `Now it would be refused: ${broken.join("; ")}.`;
   const text = `Would call: ${plan.explain.call}. ${people} must approve. ${now}`;
   const event: RunEvent = { type: "StepPlanned", at, step, text, plan };
   const failure = refusal(`cannot ${call.name} on ${run.cluster}: ${broken.join("; ")}`);
@@ -93,8 +104,9 @@ function gateFor(
   run: OpenRun,
   plan: Plan,
   { step, at, differences }: Pick<Gate, "step" | "differences"> & { readonly at: Timestamp },
+  team: Team | undefined,
 ): Gate {
-  const terms = gateTerms(plan.danger, (stepOf(run, step) as DoStep).gate);
+  const terms = gateTerms(plan.danger, (stepOf(run, step) as DoStep).gate, team);
   return {
     id: `${step}.${run.gates.length + 1}`,
     step,

@@ -8,6 +8,7 @@ import { followedBy, happened, lacksRole, personOf, refuse, withAccounts, type D
 import type { RunEvent } from "./events.ts";
 import type { Program } from "./program.ts";
 import type { Cancelling, OpenRun, Phase, Values } from "./run.ts";
+import { warnAtGate } from "./shortage.ts";
 
 /** The longest time that an abort may take, for probing and for the steps of `onCancel`. */
 const CANCEL_WITHIN_MS = 120_000;
@@ -116,14 +117,15 @@ function closing({ at, by }: Command<"abort">, { phase }: OpenRun): readonly Run
   return [{ type: "GateVoided", at, gate: phase.gate.id, differences: [`the run was aborted by ${by.name}`] }];
 }
 
-export function assign({ by, to: named, at }: Command<"assign">, run: OpenRun): Decision {
+export function assign({ by, to: named, at, team }: Command<"assign">, run: OpenRun): Decision {
   const denied = lacksRole(by, "responder", "take charge of runs");
   if (denied !== undefined) return denied;
   const to = withAccounts(named.id === by.id ? by : named);
   if (to.id === run.assignee.id) return refuse("not-now", `${to.name} is in charge of this run already`);
   if (hasApproved(run, to))
     return refuse("self-approval", `${to.name} approved the call of this run; another person must be in charge of it`);
-  return happened({ type: "Assigned", at, to, by: personOf(by) });
+  const warnings = run.phase.name === "gate" ? warnAtGate(run.phase.gate, { ...run, assignee: to }, { team, at }) : [];
+  return happened({ type: "Assigned", at, to, by: personOf(by) }, ...warnings);
 }
 
 /** Whether the person has approved the current gate, and that gate excludes the person in charge. */

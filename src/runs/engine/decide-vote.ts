@@ -94,9 +94,11 @@ export function lapsedApprovals(run: OpenRun, gate: Gate, rights: Rights, at: Ti
   const { breakGlassRole: role } = rights;
   if (brokenBy(run, gate) !== undefined)
     return approvers.flatMap((by) => (role && covers(by.role, role) ? [] : `${by.name} may no longer bypass gates`));
+  const { notTheStarter } = gateTerms(gate.plan.danger, { approvals: gate.approvals }, rights.team);
+  const now = { ...gate, notTheStarter: gate.notTheStarter || notTheStarter };
   return approvers.flatMap((by, index) => {
     const votes = approvers.slice(0, index).map((earlier) => ({ by: earlier, at }));
-    const refused = whyNotApprove({ ...run, startedBy, assignee }, { ...gate, votes }, { by, at });
+    const refused = whyNotApprove({ ...run, startedBy, assignee }, { ...now, votes }, { by, at });
     return refused?.refused ?? [];
   });
 }

@@ -13,6 +13,7 @@ import { followedBy, happened, lacksRole, nothing, withAccounts, refuse, type De
 import type { RunEvent } from "./events.ts";
 import type { Program } from "./program.ts";
 import type { OpenRun, Run } from "./run.ts";
+import { warnAtStart } from "./shortage.ts";
 import { expireVotes } from "./vote-expiry.ts";
 
 /** Decides what a command leads to. Pure: the same command on the same run always gives the same events. */
@@ -85,9 +86,13 @@ function start(command: Command<"start">, run: Run, program: Program): Decision 
       "role",
       "this runbook can change the cluster, so a person must start it; an assistant may make a dry run",
     );
-  const { type: _type, by, ...facts } = command;
+  const { type: _type, team: _team, by, ...facts } = command;
   const started: RunEvent = { ...facts, type: "RunStarted", by: withAccounts(by) };
-  return happened(...followedBy(run, [started], (begun) => advance(begun, command.at, program)));
+  return happened(
+    ...followedBy(run, [started, ...warnAtStart(command, program.actions)], (begun) =>
+      advance(begun, command.at, program),
+    ),
+  );
 }
 
 function tick(command: Command<"tick">, run: OpenRun, program: Program): Decision {

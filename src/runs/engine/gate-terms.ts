@@ -1,5 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { gateDemand, type Danger, type GateDemand } from "../../lib/danger.ts";
+import { excludesStarter, type Team } from "../../people/access/team.ts";
 import type { DoStep } from "../../runbook/schema.ts";
 import type { Gate } from "./run.ts";
 
@@ -14,9 +15,9 @@ export type GateTerms = GateDemand & {
 };
 
 /** What a gate asks: of the danger's demand and the runbook's, whichever is stricter. */
-export function gateTerms(danger: Danger, asked: DoStep["gate"] = {}): GateTerms {
+export function gateTerms(danger: Danger, asked: DoStep["gate"] = {}, team?: Team): GateTerms {
   const demand = gateDemand(danger);
-  return {
+  const terms: GateTerms = {
     ...demand,
     role: danger === "reversible" ? "responder" : "approver",
     approvals: Math.max(demand.approvals, asked.approvals ?? 0),
@@ -24,6 +25,7 @@ export function gateTerms(danger: Danger, asked: DoStep["gate"] = {}): GateTerms
     expiresMs: Math.min(demand.expiresMs, asked.expires ?? demand.expiresMs),
     votesExpireMs: Math.min(VOTES_EXPIRE_MS, asked.votesExpire ?? VOTES_EXPIRE_MS),
   };
+  return { ...terms, notTheStarter: excludesStarter(terms, team) };
 }
 
 /** The votes that have not expired. */

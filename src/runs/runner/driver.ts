@@ -4,6 +4,7 @@ import { wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.t
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { KeyedMutex } from "../../lib/keyed-mutex.ts";
 import type { Logger } from "../../lib/logger.ts";
+import type { Team } from "../../people/access/team.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { RunCommand } from "../engine/commands.ts";
 import { effects, wakeAt, type Effect } from "../engine/effects.ts";
@@ -33,6 +34,7 @@ export type DriverDeps = {
   readonly services: ActionServices;
   /** Looks the approvers up again before a call. Without it, rights are taken never to change. */
   readonly readRights?: ReadRights;
+  readonly team?: () => Team;
   readonly holder: string;
   readonly checks: ReadonlyMap<string, Check>;
   readonly actions: ReadonlyMap<string, Action>;
@@ -256,7 +258,7 @@ class DriverState {
     effect: Effect,
     { abort, cutShort }: Ends,
   ): Promise<RunCommand | undefined> {
-    const { checks, actions, clock, timers, holder, locks, services, readRights } = this.#deps;
+    const { checks, actions, clock, timers, services } = this.#deps;
     // A timeout is an answer and is recorded.
     const cancel = timers.after(timeLimit(effect, checks, actions), () => cutShort.abort());
     const signal = AbortSignal.any([abort.signal, cutShort.signal]);
@@ -269,7 +271,7 @@ class DriverState {
       services: guardServices(services, mayLeave),
       progress: progress.report,
     };
-    const command = await executeEffect(effect, { checks, actions, holder, locks, run, mayLeave, readRights, context });
+    const command = await executeEffect(effect, { ...this.#deps, run, mayLeave, context });
     cancel();
     progress.end();
     const overtaken = abort.signal.aborted && this.#running.get(run.id)?.get(effect.key) === undefined;

@@ -2,6 +2,7 @@ import { ProgramFailure, type Action, type ActionContext, type Check } from "../
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { Person } from "../../people/access/person.ts";
+import type { Team } from "../../people/access/team.ts";
 import type { OperatorSession } from "../../vault/cluster.ts";
 import type { Command, Outcome, Rights, RunCommand } from "../engine/commands.ts";
 import type { Effect } from "../engine/effects.ts";
@@ -12,6 +13,7 @@ import type { ClusterLocks } from "./ports.ts";
 export type ReadRights = (people: readonly Person[]) => Promise<Rights>;
 
 export type EffectDeps = {
+  readonly team?: (() => Team) | undefined;
   readonly readRights?: ReadRights | undefined;
   readonly checks: ReadonlyMap<string, Check>;
   readonly actions: ReadonlyMap<string, Action>;
@@ -78,6 +80,7 @@ async function readPreconditions({ call, people }: Extract<Effect, { type: "prec
     preconditions,
     explain: action.explain(call.with, deps.context),
     withoutProof,
+    team: deps.team?.(),
     // Last, because the preconditions may take a minute.
     ...(people && deps.readRights && { rights: await deps.readRights(people) }),
   };

@@ -133,6 +133,7 @@ async function start(request: StartRequest, deps: RunServiceDeps, dispatch: Disp
     by: request.by,
     origin: request.origin,
     driver: deps.holder,
+    team: deps.team?.(),
     at: deps.clock.now(),
   });
 }
@@ -178,6 +179,7 @@ async function ask(request: RunRequest, deps: RunServiceDeps, dispatch: Dispatch
     ...request,
     at: deps.clock.now(),
     breakGlassRole: deps.breakGlass?.(),
+    team: deps.team?.(),
   });
   // Also after "not-now": an earlier request may have recorded the loss and died before releasing the lock.
   if (request.type === "break-lock" && (answer.ok || answer.code === "not-now")) await releaseLock(request.runId, deps);

@@ -37,6 +37,17 @@ describe("config check", () => {
     expect(await check("")).toEqual({ code: 0, said: ["c.yaml: good (1 cluster(s), 0 warning(s))"] });
   });
 
+  it.each([
+    [false, [expect.stringMatching(/a gate of gated needs 2 approvers besides bob.*starterMayApprove/u)]],
+    [true, []],
+  ])("warns of a gate that two people cannot pass (starterMayApprove: %s)", async (starterMayApprove, warnings) => {
+    const people = ["bob", "carol"].map((name) => ({ name, cli: name, role: "approver" }));
+    const { code, said } = await check(`access: ${JSON.stringify({ people, starterMayApprove })}`, {
+      "own/gated.yaml": GATED.replace("groups: [dba]", "approvals: 2"),
+    });
+    expect({ code, warnings: said.slice(0, -1) }).toEqual({ code: 0, warnings });
+  });
+
   it("takes the file from --config too, as the other subcommands do", async () => {
     await using directory = await temporaryDirectory();
     const file = join(directory.path, "c.yaml");

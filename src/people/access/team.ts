@@ -1,0 +1,84 @@
+import { covers, NOBODY, whyNot, type Actor, type Person, type Role } from "./person.ts";
+import { evaluate, type ListedPerson, type Roster } from "./roster.ts";
+
+/** The people, and the settings that decide whether they are enough for a gate. */
+export type Team = Roster & {
+  readonly starterMayApprove?: boolean | undefined;
+  readonly breakGlass: { readonly enabled: boolean; readonly role: Role };
+};
+
+export type Approvals = {
+  readonly approvals: number;
+  readonly notTheStarter: boolean;
+  readonly role: Role;
+  readonly groups: readonly string[];
+};
+
+/** The starter never passes alone a gate that is meant for someone else. */
+export function excludesStarter(
+  { notTheStarter, approvals }: Omit<Approvals, "role">,
+  team: Team | undefined,
+): boolean {
+  return notTheStarter && !(team?.starterMayApprove === true && approvals > 1);
+}
+
+/** The listed people who may start a run. */
+export function possibleStarters(team: Team): readonly Person[] {
+  return team.people.map((person) => atBest(team, person)).filter(({ role }) => covers(role, "responder"));
+}
+
+/**
+ * Why the team cannot pass a gate while these people drive the run, and the way out: `needs 2 approvers …`. Undefined if
+ * it can, or if a group may admit people whom the configuration does not list.
+ */
+export function findShortage(team: Team, gate: Approvals, drivers: readonly Person[]): string | undefined {
+  const mayApprove = (actor: Actor): boolean => whyNot(actor, { verb: "approve", ...gate }) === undefined;
+  const all = team.people.map((person) => atBest(team, person)).filter(mayApprove);
+  const excluded = all.filter(({ id }) => gate.notTheStarter && drivers.some((driver) => driver.id === id));
+  const able = all.filter((person) => !excluded.includes(person));
+  if (able.length >= gate.approvals || mayApprove(atBest(team, undefined))) return undefined;
+  const besides = excluded.length === 0 ? "" : ` besides ${names(excluded, "and")}, whose run it is`;
+  const who = able.length === 0 ? "no one" : `only ${names(able, "and")}`;
+  return `needs ${describe(gate)}${besides}, and ${who} can approve. ${waysOut(team, gate, all)}`;
+}
+
+function describe({ approvals, role, groups }: Approvals): string {
+  return `${approvals} ${role}${approvals === 1 ? "" : "s"}${groups.length === 0 ? "" : ` of ${groups.join(" or ")}`}`;
+}
+
+/** First what needs no change of the configuration. */
+function waysOut(team: Team, { approvals, role }: Approvals, approvers: readonly Person[]): string {
+  const { enabled, role: breaks } = team.breakGlass;
+  const areEnough = approvers.length >= approvals;
+  const starters = possibleStarters(team).filter(
+    ({ id }) => approvers.filter((approver) => approver.id !== id).length >= approvals,
+  );
+  const fixes = [
+    `add ${role === "approver" ? "an approver" : "a responder"} to \`access.people\``,
+    ...(areEnough && approvals > 1 ? ["set `access.starterMayApprove` and start again"] : []),
+    ...(enabled ? [] : ["enable `access.breakGlass`"]),
+  ];
+  return [
+    ...(enabled ? [`An ${breaks} can pass it alone with break-glass.`] : []),
+    ...(starters.length > 0 ? [`It can be passed in a run of ${names(starters.slice(0, 3), "or")}.`] : []),
+    `To fix it, ${fixes.join(", or ")}.`,
+  ].join(" ");
+}
+
+/** A listed or unlisted person, if every lookup that can find them did. */
+function atBest(team: Team, listed: ListedPerson | undefined): Actor {
+  const { name = "", email } = listed ?? {};
+  const has = (surface: "slack" | "oidc"): boolean => listed === undefined || (listed[surface] ?? NOBODY) !== NOBODY;
+  const hasSchedule = (group: string): boolean => team.groups.some((each) => each.name === group && each.onCall);
+  return evaluate(team, {
+    person: { id: name, name },
+    listed,
+    inSlackGroup: () => ({ told: true, value: has("slack") }),
+    hasClaim: () => has("oidc"),
+    isOnCall: (group) => ({ told: true, value: email !== undefined && hasSchedule(group) }),
+  });
+}
+
+function names(people: readonly Person[], word: "and" | "or"): string {
+  return people.map(({ name }) => name).join(` ${word} `);
+}

@@ -1,0 +1,103 @@
+import { describe, expect, it } from "@jest/globals";
+import fc from "fast-check";
+import { Access } from "../../../src/config/sections/access.ts";
+import type { RunCommand } from "../../../src/runs/engine/commands.ts";
+import { decide } from "../../../src/runs/engine/decide.ts";
+import { replay } from "../../../src/runs/engine/evolve.ts";
+import { gateTerms } from "../../../src/runs/engine/gate-terms.ts";
+import type { OpenRun } from "../../../src/runs/engine/run.ts";
+import { play, program, reading, start, T0, toGate } from "./run-specification.ts";
+
+const at = T0 + 9;
+const teamOf = (roles: Record<string, string>, more = {}) =>
+  Access.parse({ people: Object.entries(roles).map(([name, role]) => ({ name, role, cli: name })), ...more });
+const PAIR = { bob: "approver", carol: "approver" };
+
+/** A run at a destructive gate. */
+function atGate(team: Access, starter: string) {
+  const as = (name: string) => ({
+    id: name,
+    name,
+    role: team.people.find((each) => each.name === name)?.role,
+    groups: [],
+  });
+  const outcome = { ok: true, value: { ...reading().value, team } } as const;
+  const steps = toGate.slice(1).map((each) => (each.type === "record-preconditions" ? { ...each, outcome } : each));
+  let run = play([{ ...start, by: as(starter), team }, ...steps]).run as OpenRun;
+  const ask = (command: RunCommand) => {
+    const decision = decide(command, run, program);
+    if ("events" in decision) run = replay(decision.events, run) as OpenRun;
+  };
+  return {
+    stored: () => JSON.stringify(run),
+    warnings: () => run.notes.map(({ text }) => text).filter((text) => text.startsWith("Too few")),
+    takeCharge: (name: string) => ask({ type: "assign", at, by: as(name), to: as(name), team }),
+    isCalledAfter: (names: readonly string[], later = team) => {
+      for (const name of names) ask({ type: "approve", at, gateId: "remove.1", phrase: "prod", by: as(name) });
+      if (run.phase.name !== "rechecking") return false;
+      const people = [starter, starter, ...run.phase.gate.votes.map(({ by }) => by.name)].map(as);
+      const value = { ...outcome.value, rights: { people, team: later } };
+      ask({ type: "record-preconditions", at, step: "remove", holder: run.driver, outcome: { ok: true, value } });
+      return run.attempts > 0;
+    },
+  };
+}
+
+describe("too few approvers", () => {
+  it("are reported at the start and at the gate exactly when everybody's approval makes no call", () => {
+    const others = fc.dictionary(
+      fc.constantFrom("b", "c", "d"),
+      fc.constantFrom("viewer", "responder", "approver", "admin"),
+    );
+    fc.assert(
+      fc.property(fc.constantFrom("responder", "approver"), others, fc.boolean(), (a, rest, starterMayApprove) => {
+        const gate = atGate(teamOf({ a, ...rest }, { starterMayApprove }), "a");
+        expect(gate.warnings()).toHaveLength(gate.isCalledAfter(["a", ...Object.keys(rest)]) ? 0 : 2);
+      }),
+      { seed: 3, numRuns: 150 },
+    );
+  });
+
+  it("come with the way out", () => {
+    expect(atGate(teamOf({ alice: "responder", ...PAIR }), "carol").warnings()[1]).toMatch(
+      /besides carol.*only bob can approve.*in a run of alice.*starterMayApprove/u,
+    );
+    const [alone] = atGate(teamOf({ erin: "admin" }, { breakGlass: { enabled: true } }), "erin").warnings();
+    expect(alone).toContain("An admin can pass it alone with break-glass.");
+    expect(alone).not.toContain("starterMayApprove");
+  });
+
+  it("are reported when one of them takes charge", () => {
+    const gate = atGate(teamOf({ alice: "responder", ...PAIR }), "alice");
+    gate.takeCharge("bob");
+    expect(gate.warnings()).toEqual([expect.stringContaining("only carol can approve")]);
+  });
+
+  it.each([
+    ["approver", 0],
+    ["responder", 2],
+  ])("may be made up for by a Slack user group only if it gives the role (%s)", (role, warnings) => {
+    const team = teamOf(PAIR, { groups: [{ name: "ops", role, slackUserGroup: "S0OPS" }] });
+    expect(atGate(team, "bob").warnings()).toHaveLength(warnings);
+  });
+});
+
+describe("starterMayApprove", () => {
+  const team = teamOf(PAIR, { starterMayApprove: true });
+
+  it("lets the starter be one of two, and never the only one", () => {
+    expect(atGate(team, "bob").isCalledAfter(["bob", "carol"])).toBe(true);
+    expect(atGate(team, "bob").isCalledAfter(["bob", "bob"])).toBe(false);
+    expect(atGate(team, "bob").isCalledAfter(["carol"])).toBe(false);
+    expect(gateTerms("disruptive", {}, team).notTheStarter).toBe(true);
+  });
+
+  it("is off by default, and voids the starter's approval when it is turned off", () => {
+    expect(atGate(teamOf(PAIR), "bob").isCalledAfter(["bob", "carol"])).toBe(false);
+    expect(atGate(team, "bob").isCalledAfter(["bob", "carol"], teamOf(PAIR))).toBe(false);
+  });
+
+  it("does not bring the configuration into the run", () => {
+    expect(atGate(team, "bob").stored()).not.toContain("carol");
+  });
+});
