@@ -48,8 +48,6 @@ describe("the series of the exporter", () => {
       /^sealwatch_(?:slack_|part_|run_|runs_|runbook_|schedule_|snapshot_|approvals_|break_glass_|cluster_lock_)/u;
     expect(elsewhere.filter((name) => !ofOthers.test(name)).toSorted()).toEqual([
       "sealwatch_misconfigured",
-      // Only with namespaces: test/deployments/namespaces.slow.test.ts.
-      "sealwatch_namespace_sealed",
       "sealwatch_web_config_last_reload_success_timestamp_seconds",
       "sealwatch_web_config_last_reload_successful",
     ]);

@@ -14,7 +14,7 @@ export async function waitUntilSettled(cluster: OpenBaoCluster, voters = cluster
     const views = await Promise.all(cluster.nodes.map(async (node) => await readLeader(cluster, node)));
     const [active, ...rivals] = views.filter((view) => view.is_self === true);
     const agreeing = views.filter((view) => view.leader_address === active?.leader_address);
-    if (active === undefined || rivals.length > 0 || agreeing.length < voters)
+    if (active === undefined || rivals.length > 0 || agreeing.length < Math.min(voters, views.length))
       throw new Error(`the nodes follow ${JSON.stringify(views.map((view) => view.leader_address))}`);
     return true;
   };

@@ -5,8 +5,9 @@ import { judged, NOW, type NodeSketch, type Sketch } from "../seen.ts";
 
 function saying(error: string, statusCode = 500): NodeSketch {
   const call = { method: "GET", path: "sys/leader", nodeName: "node", address: "https://node:8200" } as const;
-  const failure = toFailure(answerFailure(call, { statusCode, headers: {}, text: "", body: { errors: [error] } }));
-  return { silence: "refuses-us", view: { refusals: [{ ...failure, path: call.path, obstacle: undefined }] } };
+  const failure = answerFailure(call, { statusCode, headers: {}, text: "", body: { errors: [error] } });
+  const refusal = { ...toFailure(failure), path: call.path, obstacle: undefined, internalError: failure.internalError };
+  return { silence: "refuses-us", view: { refusals: [refusal] } };
 }
 
 const WAITING: NodeSketch = {
