@@ -27,6 +27,8 @@ const ONLY_OPENBAO = [
   "a role in a nested namespace",
   "an unfinished search that found nothing",
   "after an unfinished search",
+  // It does not count its answers by status code.
+  "an alert whose problem cannot be checked",
   // Its standbys tell their own term.
   "the key is rotated, and OpenBao's standby",
   // Its nodes do not notice their removal.
