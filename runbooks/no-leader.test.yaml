@@ -117,6 +117,17 @@ tests:
       reaches: [cause, mended, over, lost, bring_back, done]
       outcome: resolved
 
+  - name: a leader that comes late is not treated as a lost quorum
+    cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
+    changes:
+      - { when: cause, after: 5m, do: [{ stop: [vault-1, vault-2] }] }
+      - { when: mended, after: 110s, do: [{ start: vault-1 }, { unseal: vault-1 }] }
+    expect:
+      neverReaches: [lost]
+      outcome: stopped
+      failures: [{ step: mended, reason: timeout }]
+      says: [has only just become active]
+
   - name: the processes of nodes that hang are ended, and then they may be lost
     cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
     changes:

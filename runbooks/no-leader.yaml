@@ -132,8 +132,19 @@ steps:
       - when: result.known
         say: "`${result.leader}` has led for ${result.leads_seconds} s."
       - else: No node leads yet.
-    timeout: 1m
+    timeout: 2m # after an outage of Consul, the old lock has to expire first
     onFailure: continue
+  - id: unsteady
+    title: Is there still no leader?
+    when: leaderless && has(steps.cause) && !has(steps.mended)
+    check: vault.leader
+    expect: "!result.known"
+    shows:
+      yes: There is no leader.
+      no: "`${result.node}` is active."
+    otherwise:
+      finish: stopped
+      say: "`${result.node}` has only just become active. If it does not stay so, start the runbook `no-leader` again."
   - id: over
     title: Is it over?
     when: has(steps.mended)
