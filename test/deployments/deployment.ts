@@ -43,7 +43,7 @@ export const eventually = async (what: string, holds: () => Promise<unknown>): P
   });
 
 /** Starts sealwatch beside a deployment, with the policy that it prints. `entry` replaces keys of the cluster's entry. */
-export async function watch(deployment: Deployment, entry: object = {}) {
+export async function watch(deployment: Pick<Deployment, "nodes" | "caFile" | "tokenFor">, entry: object = {}) {
   const directory = await temporaryDirectory();
   const file = join(directory.path, "sealwatch.yaml");
   const nodes = deployment.nodes.map(({ name, address }) => ({ name, address }));

@@ -40,7 +40,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       const unseal = await createSealable(cluster, "team/pay");
       await seeMetric(world, /namespace_sealed\{.*"team\/pay"\} 0/u);
       expect((await world.scrape()).match(TROUBLE)).toBeNull();
-      expect(await world.terminal("status")).not.toMatch(/not known.*namespace/u);
+      expect(await world.terminal("status")).not.toContain("namespace");
 
       for (const step of ["kill", "start", "unseal"] as const)
         await Promise.all(cluster.nodes.map(async (node) => await node[step]()));
@@ -143,7 +143,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       const page = await seeMetric(world, /unseen_leases.* (?:299|300)/u);
       expect(page).toMatch(/lease_walk_complete.* 0/u);
       expect(page.match(TROUBLE)).toBeNull();
-      expect(await world.terminal("status")).not.toContain("namespace");
+      expect(await world.terminal("status")).toContain("sealed-namespace (not permitted)");
       expect(await world.terminal("doctor")).toMatch(/cannot\s+see\s+sealed\s+namespaces/u);
       const { ended } = await carryOut(world, LEASES, { typed: skippedBy("alice", "unknown") });
       expect(ended.run).toMatchObject({ result: "stopped" });
