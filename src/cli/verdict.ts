@@ -50,7 +50,7 @@ export function verdictLines<T extends Row>(
   const lines = table(rows.map((row) => [MARKS[row.level], ...columns(row), row.seen]));
   return rows.flatMap(({ seen, fix, notNow = null }, index) => {
     const line = lines[index] ?? "";
-    const below = [...(fix === null ? [] : [`→ ${fix}`]), ...(notNow === null ? [] : [`NOT NOW: ${notNow}`])];
+    const below = [...(fix === null ? [] : [`→ ${fix}`]), ...(notNow === null ? [] : [notNow])];
     return [line, ...below.map((text) => `${" ".repeat(line.length - seen.length)}${text}`)];
   });
 }

@@ -1,6 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { beyondEntry, isBeyondEntry } from "./beyond-entry.ts";
+import { conditionOf, type Condition } from "./condition.ts";
 import { alertsBeyond, isBehind, type Firing } from "./firing.ts";
 import type { FoundProblem, Judgement, UnknownProblem } from "./judge.ts";
 import { isLed } from "./lead.ts";
@@ -8,12 +9,14 @@ import { ON_PURPOSE, upgradeSentence } from "./on-purpose.ts";
 import type { NodeView, Word } from "./picture.ts";
 import { REMEDY_WORDS } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
+import { prohibitions } from "./prohibitions.ts";
 
 /** A judgement in the words that the terminal, Slack and the web pages show. */
 export type ToldCluster = {
   readonly cluster: string;
   readonly at: Timestamp;
-  /** `well`, `well, as far as is known`, `serves, with 1 warning`, or `NOT well`. */
+  readonly condition: Condition;
+  /** The condition, and what qualifies it: `Degraded`, or `Healthy, 1 warning`. */
   readonly state: string;
   /** An alert in `firing` is a page or a ticket. */
   readonly isAlerting?: boolean;
@@ -21,8 +24,10 @@ export type ToldCluster = {
   readonly serves: boolean;
   /** The worst first. */
   readonly problems: readonly ToldProblem[];
-  /** What must not be done now, and why; empty if nothing is forbidden. */
-  readonly notNow: string;
+  /** What must not be done now, and why: sentences that begin with "Do not". */
+  readonly doNot: readonly string[];
+  /** `unknown` and `notChecked` in one short line; undefined if everything was checked. */
+  readonly gaps?: string | undefined;
   /** What could not be determined, one line per reason. */
   readonly unknown: readonly string[];
   /** What this product or configuration never shows, in one line; empty if there is nothing. */
@@ -80,18 +85,22 @@ export function tellCluster(judgement: Judgement): ToldCluster {
       : nodes.filter(({ state }) => state === "active").length === 1) &&
     nodes.every(({ state }) => state === "active" || state === "standby") &&
     problems.every(({ severity }) => severity !== "critical");
+  const isAlerting = firing.some(isWarning);
+  const condition = conditionOf(judgement, { serves: isServing, isAlerting, hasGaps: notKnown.length > 0 });
   return {
     cluster,
     at,
-    state: isServing ? servingWords(problems.length + firing.filter(isWarning).length, notKnown) : "NOT well",
+    condition,
+    state: isServing ? servingWords(condition, problems.length + firing.filter(isWarning).length) : condition,
     serves: isServing,
     problems: problems.map((problem) => tellProblem(problem, at)),
-    notNow: forbiddenWords([...problems, ...consequences]),
+    doNot: prohibitions([...problems, ...consequences]),
+    gaps: gapsLine(judgement, notKnown),
     unknown: notKnown,
     notChecked: notCheckedLine(judgement),
     firing,
     firingNames: [...new Set(firing.filter(({ isOver }) => !isOver).map(({ name }) => name))],
-    isAlerting: firing.some(isWarning),
+    isAlerting,
     upgrade: upgrade && upgradeSentence(upgrade, at),
     nodes,
   };
@@ -141,9 +150,26 @@ function isWarning({ severity, isOver }: ToldAlert): boolean {
   return !isOver && severity !== "info" && severity !== "none";
 }
 
-function servingWords(warnings: number, notKnown: readonly string[]): string {
-  if (warnings === 0) return notKnown.length === 0 ? "well" : "well, as far as is known";
-  return `serves, with ${warnings} ${warnings === 1 ? "warning" : "warnings"}`;
+function servingWords(condition: Condition, warnings: number): string {
+  const state = condition === "Unknown" ? "Unknown (up, but not fully checked)" : condition;
+  return warnings === 0 ? state : `${state}, ${warnings} ${warnings === 1 ? "warning" : "warnings"}`;
+}
+
+/** Gives the first reason that people can do something about. What is never checked here is only named. */
+function gapsLine(judgement: Judgement, notKnown: readonly string[]): string | undefined {
+  const { unknown, unchecked = [], alerts, lead } = judgement;
+  const [first, ...others] = notKnown.map((line) => line.replace(/^not known: /u, ""));
+  if (first !== undefined) {
+    const short = first.replace(/^.*?(?=, because )/u, (names) => fewOf(names.split(", ")));
+    return `Not checked: ${short}.${others.length === 0 ? "" : " `sealwatch doctor` lists more."}`;
+  }
+  const never = [...unknown.filter(({ isNeverTold }) => isNeverTold), ...unchecked].map(({ name }) => name);
+  const names = [...(alerts?.isOff === true ? ["trends"] : []), ...never];
+  return names.length === 0 || lead.by !== "itself" ? undefined : `Not checked in this setup: ${fewOf(names)}.`;
+}
+
+function fewOf(names: readonly string[]): string {
+  return names.length <= 3 ? names.join(", ") : `${names.slice(0, 2).join(", ")} and ${names.length - 2} more`;
 }
 
 function tellProblem(problem: FoundProblem, at: Timestamp): ToldProblem {

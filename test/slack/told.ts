@@ -21,10 +21,11 @@ export function toldProblem(says: string, changes: Partial<ToldProblem> = {}): T
 export const WELL: ToldCluster = {
   cluster: "prod",
   at: T0,
-  state: "well",
+  condition: "Healthy",
+  state: "Healthy",
   serves: true,
   problems: [],
-  notNow: "",
+  doNot: [],
   unknown: [],
   nodes: [toldNode("vault-0", "active"), toldNode("vault-1"), toldNode("vault-2")],
 };
@@ -34,9 +35,10 @@ export const IS_SEALED = "vault-2 of prod is sealed: it serves no request and ca
 /** The same with its last node sealed. */
 export const SEALED: ToldCluster = {
   ...WELL,
-  state: "NOT well",
+  condition: "Degraded",
+  state: "Degraded",
   serves: false,
   problems: [toldProblem(IS_SEALED, { detail: "1 of 3 key shares entered" })],
-  notNow: "restart, because vault-2 would come back sealed",
+  doNot: ["Do not restart vault-2: it would come back sealed."],
   nodes: [...WELL.nodes.slice(0, 2), toldNode("vault-2", "sealed", "seal shamir: 1 of 3 key shares entered")],
 };

@@ -1,6 +1,7 @@
 import type { FoundProblem } from "../../diagnosis/judge.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
-import { forbiddenWords, problemAdvice, problemSentence } from "../../diagnosis/told-cluster.ts";
+import { prohibitions } from "../../diagnosis/prohibitions.ts";
+import { problemAdvice, problemSentence } from "../../diagnosis/told-cluster.ts";
 import { problem, warning, type Verdict } from "../verdict.ts";
 import type { ClusterExam } from "./examine.ts";
 
@@ -100,7 +101,7 @@ function tell(
       .filter(({ name }) => isWanted(name))
       .map((found) => ({
         ...make(found)(problemSentence(found), problemAdvice(found), found.node),
-        ...(found.forbids.length === 0 ? {} : { notNow: forbiddenWords([found]) }),
+        ...(found.forbids.length === 0 ? {} : { notNow: prohibitions([found]).join(" ") }),
       })),
     ...consequences
       .filter(({ name }) => isWanted(name))

@@ -106,10 +106,12 @@ function reportsOf(judged: Judged): readonly StatusReport[] {
   return judged.map(({ judgement, told }) => toReport(judgement, told));
 }
 
+const COLOURS = { Healthy: "green", Degraded: "yellow", Unknown: "yellow", Down: "red" } as const;
+
 function linesOf(judged: Judged, { styled }: Io): readonly string[] {
   return judged.flatMap(({ told }) => {
     const [head = "", ...rest] = renderStatus(told);
-    const colour = told.serves ? (told.problems.length === 0 && told.isAlerting !== true ? "green" : "yellow") : "red";
+    const colour = COLOURS[told.condition];
     return [styled === true ? styleText(["bold", colour], head, { validateStream: false }) : head, ...rest];
   });
 }
@@ -117,6 +119,7 @@ function linesOf(judged: Judged, { styled }: Io): readonly string[] {
 /** A cluster in `sealwatch status --json`. Scripts read it: keys may be added, but never renamed or removed. */
 export type StatusReport = {
   readonly cluster: string;
+  readonly condition: ToldCluster["condition"];
   /** False causes exit code 1. */
   readonly serves: boolean;
   /** The most severe first. */
@@ -165,6 +168,7 @@ export function toReport(judgement: Judgement, told: ToldCluster): StatusReport 
   const { cluster, problems, unknown } = judgement;
   return {
     cluster,
+    condition: told.condition,
     serves: told.serves,
     problems: problems.map(({ name, severity, node, says, detail, since, helps, forbids, runbook }) => ({
       problem: name,
@@ -211,16 +215,15 @@ function isSilence(state: ToldNode["state"]): state is Silence {
 const MARKS = { critical: "PROBLEM", warning: "WARNING" } as const;
 
 export function renderStatus(told: ToldCluster): readonly string[] {
-  const { cluster, state, problems, notNow, unknown, nodes, upgrade, firing = [], notChecked = "" } = told;
+  const { cluster, state, problems, doNot, gaps, nodes, upgrade, firing = [] } = told;
   return [
     `${cluster}: ${state}`,
     ...(upgrade === undefined ? [] : [`  ${upgrade}`]),
     ...problems.flatMap(problemLines),
-    ...(notNow === "" ? [] : [`  NOT NOW  ${notNow}`]),
+    ...doNot.map((line) => `  ${line}`),
     ...firing.map(({ says, runbook }) => `  FIRING   ${says}${runbook === undefined ? "" : ` (runbook ${runbook})`}`),
-    ...unknown.map((line) => `  ${line}`),
     ...table(nodes.map(({ name, word, version, detail }) => [`  ${name}`, word, version, detail])),
-    ...(notChecked === "" ? [] : [`  ${notChecked}`]),
+    ...(gaps === undefined ? [] : [`  ${gaps}`]),
   ];
 }
 

@@ -1,5 +1,6 @@
 import type { types } from "@slack/bolt";
 import type { Runbook } from "../../runbook/schema.ts";
+import { DRILL_WARNING } from "../../runs/engine/drill-warning.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { context, section, type Block } from "../draw/content.ts";
 import { clean, code, cut, escape } from "../draw/mrkdwn.ts";
@@ -141,7 +142,7 @@ const HOW = { dryRun: "dry-run", drill: "drill" } as const;
 
 function howBlock(how: StartHow = { dryRun: false, drill: false }): Block {
   const dryRun = checkbox("Dry run", "reads and plans; changes nothing", HOW.dryRun);
-  const drill = checkbox("Drill", "the run is marked as practice", HOW.drill);
+  const drill = checkbox("Drill", DRILL_WARNING, HOW.drill);
   const initial = [...(how.dryRun ? [dryRun] : []), ...(how.drill ? [drill] : [])];
   return {
     type: "input",

@@ -56,8 +56,8 @@ function oldestOf(found: readonly { readonly told: ToldCluster | undefined }[]):
 }
 
 function clusterLines(name: string, told: ToldCluster | undefined, inFull: boolean): readonly string[] {
-  if (told === undefined) return [`${bold(name)} :grey_question: could not be checked; see sealwatch's log`];
-  const { problems, notNow, unknown, nodes, firing = [], notChecked = "" } = told;
+  if (told === undefined) return [`${bold(name)} :grey_question: Unknown: could not be checked; see sealwatch's log`];
+  const { problems, doNot, gaps, nodes, firing = [] } = told;
   const shown = inFull ? nodes : nodes.filter((node) => !isServing(node));
   return [
     `${bold(name)} ${clusterState(told)}`,
@@ -66,13 +66,12 @@ function clusterLines(name: string, told: ToldCluster | undefined, inFull: boole
       `${problemLine(problem, true)} _${line(problem.age)}_`,
       ...(inFull ? [`→ ${line(problem.advice, LONGEST)}`] : []),
     ]),
-    ...(notNow === "" ? [] : [`:no_entry: *not now:* ${line(notNow, LONGEST)}`]),
+    ...doNot.map((text) => `:no_entry: ${line(text, LONGEST)}`),
     ...(inFull && firing.length <= MOST_ALERTS
       ? firing.map(({ says }) => `:bell: *Firing:* ${line(says, LONGEST)}`)
       : firingLines(told)),
-    ...(inFull ? unknown.map((text) => `:grey_question: ${line(text, LONGEST)}`) : []),
     ...shown.map(nodeLine),
-    ...(inFull && notChecked !== "" ? [`_${line(notChecked, LONGEST)}_`] : []),
+    ...(inFull && gaps !== undefined ? [`:grey_question: ${line(gaps, LONGEST)}`] : []),
   ];
 }
 

@@ -5,15 +5,20 @@ const SHOWN_PROBLEMS = 3;
 const SHOWN_NODES = 7;
 const LONGEST = 350;
 
+const SIGNS = {
+  Healthy: ":white_check_mark:",
+  Degraded: ":warning:",
+  Down: ":rotating_light:",
+  Unknown: ":grey_question:",
+} as const;
+
 /** A cluster's state in the same words as in the terminal and on the web page. */
 export function clusterState({
+  condition,
   state,
   serves,
-  problems,
-  isAlerting = false,
-}: Pick<ToldCluster, "state" | "serves" | "problems" | "isAlerting">): string {
-  if (!serves) return `:rotating_light: ${bold(state)}`;
-  return `${problems.length === 0 && !isAlerting ? ":white_check_mark:" : ":warning:"} ${line(state)}`;
+}: Pick<ToldCluster, "condition" | "state" | "serves">): string {
+  return `${SIGNS[condition]} ${serves ? line(state) : bold(state)}`;
 }
 
 /** Leave the detail out of messages that are kept up to date: its numbers change all the time, each causing an edit. */

@@ -9,19 +9,23 @@ export type ShownCluster = { readonly told: ToldCluster; readonly measures: Meas
 /** `marked` is the node to highlight. */
 export function clusterPanel({ told, measures }: ShownCluster, reader: Reader, marked?: string): Html {
   const shown = reader.mayRead ? told : summaryOf(told);
-  const { cluster, state, serves, problems, notNow, unknown, nodes, at, upgrade, notChecked = "" } = shown;
+  const { cluster, problems, doNot, gaps, unknown, nodes, at, upgrade, notChecked = "" } = shown;
   const alerts = shown.firingNames ?? [];
-  const tone = !serves ? "bad" : told.problems.length > 0 || told.isAlerting === true ? "warn" : "ok";
-  return html`<p><span class="chip ${tone}">${state}</span></p>
+  return html`<p>${stateChip(told)}</p>
     ${upgrade !== undefined && html`<p><b>${upgrade}</b></p>`}
     ${problems.map((problem) => problemText(problem, cluster))}
-    ${notNow !== "" && html`<p><b>Not now:</b> ${inline(notNow)}</p>`}
+    ${doNot.map((line) => html`<p>${inline(line)}</p>`)}
     ${alerts.length > 0 && html`<p><b>Firing:</b> ${alerts.join(", ")}</p>`}
-    ${unknown.map((line) => html`<p class="soft">${inline(line)}</p>`)}
     <ul class="rows">${nodes.map((node) => nodeRow(node, node.name === marked))}</ul>
-    ${notChecked !== "" && html`<p class="soft">${notChecked}</p>`}
+    ${gaps !== undefined && html`<details class="soft"><summary>${inline(gaps)}</summary>${[...unknown, notChecked].map((line) => html`<p>${inline(line)}</p>`)}</details>`}
     <p class="soft">As of ${clockTag(at, at)}.</p>
     ${measures !== undefined && measuresPanel(measures, reader)}`;
+}
+
+const TONES = { Healthy: "ok", Degraded: "warn", Down: "bad", Unknown: "idle" } as const;
+
+function stateChip({ condition, state }: ToldCluster): Html {
+  return html`<span class="chip ${TONES[condition]}">${condition}</span>${state.slice(condition.length)}`;
 }
 
 /** Without addresses, versions and error messages. Most warnings are left out: they may name a version with a known hole. */
@@ -34,7 +38,8 @@ function summaryOf(told: ToldCluster): ToldCluster {
     upgrade: told.upgrade && "Upgrade in progress.",
     firingNames: [],
     notChecked: "",
-    unknown: told.unknown.length === 0 ? [] : ["Some problems could not be checked."],
+    gaps: told.unknown.length === 0 ? undefined : "Some problems could not be checked.",
+    unknown: ["Sign in to see which."],
     nodes: told.nodes.map((node) => ({ ...node, address: "", version: "", detail: "" })),
   };
 }

@@ -24,7 +24,7 @@ type IndexContent = {
 export function indexPage(content: IndexContent, reader: Reader): Page {
   const { alerts, open, finished, runbooks, files, leftOut, troubles } = content;
   const clusters = content.clusters.toSorted((left, right) => Number(left.told.serves) - Number(right.told.serves));
-  const unwell = clusters.filter(({ told }) => !told.serves).map(({ told }) => told.cluster);
+  const unwell = clusters.filter(({ told }) => !told.serves).map(({ told }) => `${told.condition}: ${told.cluster}`);
   const own = reader.mayRead
     ? html`${troubles.length > 0 && troubleSection(troubles)}${leftOut.map(leftOutSection)}`
     : troubles.length + leftOut.length > 0 &&
@@ -36,7 +36,7 @@ export function indexPage(content: IndexContent, reader: Reader): Page {
     <div class="wall"><section><h2>Runbooks</h2>${files?.isLoaded() === false && html`<p class="soft">They are not loaded yet.</p>`}
       <ul class="rows">${reader.mayRead && (files?.broken() ?? []).map(brokenRow)}${runbooks.map(runbookRow)}</ul></section>
     ${runSection("Finished runs", finished, reader)}</div>`;
-  const title = unwell.length === 0 ? "Overview" : `NOT well: ${unwell.join(", ")}`;
+  const title = unwell.length === 0 ? "Overview" : unwell.join(", ");
   return { title, body, isWide: true, live: { url: "/" } };
 }
 
