@@ -68,12 +68,15 @@ function withNames(text: string, names: Names): string {
 
 function compileStep(own: OwnStep, scopes: Scopes, names: Names): StepCompilation {
   const places = createPlaceCompiler(own.at, names);
-  const { id, title, when, onFailure } = own.step;
+  const { id, title, when, onFailure, help } = own.step;
+  const meanwhile = "do" in own.step ? own.step.meanwhile : undefined;
   const common = {
     id,
     title: title === undefined ? undefined : places.template(["title"], title, scopes.before),
     when: when === undefined ? undefined : places.condition(["when"], when, scopes.before),
     onFailure,
+    ...(help !== undefined && { help: places.text(["help"], help, scopes.before) }),
+    ...(meanwhile !== undefined && { meanwhile: places.text(["meanwhile"], meanwhile, scopes.before) }),
   };
   const compiled = { ...common, ...compileKind(own.step, places, scopes) };
   return { ...own, compiled, places: places.places, lists: places.lists, problems: places.problems };

@@ -12,6 +12,8 @@ export type CompiledWith = Readonly<Record<string, Template | number | boolean>>
 type Common = {
   readonly id: string;
   readonly title: Template | undefined;
+  readonly help?: CompiledText;
+  readonly meanwhile?: CompiledText;
   readonly when: Expression | undefined;
   readonly onFailure: "ask" | "stop" | "continue";
 };

@@ -120,3 +120,9 @@ function within({ min, max }: Spec<"int">, value: number): ValueReading {
 function no(why: string): ValueReading {
   return { ok: false, why };
 }
+
+/** The answers to choose from; empty if the value is typed. */
+export function optionsOf(spec: ValueSpec): readonly string[] {
+  if (spec.type === "bool") return ["yes", "no"];
+  return spec.type === "enum" ? spec.options : [];
+}

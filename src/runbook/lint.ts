@@ -10,6 +10,7 @@ import { createGivesCompiler } from "./gives.ts";
 import { EMPTY_LIBRARY } from "./library.ts";
 import { checkSize, chooseStepSchema, MAX_CHARACTERS, type ParsedRunbook } from "./parse.ts";
 import type { RunbookProblem } from "./places.ts";
+import { deadButton } from "./rules/buttons.ts";
 import { actionInCheck, unknownAction, withInputs } from "./rules/calls.ts";
 import { loopTooDeep, onCancelRule, unreachableStep } from "./rules/control-flow.ts";
 import { lockNone, missingRollback, unknownGroup, weakGate } from "./rules/dangers.ts";
@@ -45,6 +46,7 @@ export const rules: readonly Rule[] = [
   includeTooDeep,
   inputDefaultRule,
   inputRange,
+  deadButton,
   invalidPattern,
   lockNone,
   loopName,

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { parseDuration } from "../lib/duration.ts";
+import { shownAsk, shownDo, shownManual, shownRunbook, shownStep } from "./presentation.ts";
 import { CauseSentence, Command, MAX_COMMANDS, MAX_SENTENCES, Sentences, Template, Text } from "./text.ts";
 
 const Id = z.string().regex(/^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/u, "a lower-case name with dashes, like lost-peer");
@@ -137,6 +138,7 @@ export const Shows = z.union([
 const common = {
   id: Name.describe("Name of the step; later steps read its result as steps.<id>."),
   title: Template.optional().describe("What people see instead of the id."),
+  ...shownStep,
   when: Expression.optional().describe("The step is skipped unless this is true."),
   onFailure: z
     .enum(["ask", "stop", "continue"])
@@ -168,6 +170,7 @@ export const WaitStep = z.strictObject({
 export const DoStep = z.strictObject({
   ...common,
   do: ActionName.describe("The action to carry out."),
+  ...shownDo,
   with: With,
   gate: Gate.optional().describe("Stricter approval rules than the action's danger requires."),
   shows: Text.optional().describe("The result in a sentence, shown before the proof once the call has taken effect."),
@@ -186,6 +189,7 @@ export const ManualWatch = z.strictObject({
 export const ManualStep = z.strictObject({
   ...common,
   manual: Text.describe("What a person has to do."),
+  ...shownManual,
   commands: z
     .array(Command)
     .max(MAX_COMMANDS)
@@ -198,6 +202,7 @@ export const AskStep = z.strictObject({
   ...common,
   ask: Text.describe("The question."),
   answer: Answer.describe("The type and limits of the answer."),
+  ...shownAsk,
 });
 
 export const SayStep = z.strictObject({
@@ -286,6 +291,7 @@ export const Runbook = z.strictObject({
     .optional()
     .describe("When it was last checked against the real system."),
   drillEvery: atLeast(86_400_000, "1d").optional().describe("How often it should be run as a drill, for instance 90d."),
+  ...shownRunbook,
   lock: z
     .enum(["exclusive", "none"])
     .optional()

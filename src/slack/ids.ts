@@ -21,6 +21,17 @@ export const ACTIONS = {
   markDone: "sealwatch.step.mark-done",
   abort: "sealwatch.run.abort",
   answer: "sealwatch.step.answer",
+  /** Answers with one click. The value ends with the option's number. */
+  choose: "sealwatch.step.choose",
+  changeAnswer: "sealwatch.step.change-answer",
+  /** Skips a task, with the button's label as the reason. */
+  leave: "sealwatch.step.leave",
+  help: "sealwatch.run.help",
+  details: "sealwatch.run.details",
+  /** Opens the form of a runbook that a run offers. */
+  followUp: "sealwatch.run.follow-up",
+  /** Aborts the run whose lock is in the way. */
+  stopBlocker: "sealwatch.run.stop-blocker",
   takeOver: "sealwatch.run.take-over",
   breakGlass: "sealwatch.gate.break-glass",
   /** The element inside every input block. */
@@ -131,4 +142,13 @@ export async function sha256(text: string): Promise<string> {
 /** A short id for an Alertmanager group, whose key has braces and quotes and may be too long for a button's value. */
 export async function alertId(groupKey: string): Promise<string> {
   return (await sha256(groupKey)).slice(0, 12);
+}
+
+/** Slack refuses a row in which two buttons have the same `action_id`. The number plays no part in the click. */
+export function numbered(action: string, index: number): string {
+  return `${action}#${index}`;
+}
+
+export function unnumbered(actionId: string): string {
+  return actionId.replace(/#\d+$/u, "");
 }

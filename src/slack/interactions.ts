@@ -11,7 +11,7 @@ import { answerSlash } from "./commands/registry.ts";
 import { say, type Content } from "./draw/content.ts";
 import { escape } from "./draw/mrkdwn.ts";
 import { handleEvent } from "./events.ts";
-import { COMMAND, sha256 } from "./ids.ts";
+import { COMMAND, sha256, unnumbered } from "./ids.ts";
 import type { Place } from "./outgoing.ts";
 import { ClickBody, CommandBody, SubmitBody } from "./payloads.ts";
 import { secretRefusal } from "./secrets.ts";
@@ -106,7 +106,7 @@ async function answerClick(listening: Listening, body: unknown): Promise<void> {
   const ways = waysToAnswer(listening.bot, clicked, place);
   const interaction = { body, what: action?.action_id ?? "click", id: `click:${triggerId}`, slackId: user.id, ways };
   await answerPerson(listening, interaction, async (bot, identify) => {
-    const handler = action === undefined ? undefined : handlerOf(BUTTONS, action.action_id);
+    const handler = action === undefined ? undefined : handlerOf(BUTTONS, unnumbered(action.action_id));
     if (action === undefined || handler === undefined) {
       bot.observer.refused("unknown_action");
       return say(OUT_OF_DATE);

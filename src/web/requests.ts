@@ -32,6 +32,7 @@ const Asked = z.discriminatedUnion("type", [
   z.object({ type: z.literal("confirm-manual"), step: Id }),
   z.object({ type: z.literal("reopen"), step: Id }),
   z.object({ type: z.literal("answer"), step: Id, value: Text }),
+  z.object({ type: z.literal("change-answer"), step: Id }),
   z.object({ type: z.literal("retry"), step: Id, reason: Text.exactOptional() }),
   z.object({ type: z.literal("skip"), step: Id, reason: Reason }),
   z.object({ type: z.literal("mark-done"), step: Id, reason: Reason }),

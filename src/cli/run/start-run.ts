@@ -177,7 +177,7 @@ function callLines(
     `  ${index + 1}. ${step}${place === undefined ? "" : ` [${place}]`}`,
     `     call:  ${call}`,
     `     gate:  ${danger}: ${people}${gate.typesName ? ", each typing the cluster's name" : ""}`,
-    ...preconditions.map(({ ok, text }) => `     now:   ${ok ? "✔" : "✘ NOT:"} ${text}`),
+    ...preconditions.map(({ ok, text }) => `     now:   ${ok ? "✔" : "✘"} ${text}`),
     `     cost:  ${cost}`,
     `     proof: ${proof}`,
   ];

@@ -11,7 +11,7 @@ import { followedBy } from "./decision.ts";
 import { endOfDryRun, leftOutChange, plannedStep } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { createReplay } from "./evolve.ts";
-import { finishEarly, givenBy } from "./finish.ts";
+import { ENDS_HERE, finishEarly, givenBy } from "./finish.ts";
 import { showValue, stepProgram, type Program, type ScopeValues, type StepProgram } from "./program.ts";
 import type { OpenRun, ResolvedCall, Run, StepRecord, Values } from "./run.ts";
 
@@ -57,7 +57,8 @@ function begin(run: OpenRun, record: StepRecord, at: Timestamp, program: Program
   const begun = attemptEvaluation(() => {
     const compiled = stepProgram(program, id);
     const scope = valuesAt(run, id, at);
-    const started: RunEvent = { type: "StepStarted", at, step: id, title: compiled.title(scope) };
+    const asides = run.dryRun ? {} : compiled.asides?.(scope);
+    const started: RunEvent = { type: "StepStarted", at, step: id, title: compiled.title(scope), ...asides };
     const kind = beginKind(run, { path: id, step: stepOf(run, id), compiled, scope, at, program });
     return [started, ...kind];
   });
@@ -198,7 +199,7 @@ function say(run: OpenRun, { path, step, compiled, scope, at, program }: Beginni
   const result = compiled.causes === undefined ? {} : { causes: [...compiled.causes(scope)] };
   const said = { type: "StepSucceeded", at, step: path, result, text, by: undefined } as const;
   if (finish === undefined || run.cancelling !== undefined) return [said];
-  const ended = { ...said, text: "The run ends here.", ...(finish === "stopped" && { unexpected: true as const }) };
+  const ended = { ...said, text: ENDS_HERE, ...(finish === "stopped" && { unexpected: true as const }) };
   return finishEarly(run, { finish, ended, message: text, told: text }, program);
 }
 

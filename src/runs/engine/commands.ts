@@ -40,6 +40,7 @@ export type PersonCommand = { readonly by: Actor } & (
   | { readonly type: "reject"; readonly gateId: string; readonly reason: string }
   | { readonly type: "confirm-manual"; readonly step: string }
   | { readonly type: "answer"; readonly step: string; readonly value: string }
+  | { readonly type: "change-answer"; readonly step: string }
   /** `reason` is required when the outcome of the step's call is unknown. */
   | { readonly type: "retry"; readonly step: string; readonly reason?: string }
   /** Lets the run make its calls although its alert is resolved. */

@@ -1,8 +1,9 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { changesSomething } from "../../runbook/steps.ts";
-import { abortedText, advance } from "./advance.ts";
+import { wantsLock, abortedText, advance } from "./advance.ts";
 import type { Command, RunCommand } from "./commands.ts";
 import { interrupted, recordPerformed, recordProbe, recordProgress } from "./decide-attempt.ts";
+import { changeAnswer } from "./decide-change-answer.ts";
 import { recordCheck, recordPoll, timeOut } from "./decide-check.ts";
 import { expireGate, recordPreconditions } from "./decide-gate.ts";
 import { noteAlert, reopen } from "./decide-hold.ts";
@@ -61,6 +62,8 @@ export function decide(command: RunCommand, run: Run, program: Program): Decisio
       return breakLock(command, run, program);
     case "answer":
       return answer(command, run, program);
+    case "change-answer":
+      return changeAnswer(command, run, program);
     case "assign":
       return assign(command, run);
     case "note":
@@ -86,7 +89,8 @@ function start(command: Command<"start">, run: Run, program: Program): Decision 
       "this runbook can change the cluster, so a person must start it; an assistant may make a dry run",
     );
   const { type: _type, by, ...facts } = command;
-  const started: RunEvent = { ...facts, type: "RunStarted", by: withAccounts(by) };
+  const lock = !command.dryRun && wantsLock(command, program) && { needsLock: true as const };
+  const started: RunEvent = { ...facts, ...lock, type: "RunStarted", by: withAccounts(by) };
   return happened(...followedBy(run, [started], (begun) => advance(begun, command.at, program)));
 }
 

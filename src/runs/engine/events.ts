@@ -3,6 +3,7 @@ import type { Failure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Answer, Runbook } from "../../runbook/schema.ts";
+import type { Asides } from "./briefing.ts";
 import type {
   Attempt,
   Evidence,
@@ -36,8 +37,10 @@ export type RunEvent = { readonly at: Timestamp } & (
       readonly dryRun?: boolean;
       readonly drill?: boolean;
       readonly product?: string;
+      /** Its calls will need the cluster's lock. Earlier versions did not record this. */
+      readonly needsLock?: true;
     }
-  | { readonly type: "StepStarted"; readonly step: string; readonly title: string }
+  | ({ readonly type: "StepStarted"; readonly step: string; readonly title: string } & Asides)
   | { readonly type: "CheckRequested"; readonly step: string; readonly call: ResolvedCall }
   | {
       readonly type: "WaitBegun";
@@ -112,6 +115,8 @@ export type RunEvent = { readonly at: Timestamp } & (
       readonly type: "Said";
       readonly text: string;
       readonly by: Person | undefined;
+      /** The run goes back to this question. */
+      readonly backTo?: string;
       /** The open gate loses the votes that have expired by now. */
       readonly votesExpired?: true;
       /** The store was restored from a backup. */

@@ -3,12 +3,14 @@ import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { stepKind, type Step } from "../../runbook/schema.ts";
 import { cancelPaths, pathsInside, productIn, scopeAt, stepOf } from "./blocks.ts";
+import { briefed } from "./briefing.ts";
 import { pastFailure, withPlaceholder } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { probingAfter, unknownAfter, withPrinted } from "./evolve-call.ts";
 import { countingVotes } from "./gate-terms.ts";
 import { planHash } from "./plan.ts";
 import { pendingTitle, type ScopeValues } from "./program.ts";
+import { rewound, undoneAttempts } from "./rewind.ts";
 import type { Attempt, Block, FinishedRun, Gate, GateRecord, Note, OpenRun, Phase, Run, StepRecord } from "./run.ts";
 import { afterVotesExpired } from "./vote-expiry.ts";
 
@@ -92,6 +94,7 @@ function begin(event: Started): OpenRun {
     reopened: false,
     blocks: {},
     locked: false,
+    ...(event.needsLock && { needsLock: true }),
     cancelling: undefined,
     evidence: [],
   };
@@ -119,11 +122,12 @@ type Apply<T extends OpenEvent["type"]> = (
 ) => OpenRun | FinishedRun;
 
 const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
-  StepStarted: (run, { step, title, at }, own) => stepStarted(run, { step, title, at }, own),
+  StepStarted: (run, event, own) => stepStarted(briefed(run, event), event, own),
   CheckRequested: (run, { step, call }) => inPhase(run, { name: "checking", step, call }),
   WaitBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "waiting", progress: undefined }),
-  ManualBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "manual", progress: undefined }),
-  AskBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "asking" }),
+  ManualBegun: (run, event) =>
+    inPhase(briefed(run, event), { ...phaseFields(event), name: "manual", progress: undefined }),
+  AskBegun: (run, event) => inPhase(briefed(run, event), { ...phaseFields(event), name: "asking" }),
   LoopBegun: (run, { step, items }, own) => blockBegun(run, step, { items }, own),
   IncludeBegun: (run, { step, inputs }, own) => blockBegun(run, step, { inputs }, own),
   Polled: (run, { progress, at }) => polled(run, progress, at),
@@ -159,9 +163,10 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   OutcomeUnknown: (run, { evidence }) =>
     run.phase.name === "probing" ? inPhase(run, unknownAfter(run.phase, evidence)) : run,
   DriverChanged: (run, { driver }) => ({ ...run, driver, epoch: run.epoch + 1 }),
-  Said: (run, { at, text, by, votesExpired, restored }) => ({
+  Said: (run, { at, text, by, votesExpired, restored, backTo }) => ({
     ...noted(votesExpired ? afterVotesExpired(run, at) : run, { at, text, by }),
     ...(restored && { gatesAtRestore: run.gates.length }),
+    ...(backTo !== undefined && rewound(run, backTo)),
   }),
   EvidenceAttached: (run, { evidence }) => ({ ...run, evidence: [...run.evidence, evidence] }),
   Assigned: assigned,
@@ -216,7 +221,7 @@ function stepStarted(run: OpenRun, { step: id, title, at }: Starting, own: Own):
     text: undefined,
     startedAt: step.startedAt ?? at,
     endedAt: undefined,
-    attempts: step.attempts + 1,
+    attempts: (step.attempts || undoneAttempts(run, id)) + 1,
   });
   return withStep(run, id, start, own);
 }

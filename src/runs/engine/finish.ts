@@ -56,3 +56,6 @@ export function listedSteps(run: OpenRun | FinishedRun): readonly StepRecord[] {
     return step === undefined || !("finish" in step);
   });
 }
+
+/** The text of a `say` whose message became the run's last words. */
+export const ENDS_HERE = "The run ends here.";

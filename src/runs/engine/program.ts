@@ -1,6 +1,7 @@
 import type { Danger } from "../../lib/danger.ts";
 import type { Json } from "../../lib/json.ts";
 import { definitionPath } from "../../runbook/steps.ts";
+import type { Asides } from "./briefing.ts";
 import type { Values } from "./run.ts";
 
 /** What an expression can read: the inputs, the results of finished steps, and the current step's `result`. */
@@ -21,6 +22,7 @@ type Evaluate<T> = (values: ScopeValues) => T;
 export type StepProgram = {
   readonly when: Evaluate<boolean>;
   readonly title: Evaluate<string>;
+  readonly asides?: Evaluate<Asides>;
   /** The step's `with`. */
   readonly input: Evaluate<Values>;
   /** `expect` of a check, `until` of a wait. */

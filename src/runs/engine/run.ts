@@ -4,6 +4,7 @@ import type { Failure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Answer, Runbook, StepKind } from "../../runbook/schema.ts";
+import type { Briefed } from "./briefing.ts";
 
 export type Values = { readonly [key: string]: Json };
 
@@ -205,7 +206,7 @@ export type StepRecord = {
   readonly printed?: Printed;
 };
 
-type Begun = {
+type Begun = Briefed & {
   readonly id: string;
   readonly runbook: Runbook;
   /** The file's text as it was; editing the file never changes a run. */
@@ -248,6 +249,9 @@ type Begun = {
   readonly blocks: { readonly [path: string]: Block };
   /** Whether the run holds the cluster's lock. */
   readonly locked: boolean;
+  readonly needsLock?: true;
+  /** How often steps had begun before a changed answer undid them. Their next attempts count on from there. */
+  readonly undone?: readonly Pick<StepRecord, "id" | "attempts">[];
   readonly cancelling: Cancelling | undefined;
   readonly evidence: readonly Evidence[];
 };

@@ -140,12 +140,12 @@ function describePhase(run: OpenRun): Standing {
       return { ...running(`waiting for ${phase.call.name}`), choices: ["skip", "abort"] };
     case "manual":
       return waiting(
-        "waiting for work by a human",
-        "the person who does the step",
+        "waiting for a manual step",
+        run.assignee.name,
         phase.watch === undefined ? ["confirm-manual", "skip"] : ["skip"],
       );
     case "asking":
-      return waiting("waiting for an answer", "a responder who knows the answer", ["answer", "skip"]);
+      return waiting("waiting for an answer", run.assignee.name, ["answer", "skip"]);
     case "locking":
       return phase.heldBy === undefined
         ? running("asking for the cluster's lock")

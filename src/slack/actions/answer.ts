@@ -1,17 +1,19 @@
 import type { types } from "@slack/bolt";
 import { findSecret } from "../../lib/secret.ts";
+import { optionsOf } from "../../runbook/input-value.ts";
 import type { Asking, OpenRun } from "../../runs/engine/run.ts";
 import { answerWords } from "../../runs/engine/view.ts";
+import { answerOptions } from "../../runs/screen/request.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { context, section } from "../draw/content.ts";
 import { line } from "../draw/mrkdwn.ts";
 import { stepTitle } from "../draw/run-words.ts";
 import { runText } from "../draw/runbook-text.ts";
-import { BLOCKS, VIEWS } from "../ids.ts";
+import { BLOCKS, readValue, VIEWS, writeValue } from "../ids.ts";
 import type { Place } from "../outgoing.ts";
 import { inputValue } from "../payloads.ts";
 import { secretRefusal } from "../secrets.ts";
-import { findChoice, type ButtonHandler } from "./button.ts";
+import { findChoice, refusalOf, type ButtonHandler } from "./button.ts";
 import { chooser } from "./fields.ts";
 import { CLOSED, field, metadataOf, modal, NO_METADATA, openForm, type ModalHandler } from "./form.ts";
 
@@ -38,14 +40,12 @@ export function answerModal({ run, phase, clusters, place }: AnswerForm): types.
   return modal(VIEWS.answer, { title: "Answer", submit: "Answer" }, metadata, [
     section(`*${line(stepTitle(run, phase.step))}*\n${runText(run, phase.text, phase.step)}`),
     context("never enter a token or a key share: sealwatch does not ask for them"),
-    chooser(BLOCKS.answer, label, optionsOf(run, phase, clusters)) ?? typed,
+    chooser(BLOCKS.answer, label, listedAnswers(run, phase, clusters)) ?? typed,
   ]);
 }
 
-function optionsOf(run: OpenRun, { answer }: Asking, clusters: readonly VaultCluster[]): readonly string[] {
-  if (answer.type === "enum") return answer.options;
-  if (answer.type === "bool") return ["yes", "no"];
-  if (answer.type !== "node") return [];
+function listedAnswers(run: OpenRun, { answer }: Asking, clusters: readonly VaultCluster[]): readonly string[] {
+  if (answer.type !== "node") return optionsOf(answer);
   const cluster = clusters.find(({ name }) => name === run.cluster);
   return (cluster?.nodes ?? []).map(({ name }) => name);
 }
@@ -60,4 +60,20 @@ export const submitAnswer: ModalHandler = async (bot, { actor, body, metadata })
   const { runId, what: step } = metadata;
   const answer = await bot.runs.ask({ type: "answer", runId, step, by: actor, value });
   return answer.ok ? CLOSED : { errors: { [BLOCKS.answer]: answer.why } };
+};
+
+export const chooseAnswer: ButtonHandler = async (bot, { identify, value }) => {
+  const by = await identify();
+  const { runId, what } = readValue(value);
+  const [step = "", index] = what.split(":");
+  const run = await findChoice(bot, writeValue(runId, step), "answer");
+  if (typeof run === "string") return run;
+  const chosen = answerOptions(run)[Number(index)]?.value;
+  if (chosen === undefined) return "This question has no such answer.";
+  return refusalOf(await bot.runs.ask({ type: "answer", runId, step, by, value: chosen }));
+};
+
+export const changeLastAnswer: ButtonHandler = async (bot, { identify, value }) => {
+  const { runId, what: step } = readValue(value);
+  return refusalOf(await bot.runs.ask({ type: "change-answer", runId, step, by: await identify() }));
 };

@@ -1,7 +1,7 @@
 import type { types } from "@slack/bolt";
 import type { Timestamp } from "../../lib/clock.ts";
 import { context, section } from "../draw/content.ts";
-import { demandWords, differenceBlocks, leftOf, planBlocks, voteBlocks } from "../draw/gate.ts";
+import { demandWords, differenceBlocks, leftOf, motionWords, planBlocks, voteBlocks } from "../draw/gate.ts";
 import { bold, line, time } from "../draw/mrkdwn.ts";
 import { stepTitle } from "../draw/run-words.ts";
 import { BLOCKS, readValue, VIEWS } from "../ids.ts";
@@ -51,7 +51,7 @@ export function confirmGateModal({ run, gate, place, now }: ConfirmGateForm): ty
     ...metadataOf(place),
   };
   return modal(VIEWS.confirmGate, { title: "Approve", submit: "Approve" }, metadata, [
-    section(`:warning: *${line(stepTitle(run, gate.step))}*\n${demandWords(gate, run)}`),
+    section(`:warning: *${line(stepTitle(run, gate.step))}*\n${motionWords(run, gate)}\n${demandWords(gate, run)}`),
     ...planBlocks(gate.plan),
     ...differenceBlocks(gate),
     ...voteBlocks(gate),

@@ -70,7 +70,7 @@ function failed({ logger }: Pick<Bot, "logger">, what: string, error: unknown, s
   return say;
 }
 
-function noticeModal(title: string, blocks: readonly Block[]): types.ModalView {
+export function noticeModal(title: string, blocks: readonly Block[]): types.ModalView {
   return {
     type: "modal",
     title: { type: "plain_text", text: title },

@@ -1,10 +1,11 @@
 import { ACTIONS, VIEWS } from "../ids.ts";
-import { answerStep, submitAnswer } from "./answer.ts";
+import { answerStep, changeLastAnswer, chooseAnswer, submitAnswer } from "./answer.ts";
 import { approveGate, confirmGate, submitConfirmGate } from "./approve.ts";
 import { breakGlass, submitBreakGlass } from "./break-glass.ts";
 import type { ButtonHandler } from "./button.ts";
 import { deleteMessage } from "./delete-message.ts";
 import type { ModalHandler } from "./form.ts";
+import { followUp, showDetails, showHelp, stopBlocker } from "./look-into-run.ts";
 import { openRunbook, openRunbookForm } from "./open-runbook.ts";
 import { draftPostmortem } from "./postmortem.ts";
 import { rejectGate, submitReject } from "./reject.ts";
@@ -14,6 +15,7 @@ import { changeCluster, pickRunbook, submitStartRun } from "./start-run.ts";
 import {
   abortRun,
   confirmManual,
+  leaveStep,
   markStepDone,
   reopenRun,
   retryStep,
@@ -41,6 +43,13 @@ export const BUTTONS: Readonly<Record<string, ButtonHandler>> = {
   [ACTIONS.markDone]: markStepDone,
   [ACTIONS.abort]: abortRun,
   [ACTIONS.answer]: answerStep,
+  [ACTIONS.choose]: chooseAnswer,
+  [ACTIONS.changeAnswer]: changeLastAnswer,
+  [ACTIONS.leave]: leaveStep,
+  [ACTIONS.help]: showHelp,
+  [ACTIONS.details]: showDetails,
+  [ACTIONS.followUp]: followUp,
+  [ACTIONS.stopBlocker]: stopBlocker,
   [ACTIONS.takeOver]: takeOver,
   [ACTIONS.breakGlass]: breakGlass,
   [ACTIONS.formCluster]: changeCluster,

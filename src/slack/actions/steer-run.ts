@@ -1,4 +1,5 @@
 import type { RunChoice } from "../../runs/engine/view.ts";
+import { exitLabels } from "../../runs/screen/request.ts";
 import { readValue, VIEWS } from "../ids.ts";
 import { findChoice, refusalOf, type ButtonHandler } from "./button.ts";
 import { openForm, reasonModal, submitReason } from "./form.ts";
@@ -58,6 +59,15 @@ export const submitSkip = submitReason(({ actor, metadata }, reason) => ({
   by: actor,
   reason,
 }));
+
+/** Skips a task by the exit that its runbook has labelled. */
+export const leaveStep: ButtonHandler = async (bot, { identify, value }) => {
+  const by = await identify();
+  const run = await findChoice(bot, value, "skip");
+  if (typeof run === "string") return run;
+  const reason = exitLabels(run).skip ?? "";
+  return refusalOf(await bot.runs.ask({ type: "skip", runId: run.id, step: readValue(value).what, by, reason }));
+};
 
 /** The person declares that the run's calls are still needed although its alert is resolved. */
 export const reopenRun: ButtonHandler = async (bot, { identify, value }) => {

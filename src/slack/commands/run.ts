@@ -1,22 +1,24 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { covers, type Actor, type Role } from "../../people/access/person.ts";
-import type { Gate, GateRecord, OpenRun, StepRecord } from "../../runs/engine/run.ts";
+import type { Gate, GateRecord, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
+import { latestRemarks } from "../../runs/screen/remarks.ts";
 import type { Bot } from "../bot.ts";
-import { buttons, context, say, section, type Block, type Content } from "../draw/content.ts";
+import { remarkBlocks } from "../draw/carried-remarks.ts";
+import { buttons, context, say, section, type Block, type Button, type Content } from "../draw/content.ts";
 import { gateMessage } from "../draw/gate.ts";
 import { bold, code, line, link, time } from "../draw/mrkdwn.ts";
-import { buttonOf } from "../draw/questions.ts";
+import { requestBlocks } from "../draw/questions.ts";
+import { choiceButtons, detailsButton } from "../draw/run-buttons.ts";
 import { pageOf } from "../draw/run-card.ts";
 import { NO_APPROVERS } from "../draw/run-context.ts";
-import { markWords, nowWords, stepSign, type AnyRun } from "../draw/run-words.ts";
+import { markWords, nowWords, type AnyRun } from "../draw/run-words.ts";
 import { couldApprove } from "../home/home-state.ts";
 import { ACTIONS, KEYS, writeValue } from "../ids.ts";
 import { runs } from "./list-runs.ts";
 import { meant, names, shown, type Subcommand } from "./subcommand.ts";
 
-const LAST_STEPS = 5;
-const LAST_NOTES = 3;
+const LAST_REMARKS = 5;
 const KNOWN_RUNS = 200;
 
 export const run: Subcommand = {
@@ -53,20 +55,22 @@ async function draw(bot: Bot, found: AnyRun, actor: Actor): Promise<Content> {
   const title = `${bold(`${markWords(found)}${found.runbook.title}`)} on ${code(found.cluster, 80)}`;
   const page = link(pageOf(found, bot.externalUrl), "Run on the web");
   const gate = await gateBlocks(bot, found, actor);
-  const row = found.status === "open" ? runButtons(found, actor) : undefined;
+  const row = found.status === "open" ? runButtons(found, actor) : [];
+  const details = gate.length === 0 ? [detailsButton(found)] : [];
   return {
     text: `Run ${code(found.id, 80)}`,
     blocks: [
       section(`${title}\n${nowWords(found)}`),
+      ...remarkBlocks(found, latestRemarks(found).slice(-LAST_REMARKS)),
       ...gate,
-      ...lastBlocks(found),
+      ...(found.status === "open" ? requestBlocks(found) : []),
       context(
         `started by *${line(found.startedBy.name, 80)}* ${time(found.startedAt)}`,
         found.assignee.id === found.startedBy.id ? undefined : `in charge: *${line(found.assignee.name, 80)}*`,
         page,
         `run ${code(found.id, 80)}`,
       ),
-      ...(row === undefined ? [] : [row]),
+      ...(row.length + details.length === 0 ? [] : [buttons(...row, ...details)]),
     ],
   };
 }
@@ -92,40 +96,16 @@ async function gateAddress(bot: Bot, runId: string, { gate }: GateRecord): Promi
   }
 }
 
-function lastBlocks(found: AnyRun): readonly Block[] {
-  const ended = found.steps.filter(({ endedAt }) => endedAt !== undefined);
-  const steps = ended.toSorted((left, right) => (left.endedAt ?? 0) - (right.endedAt ?? 0)).slice(-LAST_STEPS);
-  const notes = found.notes
-    .slice(-LAST_NOTES)
-    .map(
-      ({ at, text, by }) =>
-        `${time(at, "{time}")} :speech_balloon: ${by === undefined ? "" : `*${line(by.name, 80)}*: `}${line(text, 200)}`,
-    );
-  const hidden = ended.length - steps.length;
-  const before = hidden > 0 ? [`_${hidden} earlier steps_`] : [];
-  const lines = [...before, ...steps.map(stepLine), ...notes];
-  return lines.length === 0 ? [] : [section(lines.join("\n"))];
-}
-
-function stepLine({ status, title, text, endedAt, by }: StepRecord): string {
-  const when = endedAt === undefined ? "" : `${time(endedAt, "{time}")} `;
-  const who = by === undefined ? "" : ` (${line(by.name, 80)})`;
-  return `${when}${stepSign(status)} ${line(title, 120)}${who}${text === undefined ? "" : ` · ${line(text, 160)}`}`;
-}
-
 type Asker = { readonly actor: Actor; readonly now: Timestamp };
 
-/** The buttons that the person can probably use; the run service has the last word. Undefined if there are none. */
-function runButtons(run: OpenRun, actor: Actor): Block | undefined {
-  const { choices, currentStep } = viewRun(run);
-  const row = choices.flatMap((choice) => {
-    const button = covers(actor.role, roleFor(choice, run)) ? buttonOf(run, choice) : undefined;
-    const about = choice === "abort" ? "" : (currentStep ?? "");
-    return button === undefined ? [] : [{ ...button, value: writeValue(run.id, about) }];
-  });
+/** The buttons that the person can probably use; the run service has the last word. */
+function runButtons(run: OpenRun, actor: Actor): readonly Button[] {
+  const row = viewRun(run)
+    .choices.filter((choice) => covers(actor.role, roleFor(choice, run)))
+    .flatMap((choice) => choiceButtons(run, choice));
   const takes = covers(actor.role, "responder") && run.assignee.id !== actor.id;
   const takeOver = takes ? [{ action: ACTIONS.takeOver, text: "Take over", value: writeValue(run.id, "") }] : [];
-  return row.length + takeOver.length === 0 ? undefined : buttons(...row, ...takeOver);
+  return [...row, ...takeOver];
 }
 
 /** Only an approver may resolve or retry a call with an unknown outcome. */

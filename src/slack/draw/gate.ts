@@ -1,12 +1,16 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
+import { DRILL_WARNING } from "../../runs/engine/drill-warning.ts";
 import type { Gate, GateRecord, Plan, PreconditionValue } from "../../runs/engine/run.ts";
-import { driverNames } from "../../runs/engine/view.ts";
+import { driverNames, viewRun } from "../../runs/engine/view.ts";
+import { motionOf } from "../../runs/screen/request.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
 import { buttons, context, section, type Block, type Button, type Content } from "./content.ts";
 import { bold, code, line, mentions, time } from "./mrkdwn.ts";
+import { changeButtons, detailsButton } from "./run-buttons.ts";
 import type { Approvers } from "./run-context.ts";
-import { stepTitle, type AnyRun } from "./run-words.ts";
+import { markWords, stepTitle, type AnyRun } from "./run-words.ts";
+import { runText } from "./runbook-text.ts";
 
 type GateMessage = {
   readonly run: AnyRun;
@@ -18,10 +22,7 @@ type GateMessage = {
   readonly now: Timestamp;
 };
 
-/**
- * Shows exactly what will be called, what it costs, why it is safe now and who has approved; then the buttons or the
- * outcome.
- */
+/** Who wants what and why, the exact call and its cost; then the buttons or the outcome. Details has the whole plan. */
 export function gateMessage(message: GateMessage): Content {
   const { run, record, approvers } = message;
   const { gate } = record;
@@ -30,17 +31,32 @@ export function gateMessage(message: GateMessage): Content {
   const head = asks
     ? `${mentions(approvers.first)} :lock: *Approval needed:* ${title}`.trim()
     : `${outcomeHead(record)}: ${title}`;
-  const shortage = asks ? shortageWords(gate, approvers) : undefined;
+  const text = `${markWords(run)}${head} on ${line(run.cluster, 100)}`;
+  const call = `*Call* ${code(gate.plan.explain.call)}`;
+  const { meanwhile } = motionOf(run, gate);
+  const aside = meanwhile === undefined ? [] : [section(`*Meanwhile*\n${runText(run, meanwhile, gate.step)}`)];
+  if (!asks) {
+    const wasPassed = record.outcome === "agreed" || record.outcome === "broken";
+    return { text, blocks: [section(`${head}\n${call}`), ...outcomeBlocks(run, record), ...(wasPassed ? aside : [])] };
+  }
+  const shortage = shortageWords(gate, approvers);
   const terminal = `An approver with a terminal can run ${code(`sealwatch approve ${run.id}`)}.`;
   const blocks: Block[] = [
-    section(asks ? `${head}\n${demandWords(gate, run)}` : head),
+    section(`${head}\n${motionWords(run, gate)}`),
     ...(shortage === undefined ? [] : [section(`:warning: ${shortage}. ${terminal}`)]),
-    ...planBlocks(gate.plan),
+    section(`${call}\n*Cost* ${line(gate.plan.explain.cost, LONGEST)}`),
     ...differenceBlocks(gate),
-    ...voteBlocks(gate),
-    ...(asks ? question(message) : outcomeBlocks(run, record)),
+    ...question(message),
+    ...aside,
   ];
-  return { text: `${head} on ${line(run.cluster, 100)}`, blocks };
+  return { text, blocks };
+}
+
+/** Who asks and why, and the warnings: that of a drill, and those among the preconditions. */
+export function motionWords(run: AnyRun, gate: Gate): string {
+  const { who, why, warnings } = motionOf(run, gate);
+  const warned = warnings.slice(0, SHOWN).map((warning) => `\n:warning: ${line(warning, LONGEST)}`);
+  return `${bold(who)} asks, on ${code(run.cluster, 100)}: ${line(why)}${warned.join("")}`;
 }
 
 export function isAsked(run: AnyRun, record: GateRecord): boolean {
@@ -50,25 +66,25 @@ export function isAsked(run: AnyRun, record: GateRecord): boolean {
 function question({ run, record: { gate }, breakGlass, now }: GateMessage): readonly Block[] {
   const value = writeValue(run.id, gate.id);
   return [
-    context(
-      `run started by ${bold(run.startedBy.name)}`,
-      `this request expires ${time(gate.expiresAt)}`,
-      leftOf(gate.expiresAt, now).words,
-      `plan ${code(gate.planHash.slice(0, 12))}`,
-      `runbook ${code(gate.plan.runbookDigest.slice(0, 12))}`,
-    ),
     buttons(
-      approveButton(gate, value),
+      approveButton(gate, value, run.drill),
       { action: ACTIONS.reject, text: "Reject…", value },
       ...(breakGlass ? [{ action: ACTIONS.breakGlass, text: "Break-glass…", value, style: "danger" } as const] : []),
+      detailsButton(run),
+      ...changeButtons(run),
+    ),
+    context(
+      `Needs ${line(viewRun(run).nextActor ?? "")} (${gate.votes.length} of ${gate.approvals})`,
+      `expires ${time(gate.expiresAt, "{time}")}`,
+      leftOf(gate.expiresAt, now).words,
     ),
   ];
 }
 
 /** A gate with a phrase to type opens a form. Any other asks for confirmation, in case of a slip of the thumb. */
-function approveButton({ phrase, plan }: Gate, value: string): Button {
+function approveButton({ phrase, plan }: Gate, value: string, drill: boolean): Button {
   if (phrase !== undefined) return { action: ACTIONS.confirmGate, text: "Approve…", value, style: "danger" };
-  const text = `${plan.explain.call}\nCluster ${plan.cluster}, ${plan.danger}. ${plan.explain.cost}`;
+  const text = `${drill ? `${DRILL_WARNING}\n` : ""}${plan.explain.call}\nCluster ${plan.cluster}, ${plan.danger}. ${plan.explain.cost}`;
   const confirm = { title: "Approve this call?", text, yes: "Approve" };
   return { action: ACTIONS.approve, text: "Approve", value, style: "primary", confirm };
 }
@@ -133,7 +149,7 @@ function dangerWords({ danger, effect }: Plan): string {
     case "disruptive":
       return `disruptive, the cluster's users may notice${once}`;
     case "destructive":
-      return `:bangbang: destructive, it cannot be undone${once}`;
+      return `:bangbang: destructive, sealwatch cannot undo it${once}`;
     default:
       return exhaustive(danger);
   }
@@ -141,11 +157,8 @@ function dangerWords({ danger, effect }: Plan): string {
 
 function facts(preconditions: readonly PreconditionValue[]): readonly Block[] {
   if (preconditions.length === 0) return [];
-  const isSafe = preconditions.every(({ ok }) => ok);
-  const lines = preconditions
-    .slice(0, SHOWN)
-    .map(({ ok, text }) => `${ok ? ":white_check_mark:" : ":x:"} ${line(text, LONGEST)}`);
-  return [section(`*${isSafe ? "Why it is safe now" : "Preconditions"}*\n${lines.join("\n")}`)];
+  const lines = preconditions.slice(0, SHOWN).map(({ ok, text }) => `${ok ? "•" : ":x:"} ${line(text, LONGEST)}`);
+  return [section(`*Preconditions*\n${lines.join("\n")}`)];
 }
 
 /** Lists what has changed since the plan that the approvers saw before. */

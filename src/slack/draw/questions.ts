@@ -1,16 +1,20 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Failure } from "../../lib/failure.ts";
+import { briefingOf } from "../../runs/engine/briefing.ts";
 import { printedNow } from "../../runs/engine/printed.ts";
 import type { Asking, LockHolder, Manual, OpenRun, Phase, Unknown } from "../../runs/engine/run.ts";
-import { answerWords, viewRun, type RunChoice } from "../../runs/engine/view.ts";
+import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
+import { currentTitle, taskOf } from "../../runs/screen/request.ts";
+import { screenOf } from "../../runs/screen/screen.ts";
 import { ACTIONS, KEYS, writeValue, type OpenKind } from "../ids.ts";
-import { buttons, context, say, section, type Block, type Button, type Content, type Wanted } from "./content.ts";
+import { buttons, context, section, type Block, type Content, type Wanted } from "./content.ts";
 import { isAsked, shortageWords } from "./gate.ts";
-import { bold, code, codeBlock, escape, line, mentions, time } from "./mrkdwn.ts";
+import { code, codeBlock, escape, line, mentions, time } from "./mrkdwn.ts";
 import { printedBlocks } from "./printed.ts";
 import type { Question } from "./reminders.ts";
+import { blockerBlocks, changeButtons, choiceButtons, offerButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
-import { resultWords, stepSign, stepTitle, type AnyRun } from "./run-words.ts";
+import { stepTitle } from "./run-words.ts";
 import { runText } from "./runbook-text.ts";
 
 /** `question` is set if the message gets a reminder when it is not answered. */
@@ -24,7 +28,7 @@ export function askedNow(run: OpenRun, draw: RunContext): Asked | undefined {
   if (run.cancelling !== undefined) return undefined;
   const mention = mentionAssignee(run, draw);
   const asks = (kind: AskingKind, which: string, content: Content): Asked =>
-    asked({ run, kind, which, mention }, content);
+    asked({ run, kind, which, mention }, { ...content, blocks: [...content.blocks, choices(run, draw)] });
   switch (phase.name) {
     case "manual": {
       const { message, question } = asks("manual", attemptOf(run, phase.step), manualMessage(run, phase, mention));
@@ -41,7 +45,7 @@ export function askedNow(run: OpenRun, draw: RunContext): Asked | undefined {
     case "locking": {
       if (phase.heldBy === undefined) return undefined;
       // No reminder: it waits for another run, not for a person.
-      const { message } = asks("locked", phase.heldBy.runId, lockedMessage(run, phase.step, phase.heldBy));
+      const { message } = asks("locked", phase.heldBy.runId, lockedMessage(run, phase.step, phase.heldBy, draw));
       return { message, question: undefined };
     }
     case "between":
@@ -56,6 +60,16 @@ export function askedNow(run: OpenRun, draw: RunContext): Asked | undefined {
     default:
       return exhaustive(phase);
   }
+}
+
+/** The open request without mention and buttons, for a person who asks about the run. */
+export function requestBlocks(run: OpenRun): readonly Block[] {
+  const { phase } = run;
+  if (run.cancelling !== undefined) return [];
+  if (phase.name === "manual") return manualMessage(run, phase, "").blocks;
+  if (phase.name === "asking") return askMessage(run, phase, "").blocks;
+  if (phase.name === "unknown") return unknownMessage(run, phase, "").blocks;
+  return phase.name === "stuck" ? stuckMessage(run, phase.step, phase.failure, "").blocks : [];
 }
 
 export function gateQuestions(run: OpenRun, { approversOf }: RunContext): readonly Question[] {
@@ -114,22 +128,18 @@ function attemptOf(run: OpenRun, step: string): string {
 type Mention = string;
 
 function manualMessage(run: OpenRun, phase: Manual, mention: Mention): Content {
-  const title = head(mention, `:wrench: *Your turn:* ${line(stepTitle(run, phase.step))}`);
-  const watching =
-    phase.watch === undefined
-      ? undefined
-      : `watching ${code(phase.watch.call.name)}; the run continues automatically once it sees the effect`;
+  const title = head(mention, `:wrench: *${line(currentTitle(run))}*`);
+  const task = taskOf(run, phase);
+  const text = section(runText(run, task.text, phase.step));
+  const commands = task.commands.map((command) => section(codeBlock(command)));
+  const small = [task.secretWarning, phase.watch && "Continues by itself."].filter((each) => each !== undefined);
   const blocks: Block[] = [
-    section(`${title}\n${runText(run, phase.text, phase.step)}`),
-    ...phase.commands.slice(0, 10).map((command) => section(codeBlock(command))),
+    section(title),
+    ...(task.textLeads ? [text, ...commands] : [...commands, text]),
     ...(phase.progress === undefined
       ? []
       : [section(`:hourglass_flowing_sand: ${runText(run, phase.progress, phase.step)}`)]),
-    context(
-      "enter key shares and tokens only on the node or in your own terminal when Vault asks, never here; sealwatch never asks for one",
-      watching,
-    ),
-    choices(run, phase.step),
+    ...(small.length === 0 ? [] : [context(small.join(" "))]),
   ];
   return { text: title, blocks };
 }
@@ -139,11 +149,7 @@ function stuckMessage(run: OpenRun, step: string, failure: Failure, mention: Men
   const blocks: Block[] = [
     section(`${title}\n${escape(failure.message)}`),
     ...printedBlocks(printedNow(run)),
-    context(
-      `reason ${code(failure.reason)}`,
-      failure.retryable ? "trying again may help" : "trying again is unlikely to help until something changes",
-    ),
-    choices(run, step),
+    context(failure.retryable ? "trying again may help" : "trying again is unlikely to help until something changes"),
   ];
   return { text: `${title}: ${line(failure.message)}`, blocks };
 }
@@ -160,28 +166,25 @@ function unknownMessage(run: OpenRun, phase: Unknown, mention: Mention): Content
     ...printedBlocks(printed),
     section(`*Evidence*\n${escape(phase.evidence)}\n*What would prove it*\n${escape(phase.plan.explain.proof)}`),
     context("check the cluster yourself first: trying again needs a new approval and repeats the call"),
-    choices(run, phase.step),
   ];
   return { text: title, blocks };
 }
 
-function askMessage(run: OpenRun, { step, text, answer }: Asking, mention: Mention): Content {
-  const title = head(mention, `:speech_balloon: *A question:* ${line(stepTitle(run, step))}`);
-  const blocks: Block[] = [
-    section(`${title}\n${runText(run, text, step)}`),
-    context(`answer with ${line(answerWords(answer), 900)}`, "never a token or a key share"),
-    choices(run, step),
-  ];
+function askMessage(run: OpenRun, { step, text }: Asking, mention: Mention): Content {
+  const title = head(mention, `:speech_balloon: *${line(stepTitle(run, step))}*`);
+  const blocks: Block[] = [section(`${title}\n${runText(run, text, step)}`)];
   return { text: title, blocks };
 }
 
 /** Another run holds the cluster's lock. */
-function lockedMessage(run: OpenRun, step: string, { runId, since }: LockHolder): Content {
-  const title = `:no_entry_sign: *The cluster is locked:* ${line(stepTitle(run, step))}`;
+function lockedMessage(run: OpenRun, step: string, { runId, since }: LockHolder, draw: RunContext): Content {
+  const title = head(
+    mentionAssignee(run, draw),
+    `:no_entry_sign: *The cluster is locked:* ${line(stepTitle(run, step))}`,
+  );
   const blocks: Block[] = [
     section(`${title}\nRun ${code(runId)} has held the lock on ${code(run.cluster)} since ${time(since)}.`),
-    context("this run continues automatically when the other one ends; the lock is never taken over silently"),
-    choices(run, step),
+    ...blockerBlocks(run, draw),
   ];
   return { text: title, blocks };
 }
@@ -192,7 +195,6 @@ function heldMessage(run: OpenRun, phase: Extract<Phase, { name: "held" }>, ment
   const blocks: Block[] = [
     section(`${title}\nThe alert is resolved, so ${code(phase.call.name)} is on hold.`),
     context("the run continues if the alert fires again or you re-open it here; otherwise abort it"),
-    choices(run, phase.step),
   ];
   return { text: title, blocks };
 }
@@ -201,97 +203,19 @@ function head(mention: Mention, title: string): string {
   return `${mention} ${title}`.trim();
 }
 
-/** The same choices as in the terminal; those without a button here are left out. */
-function choices(run: OpenRun, step: string): Block {
-  const value = writeValue(run.id, step);
-  return buttons(
-    ...viewRun(run).choices.flatMap((choice) => {
-      const button = buttonOf(run, choice);
-      return button === undefined ? [] : [{ ...button, value }];
-    }),
+/** The same choices as in the terminal. While all goes well, Abort is on the card only. */
+function choices(run: OpenRun, draw: RunContext): Block {
+  const { name } = run.phase;
+  const offered = viewRun(run).choices.filter(
+    (choice) => choice !== "abort" || (name !== "manual" && name !== "asking"),
   );
-}
-
-/** Undefined for a choice that is not offered on a question's message. */
-export function buttonOf(run: OpenRun, choice: RunChoice): Omit<Button, "value"> | undefined {
-  if (choice === "retry" && run.phase.name === "unknown") return RETRY_UNKNOWN;
-  return BUTTONS[choice];
-}
-
-const RETRY_UNKNOWN = { action: ACTIONS.retryUnknown, text: "Try again…", style: "danger" } as const;
-
-const BUTTONS: Readonly<Partial<Record<RunChoice, Omit<Button, "value">>>> = {
-  "confirm-manual": {
-    action: ACTIONS.manualDone,
-    text: "I have done it",
-    style: "primary",
-    confirm: { title: "Is it done?", text: "The run will continue on the assumption that it is.", yes: "It is done" },
-  },
-  answer: { action: ACTIONS.answer, text: "Answer…", style: "primary" },
-  retry: { action: ACTIONS.retry, text: "Try again", style: "primary" },
-  reopen: {
-    action: ACTIONS.reopen,
-    text: "Re-open",
-    confirm: {
-      title: "Re-open the run?",
-      text: "The run will continue even though the alert is resolved. Each call still needs its approvals.",
-      yes: "Re-open",
-    },
-  },
-  "mark-done": { action: ACTIONS.markDone, text: "It took effect…" },
-  skip: { action: ACTIONS.skip, text: "Skip…" },
-  abort: { action: ACTIONS.abort, text: "Abort run…", style: "danger" },
-};
-
-const CLOSED_KIND_WORDS: Readonly<Record<Exclude<OpenKind, "calling">, string>> = {
-  manual: "Manual step",
-  stuck: "Failed step",
-  unknown: "Unknown outcome",
-  asking: "Question",
-  locked: "Waiting for the lock",
-  held: "Held back",
-};
-
-const LONGEST = 800;
-
-/**
- * A question that is no longer open: its text without the buttons, and the outcome. `before` is known only if this
- * process sent the question; otherwise a title replaces it.
- */
-export function closedMessage(run: AnyRun, kind: OpenKind, step: string, before: Content | undefined): Content {
-  if (kind === "calling")
-    return say(`:stopwatch: *Took a while:* ${line(stepTitle(run, step))}; the result follows below.`);
-  const outcome = outcomeWords(run, step);
-  const title = `*${CLOSED_KIND_WORDS[kind]}, closed:* ${line(stepTitle(run, step))}`;
-  const kept: readonly Block[] =
-    before === undefined ? [section(title)] : before.blocks.filter((block) => block.type !== "actions");
-  return { text: `${title}: ${outcome}`, blocks: [...kept, section(`*Closed:* ${outcome}`), ...noteBlocks(run, step)] };
-}
-
-function outcomeWords(run: AnyRun, step: string): string {
-  const approved = approvedBy(run, step);
-  if (approved !== undefined) return `:unlock: approved by ${approved}`;
-  const record = run.steps.find((held) => held.id === step);
-  const text = record?.text === undefined ? "" : `: ${line(record.text, LONGEST)}`;
-  if (record?.status === "done" || record?.status === "failed" || record?.status === "skipped") {
-    return `${stepSign(record.status)} the step is ${record.status}${text}`;
-  }
-  if (run.status === "finished") return `${resultWords(run.result)}, the run ended: ${line(run.text, LONGEST)}`;
-  return "the run has moved on; see the latest message in this thread";
-}
-
-function approvedBy(run: AnyRun, step: string): string | undefined {
-  if (run.status !== "open") return undefined;
-  const { phase } = run;
-  const made = phase.name === "attempted" || phase.name === "probing" || phase.name === "unknown";
-  if (!made || phase.step !== step) return undefined;
-  return phase.attempt.approvedBy.map((person) => bold(person.name)).join(", ");
-}
-
-/** The latest note by a person since the step began, such as the reason for skipping it. */
-function noteBlocks(run: AnyRun, step: string): readonly Block[] {
-  const since = run.steps.find((held) => held.id === step)?.startedAt ?? run.startedAt;
-  const note = run.notes.findLast((held) => held.by !== undefined && held.at >= since);
-  if (note?.by === undefined) return [];
-  return [context(`${bold(note.by.name)} ${time(note.at)}: ${line(note.text, LONGEST)}`)];
+  const isExit = (choice: RunChoice): boolean => choice === "skip" || choice === "abort";
+  const hasHelp = name === "manual" || name === "stuck" || briefingOf(run, stepOf(run.phase)).help !== undefined;
+  return buttons(
+    ...offered.filter((choice) => !isExit(choice)).flatMap((choice) => choiceButtons(run, choice)),
+    ...(hasHelp ? [{ action: ACTIONS.help, text: "Not working?", value: writeValue(run.id, "") }] : []),
+    ...offered.filter(isExit).flatMap((choice) => choiceButtons(run, choice)),
+    ...changeButtons(run),
+    ...offerButtons(run, screenOf(run, draw).offers),
+  );
 }

@@ -1,222 +1,129 @@
 import type { types } from "@slack/bolt";
-import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { exhaustive } from "../../lib/exhaustive.ts";
-import { plain } from "../../lib/plain-text.ts";
-import { redact } from "../../lib/secret.ts";
-import { listedSteps } from "../../runs/engine/finish.ts";
-import type { OpenRun, StepRecord } from "../../runs/engine/run.ts";
-import { stepDepth, viewRun } from "../../runs/engine/view.ts";
+import { formatDuration } from "../../lib/duration.ts";
+import { showValue } from "../../runs/engine/program.ts";
+import type { FinishedRun, OpenRun } from "../../runs/engine/run.ts";
+import { viewRun } from "../../runs/engine/view.ts";
+import type { AnyRun, Tone } from "../../runs/screen/remarks.ts";
+import { screenOf, type Screen } from "../../runs/screen/screen.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
-import { clusterWords } from "./cluster-words.ts";
+import { clusterState } from "./cluster-words.ts";
 import { buttons, context, header, section, type Block, type Button, type Content } from "./content.ts";
-import { isAsked, leftOf, shortageWords } from "./gate.ts";
-import { bold, code, cut, line, link, time } from "./mrkdwn.ts";
+import { isAsked, shortageWords } from "./gate.ts";
+import { bold, code, line, link } from "./mrkdwn.ts";
+import { blockerBlocks, changeButtons, choiceButtons, detailsButton } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
-import { markWords, nowWords, progressOf, stepSign, took, type AnyRun } from "./run-words.ts";
-import { runLine } from "./runbook-text.ts";
+import { markWords, nowWords, pageOf, TONE_SIGNS } from "./run-words.ts";
 
-type CardContext = Pick<RunContext, "approversOf"> & {
-  readonly externalUrl: string;
-  readonly now: Timestamp;
-  readonly facts: ToldCluster | undefined;
-  readonly steps: "classic" | "plan";
-};
+export { pageOf };
 
-export function runCard(run: AnyRun, draw: CardContext): Content {
-  const isOpen = run.status === "open";
-  const blocks: readonly (Block | undefined)[] = [
-    header(plainTitle(run)),
-    section([nowWords(run), ...(isOpen ? standing(run, draw) : [])].join("\n")),
-    isOpen && draw.facts !== undefined ? clusterSection(draw.facts) : undefined,
-    stepsBlock(run, draw.steps),
-    context(...facts(run)),
-    context(link(pageOf(run, draw.externalUrl), "Run on the web"), `run ${code(run.id)}`),
-    isOpen ? cardButtons(run) : undefined,
+/** `remarks` are those that no message carries yet. */
+export function runCard(run: AnyRun, draw: RunContext, remarks: readonly Block[] = []): Content {
+  const screen = screenOf(run, draw);
+  const now = run.status === "open" ? [nowWords(run), ...standing(run, draw)].join("\n") : outcomeLine(run);
+  const blocks: readonly Block[] = [
+    header(`${markWords(run)}${run.runbook.title} (${run.cluster})`),
+    ...screen.banners.map((banner) => section(`:warning: ${banner}`)),
+    ...situationBlocks(screen),
+    ...blockerBlocks(run, draw),
+    ...remarks,
+    section(now),
+    ...(screen.phases.length === 0 ? [] : [draw.steps === "plan" ? planOf(screen) : phaseLine(screen)]),
+    context(screen.checks, ...facts(run), link(pageOf(run, draw.externalUrl), run.id)),
+    buttons(detailsButton(run), ...(run.status === "open" ? cardButtons(run) : [])),
   ];
   const text = `${markWords(run)}${line(run.runbook.title)} on ${line(run.cluster, 100)}: ${nowWords(run)}`;
-  return { text, blocks: blocks.filter((block) => block !== undefined) };
+  return { text, blocks };
 }
 
-export function pageOf(run: Pick<AnyRun, "id">, externalUrl: string): string {
-  return `${externalUrl.replace(/\/$/u, "")}/runs/${encodeURIComponent(run.id)}`;
+/** Whole sentences only, because half an instruction may say the opposite. The last message has all of them. */
+function outcomeLine(run: FinishedRun): string {
+  return nowWords({ ...run, text: run.text.split(/(?<=[.!?]\*?)\s/u)[0] ?? "" });
 }
 
-function plainTitle(run: AnyRun): string {
-  return `${markWords(run)}${run.runbook.title} (${run.cluster})`;
+function situationBlocks({ situation }: Screen): readonly Block[] {
+  if (situation === undefined) return [];
+  const { condition, sentences } = situation;
+  const state = clusterState({ condition, state: condition, serves: false });
+  return [section(sentences.length === 0 ? state : `${state}: ${sentences.map((each) => line(each, 500)).join(" ")}`)];
 }
 
-/** The current step, and when the open gate expires. */
-function standing(run: OpenRun, { now, approversOf }: CardContext): readonly string[] {
-  const progress = progressOf(run);
-  const step = progress === undefined ? [] : [`*Step ${progress.at} of ${progress.of}:* ${line(progress.title, 120)}`];
+/** How long a call has been running, or why the open gate cannot be passed. */
+function standing(run: OpenRun, { now, approversOf }: RunContext): readonly string[] {
+  const { forMs } = runningFor(run, now);
+  if (forMs > 0) return [`Running for ${formatDuration(forMs)}`];
   const gate = run.gates.find((record) => isAsked(run, record))?.gate;
-  if (gate === undefined) return step;
-  const left = leftOf(gate.expiresAt, now).words;
-  const shortage = shortageWords(gate, approversOf(run, gate));
-  return [
-    ...step,
-    ...(shortage === undefined ? [] : [`:warning: ${shortage}`]),
-    `:stopwatch: the gate is open until ${time(gate.expiresAt, "{time}")}${left === undefined ? "" : `, ${left}`}`,
-  ];
+  const shortage = gate && shortageWords(gate, approversOf(run, gate));
+  return shortage === undefined ? [] : [`:warning: ${shortage}`];
 }
 
-function clusterSection(found: ToldCluster): Block {
-  return section(`*Cluster* ${code(found.cluster, 100)} ${clusterWords(found)}`);
+/** The outbox is read once a second and an edit takes time; 8 s gives people an update at least every 10 s. */
+const TICK_MS = 8000;
+
+/** Counts up while a call or check takes long. It depends on the clock alone; the run stores nothing. */
+export function runningFor(
+  { phase, steps }: OpenRun,
+  now: Timestamp,
+): { readonly forMs: number; readonly nextAt?: Timestamp } {
+  const checking = phase.name === "checking" ? steps.find(({ id }) => id === phase.step) : undefined;
+  const since = phase.name === "attempted" || phase.name === "probing" ? phase.attempt.at : checking?.startedAt;
+  if (since === undefined) return { forMs: 0 };
+  const forMs = Math.max(0, Math.floor((now - since) / TICK_MS)) * TICK_MS;
+  return { forMs, nextAt: since + forMs + TICK_MS };
 }
 
 function facts(run: AnyRun): readonly (string | undefined)[] {
-  const inputs = Object.entries(run.inputs)
-    .filter(([, value]) => value !== "")
-    .slice(0, 10)
-    .map(
-      ([name, value]) => `${line(name, 60)} ${code(typeof value === "string" ? value : JSON.stringify(value), 120)}`,
-    );
+  const nodes = Object.entries(run.inputs).filter(
+    ([name, value]) => run.runbook.inputs[name]?.type === "node" && value !== "",
+  );
   return [
-    `started by ${bold(run.startedBy.name)} ${time(run.startedAt)}`,
+    nodes.map(([, node]) => code(showValue(node), 100)).join(" "),
+    `by ${bold(run.startedBy.name)}`,
     run.assignee.id === run.startedBy.id ? undefined : `in charge: ${bold(run.assignee.name)}`,
-    run.status === "finished" ? `took ${took(run)}` : undefined,
-    inputs.join(", "),
-    run.status === "open" && run.locked ? ":lock: holds the cluster's lock" : undefined,
-    alertWords(run),
+    run.status === "open" && run.locked ? ":lock: holds the lock" : undefined,
+    run.alert === "resolved" ? "the alert is resolved" : undefined,
   ];
 }
 
-function alertWords(run: AnyRun): string | undefined {
-  // A finished run is no longer told about its alert, so "firing" may be out of date.
-  if (run.alert === "none" || (run.status === "finished" && run.alert === "firing")) return undefined;
-  if (run.alert === "firing") return ":rotating_light: the alert is still firing";
-  const again = run.status === "open" && run.reopened ? "; the run was re-opened anyway" : "";
-  return `:white_check_mark: the alert is resolved${again}`;
-}
-
-/**
- * Decisions have their buttons on the question, next to the facts that they rest on. The card only adds skipping a wait
- * and re-opening a held call.
- */
-function cardButtons(run: OpenRun): Block {
-  const { choices, currentStep } = viewRun(run);
+/** Decisions have their buttons on the question, next to the facts that they rest on. A wait has only the card. */
+function cardButtons(run: OpenRun): readonly Button[] {
+  const { choices, currentStep = "" } = viewRun(run);
   const value = writeValue(run.id, "");
-  const ofStep = (button: Omit<Button, "value">): readonly Button[] =>
-    currentStep === undefined ? [] : [{ ...button, value: writeValue(run.id, currentStep) }];
-  const waits = run.phase.name === "waiting" && choices.includes("skip");
-  return buttons(
-    ...(choices.includes("reopen") ? ofStep({ action: ACTIONS.reopen, text: "Re-open" }) : []),
-    { action: ACTIONS.takeOver, text: "Take over", value },
-    ...(waits ? ofStep({ action: ACTIONS.skip, text: "Skip the wait…" }) : []),
-    ...(choices.includes("abort") ? [{ action: ACTIONS.abort, text: "Abort…", value, style: "danger" } as const] : []),
-  );
-}
-
-const SHOWN_STEPS = 20;
-const STEP_TEXT = 160;
-/** Slack drops ordinary spaces at the start of a line. */
-const EM_SPACE = "\u2003";
-const DEEPEST = 4;
-
-/** The run's steps as lines of text, or as Slack's `plan` block. */
-export function stepsBlock(run: AnyRun, how: "classic" | "plan"): Block {
-  return how === "plan" ? planOf(run) : section(stepLines(run));
-}
-
-type Shown = { readonly hidden: number; readonly shown: readonly StepRecord[]; readonly more: number };
-
-/** For a long runbook, a window that starts just before the current step. */
-function shownSteps(run: AnyRun): Shown {
-  const steps = listedSteps(run);
-  const hidden = Math.max(0, Math.min(currentOf(run, steps) - 2, steps.length - SHOWN_STEPS));
-  const shown = steps.slice(hidden, hidden + SHOWN_STEPS);
-  return { hidden, shown, more: steps.length - hidden - shown.length };
-}
-
-/** Prefers the phase's step, because an enclosing `forEach` or `include` also counts as running. */
-function currentOf(run: AnyRun, steps: readonly StepRecord[]): number {
-  const current = run.status === "open" && "step" in run.phase ? run.phase.step : undefined;
-  const at = steps.findIndex(({ id }) => id === current);
-  const open = at === -1 ? steps.findIndex(({ status }) => status === "running" || status === "pending") : at;
-  return open === -1 ? steps.length : open;
-}
-
-function stepLines(run: AnyRun): string {
-  const { hidden, shown, more } = shownSteps(run);
-  const before = hidden > 0 ? [`_${hidden} earlier steps are in the thread_`] : [];
-  return [...before, ...shown.map((step) => stepLine(run, step)), ...(more > 0 ? [`_${more} more steps_`] : [])].join(
-    "\n",
-  );
-}
-
-function stepLine(run: AnyRun, step: StepRecord): string {
-  const title = step.status === "running" ? `*${line(step.title, 120)}*` : line(step.title, 120);
-  const text = step.text === undefined ? "" : ` · ${runLine(run, step.text, STEP_TEXT, step.id)}`;
-  return `${indent(step)}${stepSign(step.status)} ${title}${text}`;
-}
-
-function indent({ id }: StepRecord): string {
-  return EM_SPACE.repeat(Math.min(DEEPEST, stepDepth(id)));
-}
-
-function planOf(run: AnyRun): Block {
-  const { hidden, shown, more } = shownSteps(run);
-  const progress = run.status === "open" ? progressOf(run) : undefined;
-  const title = [
-    progress === undefined ? "Steps" : `Step ${progress.at} of ${progress.of}`,
-    hidden > 0 ? `${hidden} earlier in the thread` : "",
-    more > 0 ? `${more} more` : "",
+  const ofWait = [
+    { action: ACTIONS.help, text: "Not working?", value },
+    { action: ACTIONS.skip, text: "Skip the wait…", value: writeValue(run.id, currentStep) },
+    ...changeButtons(run),
   ];
-  return { type: "plan", title: title.filter((part) => part !== "").join(" · "), tasks: shown.map(taskOf) };
+  return [
+    ...(choices.includes("reopen") ? choiceButtons(run, "reopen") : []),
+    ...(run.phase.name === "waiting" && choices.includes("skip") ? ofWait : []),
+    { action: ACTIONS.takeOver, text: "Take over", value },
+    { action: ACTIONS.abort, text: "Abort…", value },
+  ];
 }
 
-/** A task holds only plain text, so there is no markup to escape. */
-function taskOf(step: StepRecord): types.TaskCardBlock {
-  const { status, note } = taskStatus(step.status);
-  return {
+function phaseLine({ phases }: Screen): Block {
+  const named = phases.map(({ name, tone }) => `${TONE_SIGNS[tone]} ${tone === "current" ? bold(name) : line(name)}`);
+  return context(named.join("\u2003"));
+}
+
+const TASK_STATES: Readonly<Record<Tone, types.TaskCardBlock["status"]>> = {
+  good: "complete",
+  neutral: "complete",
+  warning: "error",
+  bad: "error",
+  skipped: "error",
+  planned: "pending",
+  current: "in_progress",
+  pending: "pending",
+};
+
+function planOf({ phases }: Screen): Block {
+  const tasks = phases.map(({ name, tone }, index): types.TaskCardBlock => ({
     type: "task_card",
-    task_id: cut(step.id, 255),
-    title: `${indent(step)}${cut(unmarked(step.title), 120)}${note}`,
-    status,
-    ...(step.text === undefined || step.text.trim() === ""
-      ? {}
-      : { output: richText(cut(unmarked(step.text), STEP_TEXT)) }),
-  };
-}
-
-function unmarked(text: string): string {
-  return redact(plain(text)).replaceAll(/\s+/gu, " ").trim();
-}
-
-/** Turns backticks, the only markup in a step's result, into rich text styled as code. */
-function richText(text: string): types.RichTextBlock {
-  const elements = text
-    .split("`")
-    .map((part, index, all): types.RichTextText => {
-      const isCode = index % 2 === 1 && index < all.length - 1;
-      return { type: "text", text: part, ...(isCode ? { style: { code: true } } : {}) };
-    })
-    .filter((part) => part.text !== "");
-  return { type: "rich_text", elements: [{ type: "rich_text_section", elements }] };
-}
-
-/** Slack's tasks have four states; ours that do not fit add a note to the title. */
-function taskStatus(status: StepRecord["status"]): {
-  readonly status: types.TaskCardBlock["status"];
-  readonly note: string;
-} {
-  switch (status) {
-    case "pending":
-      return { status: "pending", note: "" };
-    case "running":
-      return { status: "in_progress", note: "" };
-    case "done":
-      return { status: "complete", note: "" };
-    case "unexpected":
-      return { status: "error", note: " (not as expected)" };
-    case "failed":
-      return { status: "error", note: "" };
-    case "skipped":
-      return { status: "complete", note: " (skipped)" };
-    case "planned":
-      return { status: "pending", note: " (planned)" };
-    default:
-      return exhaustive(status);
-  }
+    task_id: `phase-${index}`,
+    title: name,
+    status: TASK_STATES[tone],
+  }));
+  return { type: "plan", title: phases.find(({ tone }) => tone === "current")?.name ?? "Phases", tasks };
 }

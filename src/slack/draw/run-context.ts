@@ -1,19 +1,16 @@
-import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { SlackAccountKind } from "../../people/access/sources.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
+import type { Surroundings } from "../../runs/screen/screen.ts";
 
-export type RunContext = {
+export type RunContext = Surroundings & {
   readonly externalUrl: string;
   readonly approversOf: (run: OpenRun, gate: Gate) => Approvers;
   /** A person's Slack member id, if they have one. */
   readonly memberOf?: (person: Person) => string | undefined;
   /** Whether one person may bypass a gate. */
   readonly breakGlass: boolean;
-  readonly now: Timestamp;
-  /** The state of the run's cluster; undefined until it has been read. */
-  readonly facts: ToldCluster | undefined;
   readonly steps: "classic" | "plan";
   readonly waits: WaitWords;
 };

@@ -1,45 +1,45 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { formatDuration } from "../../lib/duration.ts";
-import { plain } from "../../lib/plain-text.ts";
-import { redact } from "../../lib/secret.ts";
-import { stepAtPath } from "../../runbook/steps.ts";
-import { chartsOf } from "../../runs/charts.ts";
-import { NOT_KEPT, viewPrinted } from "../../runs/engine/printed.ts";
-import type { Evidence, GateRecord, Note, OpenRun, StepRecord } from "../../runs/engine/run.ts";
+import type { Evidence, GateRecord, Note } from "../../runs/engine/run.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
+import { isRoutine } from "../../runs/screen/remarks.ts";
 import { KEYS } from "../ids.ts";
-import { context, say, section, type Drawn, type Wanted } from "./content.ts";
+import { carryRemarks, remarkBlocks, withRemarks, type Carried } from "./carried-remarks.ts";
+import { say, type Drawn, type Wanted } from "./content.ts";
 import { endMessage } from "./end-message.ts";
 import { gateMessage, isAsked, leftOf } from "./gate.ts";
-import { bold, code, cutMarkup, escape, line, link } from "./mrkdwn.ts";
-import { fitsMessage, printedBlocks } from "./printed.ts";
+import { bold, code, escape, line } from "./mrkdwn.ts";
 import { askedNow, gateQuestions } from "./questions.ts";
 import { waitMessages } from "./reminders.ts";
-import { pageOf, runCard } from "./run-card.ts";
+import { pageOf, runCard, runningFor } from "./run-card.ts";
 import { NO_APPROVERS, type RunContext } from "./run-context.ts";
-import { stepSign, stepTitle, type AnyRun } from "./run-words.ts";
-import { runText } from "./runbook-text.ts";
+import { type AnyRun } from "./run-words.ts";
+import { stepMessage } from "./step-message.ts";
 
-/** All messages of a run: its card, then what has happened in order of time, then what it waits for or how it ended. */
-export function runMessages(loaded: LoadedRun, draw: RunContext): Drawn {
-  const { run } = loaded;
+/** All messages of a run: its card, what people were asked or have said, then what it waits for or how it ended. */
+export function runMessages({ run, head }: LoadedRun, draw: RunContext): Drawn {
+  const carried = carryRemarks(run, (key) => draw.waits.postedAt(key) !== undefined);
+  const takesTime = run.status === "open" && (run.phase.name === "waiting" || runningFor(run, draw.now).forMs > 0);
   const card: Wanted = {
     key: KEYS.runCard(run.id),
     mode: "live",
     urgent: run.status === "finished",
-    ...runCard(run, draw),
+    ...runCard(run, draw, takesTime ? remarkBlocks(run, carried.rest) : []),
   };
-  const before = [card, ...happened(run, draw)];
+  const before = [card, ...happened(run, draw, carried)];
   if (run.status === "finished")
-    return { messages: [...before, endMessage(run, loaded.head, draw.externalUrl)], againAt: undefined };
+    return { messages: [...before, endMessage(run, head, draw, carried.rest)], againAt: undefined };
   const asked = askedNow(run, draw);
   const questions = [...gateQuestions(run, draw), ...(asked?.question === undefined ? [] : [asked.question])];
   const waits = waitMessages(run, questions, draw);
-  const call = longCall(run, draw.now);
+  const remarks = carried.before.get(viewRun(run).currentStep ?? "");
   return {
-    messages: [...before, ...call.messages, ...(asked === undefined ? [] : [asked.message]), ...waits.messages],
-    againAt: earliest([waits.againAt, call.againAt, ...countdowns(run, draw.now)]),
+    messages: [
+      ...before,
+      ...(asked === undefined ? [] : [withRemarks(run, remarks, asked.message)]),
+      ...waits.messages,
+    ],
+    againAt: earliest([waits.againAt, runningFor(run, draw.now).nextAt, ...countdowns(run, draw.now)]),
   };
 }
 
@@ -52,19 +52,19 @@ function earliest(moments: readonly (Timestamp | undefined)[]): Timestamp | unde
   return known.length === 0 ? undefined : Math.min(...known);
 }
 
-/** Gates, results of steps, notes and evidence in order of time. A step whose text is also a note is left out. */
-function happened(run: AnyRun, draw: RunContext): readonly Wanted[] {
-  const said = new Set(run.notes.map((note) => note.text));
+/** Gates, remarks with a message of their own, notes and evidence, in order of time. */
+function happened(run: AnyRun, draw: RunContext, { before, alone }: Carried): readonly Wanted[] {
   const page = pageOf(run, draw.externalUrl);
-  const steps = run.steps
-    .filter(
-      (step) => step.attempts > 0 && step.endedAt !== undefined && !(step.text !== undefined && said.has(step.text)),
-    )
-    .map((step) => ({ at: step.endedAt ?? 0, message: stepMessage(run, step, page) }));
-  const gates = run.gates.map((record) => ({ at: record.gate.openedAt, message: gateOf(run, record, draw) }));
-  const notes = run.notes.map((note, index) => ({ at: note.at, message: noteMessage(run.id, note, index) }));
+  const steps = alone.map((step) => ({ at: step.endedAt ?? 0, message: stepMessage(run, step, page) }));
+  const gates = run.gates.map((record) => ({
+    at: record.gate.openedAt,
+    message: withRemarks(run, before.get(record.gate.step), gateOf(run, record, draw)),
+  }));
+  const notes = run.notes.flatMap((note, index) =>
+    isRoutine(note) ? [] : [{ at: note.at, message: noteMessage(run.id, note, index) }],
+  );
   const evidence = run.evidence.map((each, index) => ({ at: each.at, message: evidenceMessage(run.id, each, index) }));
-  return [...gates, ...steps, ...notes, ...evidence]
+  return [...steps, ...gates, ...notes, ...evidence]
     .toSorted((left, right) => left.at - right.at)
     .map(({ message }) => message);
 }
@@ -99,101 +99,4 @@ function evidenceMessage(runId: string, { by, name, bytes, sha256 }: Evidence, i
   const digest = code(`sha256:${sha256}`);
   const text = `:paperclip: ${bold(by.name)} attached ${code(name, 200)} (${line(String(bytes))} bytes, ${digest})`;
   return { key: KEYS.evidence(runId, index), mode: "once", ...say(text) };
-}
-
-/** A longer result is uploaded as a file, because people only skim a message. */
-const MAX_STEP_TEXT = 2500;
-const FIRST_LINES = 12;
-
-/** The result of a step. If it is too long, the message has its first lines and a link, and a file has all of it. */
-export function stepMessage(run: AnyRun, step: StepRecord, page: string): Wanted {
-  const text = step.text ?? "";
-  const drawn = runText(run, text, step.id);
-  const shown = text.length > MAX_STEP_TEXT ? firstLines(drawn, text, run) : drawn;
-  const whole = fileText(step);
-  const loud = step.status === "done" && isLoud(run, step);
-  const head = `${loud ? ":rotating_light:" : stepSign(step.status)} *${line(step.title)}*`;
-  const charts = chartsOf(run, step.id);
-  const said = shown === "" ? head : `${head}\n${shown}`;
-  return {
-    key: KEYS.step(run.id, step.id, step.attempts),
-    mode: "once",
-    ...(loud ? { urgent: true, broadcast: true } : {}),
-    text: said,
-    blocks: [
-      ...(step.printed === undefined
-        ? [section(said)]
-        : [section(head), ...printedBlocks(step.printed), ...(shown === "" ? [] : [section(shown)])]),
-      context(...small(step), whole === undefined ? undefined : link(page, "Full text on the web")),
-    ],
-    ...(charts.length === 0 ? {} : { charts }),
-    ...(whole === undefined ? {} : { file: { name: fileName(step), text: redact(plain(whole)) } }),
-  };
-}
-
-/** Undefined if the message shows everything. */
-function fileText({ text = "", printed }: StepRecord): string | undefined {
-  if (printed === undefined || fitsMessage(printed)) return text.length > MAX_STEP_TEXT ? text : undefined;
-  const all = viewPrinted(printed);
-  return `${all.caption}\n${all.text}\n\n${text}`;
-}
-
-function isLoud(run: AnyRun, { id }: StepRecord): boolean {
-  const declared = stepAtPath(run, id);
-  return declared !== undefined && "say" in declared && declared.loud === true;
-}
-
-function small(step: StepRecord): readonly (string | undefined)[] {
-  const took =
-    step.startedAt === undefined || step.endedAt === undefined || step.status === "skipped"
-      ? undefined
-      : `took ${formatDuration(step.endedAt - step.startedAt)}`;
-  return [step.status, took, step.attempts > 1 ? `attempt ${step.attempts}` : undefined];
-}
-
-function firstLines(mrkdwn: string, text: string, run: AnyRun): string {
-  const lines = mrkdwn.split("\n");
-  const first = cutMarkup(lines.slice(0, FIRST_LINES).join("\n"), 1200);
-  const isInCode = first.split("```").length % 2 === 0;
-  return `${first}${isInCode ? "\n```" : ""}\n_… ${cutOutputIn(run, text) ?? `${lines.length} lines, ${text.length} characters in total`}_`;
-}
-
-/** A total would mislead if the text quotes a program's output whose beginning is missing. */
-function cutOutputIn({ results }: AnyRun, text: string): string | undefined {
-  const quoted = Object.values(results)
-    .map(({ output, cut }) => (cut === true && typeof output === "string" ? output.trim() : ""))
-    .find((output) => output !== "" && text.includes(output));
-  return quoted && `the file has the last ${quoted.split("\n").length} lines of the program's output; ${NOT_KEPT}`;
-}
-
-/** Replaces the brackets and dots of the step's path. */
-function fileName({ id, attempts }: StepRecord): string {
-  return `${id
-    .replaceAll(/[^\w-]+/gu, "-")
-    .replace(/-$/u, "")
-    .slice(0, 80)}-${attempts}.txt`;
-}
-
-/** The outbox is read once a second and an edit takes time; 8 s gives people an update at least every 10 s. */
-const TICK_MS = 8000;
-
-/** A message that counts up while a call or check takes long. It depends on the clock alone; the run stores nothing. */
-function longCall(run: OpenRun, now: Timestamp): Drawn {
-  const call = callUnderWay(run);
-  if (call === undefined) return { messages: [], againAt: undefined };
-  const ticks = Math.max(0, Math.floor((now - call.since) / TICK_MS));
-  const againAt = call.since + (ticks + 1) * TICK_MS;
-  if (ticks === 0) return { messages: [], againAt };
-  const { stateText, progress } = viewRun(run);
-  const head = `:hourglass_flowing_sand: *Running for ${formatDuration(ticks * TICK_MS)}:* ${line(stepTitle(run, call.step))}`;
-  const content = say(`${head}\n${line(progress === undefined ? stateText : `${stateText}: ${progress}`, 800)}`);
-  const key = KEYS.open(run.id, "calling", call.step, String(call.since));
-  return { messages: [{ key, mode: "open", ...content }], againAt };
-}
-
-function callUnderWay({ phase, steps }: OpenRun): { readonly step: string; readonly since: Timestamp } | undefined {
-  if (phase.name === "attempted" || phase.name === "probing") return { step: phase.step, since: phase.attempt.at };
-  if (phase.name !== "checking") return undefined;
-  const since = steps.find(({ id }) => id === phase.step)?.startedAt;
-  return since === undefined ? undefined : { step: phase.step, since };
 }

@@ -1,31 +1,27 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
-import type { FinishedRun, OpenRun, Phase, RunResult, StepRecord } from "../../runs/engine/run.ts";
+import type { FinishedRun, Phase, RunResult, StepRecord } from "../../runs/engine/run.ts";
 import { viewRun } from "../../runs/engine/view.ts";
+import { toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
+import { nextOf } from "../../runs/screen/screen.ts";
 import { line, time } from "./mrkdwn.ts";
 import { runLine } from "./runbook-text.ts";
 
-export type AnyRun = OpenRun | FinishedRun;
+export type { AnyRun };
 
-export function stepSign(status: StepRecord["status"]): string {
-  switch (status) {
-    case "pending":
-      return ":white_circle:";
-    case "running":
-      return ":large_blue_circle:";
-    case "done":
-      return ":white_check_mark:";
-    case "unexpected":
-      return ":large_orange_circle:";
-    case "failed":
-      return ":x:";
-    case "skipped":
-      return ":fast_forward:";
-    case "planned":
-      return ":clipboard:";
-    default:
-      return exhaustive(status);
-  }
+export const TONE_SIGNS: Readonly<Record<Tone, string>> = {
+  good: ":white_check_mark:",
+  neutral: ":black_circle:",
+  warning: ":warning:",
+  bad: ":x:",
+  skipped: ":fast_forward:",
+  planned: ":clipboard:",
+  current: ":arrow_right:",
+  pending: ":white_circle:",
+};
+
+export function stepSign(run: AnyRun, step: StepRecord): string {
+  return TONE_SIGNS[toneOf(run, step)];
 }
 
 /** The prefix for the title of a dry run or a drill; otherwise empty. */
@@ -55,13 +51,13 @@ const LONGEST = 800;
 /** What a run is doing or waiting for, and who must act next, in one or two lines. */
 export function nowWords(run: AnyRun): string {
   if (run.status === "finished") return `${resultWords(run.result)} ${runLine(run, run.text, LONGEST)}`;
-  const view = viewRun(run);
-  const progress = view.progress === undefined ? "" : `: ${runLine(run, view.progress, LONGEST, view.currentStep)}`;
-  const actor = view.nextActor === undefined ? "" : `\n*Next:* ${line(view.nextActor)}`;
-  const deadline = run.phase.name === "waiting" ? `, until ${time(run.phase.deadline)} at the latest` : "";
-  const since = view.lockHeldBy === undefined ? "" : ` since ${time(view.lockHeldBy.since)}`;
+  const { action, who } = nextOf(run);
+  const { progress, currentStep } = viewRun(run);
   const sign = run.cancelling === undefined ? PHASE_SIGNS[run.phase.name] : ":octagonal_sign:";
-  return `${sign} ${line(view.stateText, LONGEST)}${since}${progress}${deadline}${actor}`;
+  if (who !== undefined) return `${sign} ${line(action)}\n*Waiting for* ${line(who)}`;
+  const seen = progress === undefined ? "" : ` · ${runLine(run, progress, LONGEST, currentStep)}`;
+  const deadline = run.phase.name === "waiting" ? ` · times out ${time(run.phase.deadline, "{time}")}` : "";
+  return `${sign} ${line(action)}${seen}${deadline}`;
 }
 
 const WORKING = ":hourglass_flowing_sand:";
@@ -87,17 +83,10 @@ export function stepTitle(run: Pick<AnyRun, "steps">, step: string): string {
   return run.steps.find((record) => record.id === step)?.title ?? step;
 }
 
-/** "Step 3 of 7". A `forEach` or `include` is not counted, and its steps only once it has begun. */
-export function progressOf(
-  run: OpenRun,
-): { readonly at: number; readonly of: number; readonly title: string } | undefined {
-  const { currentStep } = viewRun(run);
-  const leaves = run.steps.filter(({ kind }) => kind !== "forEach" && kind !== "include");
-  const index = leaves.findIndex(({ id }) => id === currentStep);
-  const current = leaves[index];
-  return current === undefined ? undefined : { at: index + 1, of: leaves.length, title: current.title };
-}
-
 export function took(run: FinishedRun): string {
   return formatDuration(run.finishedAt - run.startedAt);
+}
+
+export function pageOf(run: Pick<AnyRun, "id">, externalUrl: string): string {
+  return `${externalUrl.replace(/\/$/u, "")}/runs/${encodeURIComponent(run.id)}`;
 }

@@ -3,7 +3,7 @@ import type { Logger } from "../../lib/logger.ts";
 import { section, type Block } from "../draw/content.ts";
 import { partsAt, type Part } from "../draw/limits.ts";
 import { code, escape, line } from "../draw/mrkdwn.ts";
-import { stepSign } from "../draw/run-words.ts";
+import { TONE_SIGNS } from "../draw/run-words.ts";
 
 type WithBlocks = { readonly blocks: readonly types.AnyBlock[] };
 
@@ -76,9 +76,9 @@ function classicBlock(block: Block): Block {
 }
 
 const SIGNS: Readonly<Record<string, string>> = {
-  in_progress: stepSign("running"),
-  complete: stepSign("done"),
-  error: stepSign("failed"),
+  in_progress: TONE_SIGNS.current,
+  complete: TONE_SIGNS.neutral,
+  error: TONE_SIGNS.bad,
 };
 
 function taskLine(task: Part): string {
@@ -89,7 +89,7 @@ function taskLine(task: Part): string {
     .flatMap((paragraph) => partsAt(paragraph, "elements"))
     .map(({ text, style }) => (style === undefined ? escape(String(text)) : code(String(text))))
     .join("");
-  const sign = SIGNS[String(task["status"])] ?? stepSign("pending");
+  const sign = SIGNS[String(task["status"])] ?? TONE_SIGNS.pending;
   return `${indent}${sign} ${line(title)}${output === "" ? "" : ` · ${output}`}`;
 }
 

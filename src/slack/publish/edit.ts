@@ -17,14 +17,14 @@ export async function edit(sender: Sender, { record, wanted, thread }: Editing):
       place: thread.place,
       send: async (content) => await outgoing.update(record.channel, record.ts, content),
     });
-    await ledger.remember({ ...record, digest: againMs === undefined ? digest : partial(digest) }, wanted);
+    await ledger.remember({ ...record, digest: againMs === undefined ? digest : partial(digest) });
     sender.recent.expect(wanted.key, againMs);
   } catch (error) {
     const refusal = refusalOf(error);
     if (refusal !== "gone" && refusal !== "final" && !isLeftBehind(error, record.channel, thread)) throw error;
     logger.warn("a slack message can no longer be edited; posting a new one", { key: record.key, refusal });
     // A `once` message was only missing its picture, which is not worth posting it again.
-    if (wanted.mode === "once") return await ledger.remember({ ...record, digest }, undefined);
+    if (wanted.mode === "once") return await ledger.remember({ ...record, digest });
     await ledger.giveUp(record);
   }
 }
@@ -44,11 +44,11 @@ export async function close(sender: Sender, closing: Closing): Promise<void> {
   try {
     const send = async (form: Content): Promise<void> => await outgoing.update(channel, ts, form);
     await sendFitting(sender, { wanted: content, place: thread.place, send });
-    await ledger.remember({ ...record, digest: await closedDigest(content) }, content);
+    await ledger.remember({ ...record, digest: await closedDigest(content) });
   } catch (error) {
     const refusal = refusalOf(error);
     if (refusal === "gone" || isLeftBehind(error, channel, thread))
-      await ledger.remember({ ...record, digest: CLOSED_UNSEEN }, undefined);
+      await ledger.remember({ ...record, digest: CLOSED_UNSEEN });
     else if (refusal === "final") await ledger.giveUp(record);
     else throw error;
   }
@@ -58,11 +58,10 @@ async function closeUnseen(sender: Sender, { record, content, thread }: Closing)
   const { outgoing, ledger } = sender;
   const ts = (await lookUp(sender, [record], thread.place)).get(record.key);
   const replaces = isInsteadOf(record);
-  if (ts !== undefined)
-    return await ledger.remember({ ...record, ts, digest: replaces ? CLOSED_UNSEEN : "found" }, undefined);
-  if (!replaces) return await ledger.remember({ ...record, digest: CLOSED_UNSEEN }, undefined);
+  if (ts !== undefined) return await ledger.remember({ ...record, ts, digest: replaces ? CLOSED_UNSEEN : "found" });
+  if (!replaces) return await ledger.remember({ ...record, digest: CLOSED_UNSEEN });
   // The old message keeps its buttons, which no longer do anything, so the outcome is posted below it.
   const send = async (form: Content): Promise<string> => await outgoing.post(thread.place, [record.key], form, false);
   const { answer } = await sendFitting(sender, { wanted: content, place: thread.place, send });
-  await ledger.remember({ ...record, ts: answer, digest: await closedDigest(content) }, content);
+  await ledger.remember({ ...record, ts: answer, digest: await closedDigest(content) });
 }

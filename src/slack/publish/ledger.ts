@@ -16,7 +16,7 @@ export type Ledger = {
   /** Records that a post is about to be made. If this throws, the message MUST NOT be posted: it could appear twice. */
   readonly begin: (key: string, place: Place, old: SentMessage | undefined) => Promise<void>;
   /** Keeps the record in memory before storing it, so that this process does not post twice even if the store fails. */
-  readonly remember: (message: SentMessage, content: Content | undefined) => Promise<void>;
+  readonly remember: (message: SentMessage) => Promise<void>;
   /** Records that a message is gone or cannot be edited, so that it is posted again. No-op if it was replaced since. */
   readonly giveUp: (message: SentMessage) => Promise<void>;
   /** Keys that are certainly not in Slack, although the store says that they may be: refused, or looked for in vain. */
@@ -38,10 +38,10 @@ export function createLedger(messages: MessageStore, recent: Recent, clock: Cloc
     if (unstored.get(message.key) === message) unstored.delete(message.key);
   };
   const get = async (key: string): Promise<SentMessage | undefined> => unstored.get(key) ?? (await messages.get(key));
-  const remember = async (message: SentMessage, content: Content | undefined): Promise<void> => {
+  const remember = async (message: SentMessage): Promise<void> => {
     unstored.set(message.key, message);
     if (message.ts !== undefined) absent.delete(message.key);
-    recent.note(message.key, content);
+    recent.note(message.key);
     await store(message);
   };
   return {
@@ -62,7 +62,7 @@ export function createLedger(messages: MessageStore, recent: Recent, clock: Cloc
     giveUp: async (message) => {
       if ((await get(message.key))?.ts !== message.ts) return;
       absent.add(message.key);
-      await remember({ ...message, ts: undefined, digest: `instead-of:${message.ts ?? ""}` }, undefined);
+      await remember({ ...message, ts: undefined, digest: `instead-of:${message.ts ?? ""}` });
     },
   };
 }
@@ -115,10 +115,9 @@ export function isClosed(digest: string): boolean {
   return digest.startsWith(CLOSED);
 }
 
-/** Caches what this process last sent under each key, and when. The store has only a digest. */
+/** When this process last sent under each key. */
 export type Recent = {
-  readonly note: (key: string, content: Content | undefined) => void;
-  readonly content: (key: string) => Content | undefined;
+  readonly note: (key: string) => void;
   readonly sentAt: (key: string) => Timestamp | undefined;
   /** Notes in how many milliseconds a message's next pictures are expected; undefined if it has them all. */
   readonly expect: (key: string, againMs: number | undefined) => void;
@@ -129,16 +128,14 @@ export type Recent = {
 const MAX_RECENT = 1000;
 
 export function createRecent(clock: Clock): Recent {
-  const sent = new Map<string, { content: Content | undefined; at: Timestamp; expectedAt?: Timestamp | undefined }>();
+  const sent = new Map<string, { at: Timestamp; expectedAt?: Timestamp | undefined }>();
   return {
-    note: (key, content) => {
-      const known = sent.get(key);
+    note: (key) => {
       sent.delete(key);
-      sent.set(key, { content: content ?? known?.content, at: clock.now() });
+      sent.set(key, { at: clock.now() });
       const [oldest] = sent.keys();
       if (sent.size > MAX_RECENT && oldest !== undefined) sent.delete(oldest);
     },
-    content: (key) => sent.get(key)?.content,
     sentAt: (key) => sent.get(key)?.at,
     expect: (key, againMs) => {
       const known = sent.get(key);

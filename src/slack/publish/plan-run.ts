@@ -3,8 +3,11 @@ import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import type { LoadedRun, RunService, SentMessage } from "../../runs/runner/ports.ts";
+import { findBlocker } from "../../runs/screen/blocker.ts";
+import { isOutdated } from "../../runs/screen/situation.ts";
+import { carryRemarks, withRemarks } from "../draw/carried-remarks.ts";
+import { closedMessage } from "../draw/closed-request.ts";
 import type { Drawn, Wanted } from "../draw/content.ts";
-import { closedMessage } from "../draw/questions.ts";
 import { NO_APPROVERS, type Approvers, type RunContext, type WaitWords } from "../draw/run-context.ts";
 import { runMessages } from "../draw/run-messages.ts";
 import { KEYS, parseOpenKey } from "../ids.ts";
@@ -20,7 +23,7 @@ import type { Sender, Thread } from "./sender.ts";
 
 export type RunPlanner = {
   readonly sender: Sender;
-  readonly runs: Pick<RunService, "get">;
+  readonly runs: Pick<RunService, "get" | "list">;
   readonly groups: RunGroups;
   readonly drawing: RunDrawing;
   readonly channelOf: (cluster: string | undefined) => string;
@@ -45,7 +48,7 @@ export async function planRun(planner: RunPlanner, runId: string): Promise<Plan>
   const alert = alertGroup === undefined ? undefined : await planner.planAlert(alertGroup, run.startedAt);
   // The alert's card, the root of the thread, must be posted first.
   if (alert?.root === "missing") return { calls: alert.calls, againAt: undefined };
-  const drawn = await drawRun(drawing, loaded, records);
+  const drawn = await drawRun({ ...drawing, blocker: await findBlocker(runs, run) }, loaded, records);
   const place = placing(planner, { run, records, root: alert?.root });
   const calls = await planMessages(sender, {
     subject: KEYS.run(runId),
@@ -62,7 +65,6 @@ export async function planRun(planner: RunPlanner, runId: string): Promise<Plan>
 /** Questions to people come first, then the card, then the reports of what happened. */
 function rankOfRunMessage({ key, mode, urgent }: Wanted): Rank {
   if (key.endsWith("/card")) return 1;
-  if (parseOpenKey(key)?.kind === "calling") return 2;
   return urgent === true || mode === "open" ? 0 : 2;
 }
 
@@ -101,7 +103,8 @@ function closingCalls(
     const asked = parseOpenKey(record.key);
     const isPosting = sender.ledger.posting.has(record.key);
     if (asked === undefined || keys.has(record.key) || isClosed(record.digest) || isPosting) return [];
-    const content = closedMessage(run, asked.kind, asked.step, sender.recent.content(record.key));
+    const { before } = carryRemarks(run, (key) => records.get(key)?.ts !== undefined);
+    const content = withRemarks(run, before.get(asked.step), closedMessage(run, asked.kind, asked.step));
     return [
       {
         id: `close:${record.key}`,
@@ -116,7 +119,7 @@ function closingCalls(
 }
 
 /** Like `RunContext`, but with the functions that look things up instead of their results. */
-export type RunDrawing = Pick<RunContext, "externalUrl" | "steps" | "memberOf"> & {
+export type RunDrawing = Pick<RunContext, "externalUrl" | "steps" | "memberOf" | "blocker" | "titleOf"> & {
   readonly approversOf: (run: OpenRun, gate: Gate) => Promise<Approvers>;
   /** Whether one person may bypass a gate at this moment; default: no. */
   readonly breakGlass?: () => boolean;
@@ -138,13 +141,22 @@ export async function drawRun(drawing: RunDrawing, loaded: LoadedRun, records: R
       steps: drawing.steps,
       now: drawing.clock.now(),
       facts,
+      blocker: drawing.blocker,
+      titleOf: drawing.titleOf,
       ...(drawing.memberOf !== undefined && { memberOf: drawing.memberOf }),
       breakGlass: drawing.breakGlass?.() ?? false,
       approversOf: (_run, { id }) => approvers.get(id) ?? NO_APPROVERS,
       waits: { ...drawing.waits, postedAt, linkOf },
     });
-  return await withLinks(drawing, records, draw);
+  const drawn = await withLinks(drawing, records, draw);
+  if (run.status !== "open") return drawn;
+  const now = drawing.clock.now();
+  const lookAt = now + (facts !== undefined && isOutdated(run, facts, now) ? FRESH_MS : REDRAW_MS);
+  return { ...drawn, againAt: Math.min(drawn.againAt ?? lookAt, lookAt) };
 }
+
+/** A cluster changes without any event of the run. Slack is called only if the card then differs. */
+const REDRAW_MS = 10_000;
 
 /** Permalinks are rarely needed. So it draws once to learn which are, fetches those, and draws again. */
 async function withLinks(
@@ -197,7 +209,7 @@ function timeOf(ts: string | undefined): number | undefined {
 /** How long to wait for the cluster's state: a gate must not be delayed by a cluster that does not answer. */
 const FACTS_TIMEOUT_MS = 500;
 /** The cluster's state is cached this long, so that drawing twice in a row gives the same card. */
-const FRESH_MS = 15_000;
+const FRESH_MS = 3000;
 
 type FactsOptions = {
   readonly insight: Pick<Insight, "cluster">;

@@ -42,7 +42,7 @@ async function rememberAll(
   const stored = batch.map(async (wanted, index) => {
     const digest = digests[index] ?? "";
     const record = { key: wanted.key, channel, ts, digest: againMs === undefined ? digest : partial(digest) };
-    const storing = ledger.remember(record, wanted);
+    const storing = ledger.remember(record);
     recent.expect(wanted.key, againMs);
     await storing;
   });
@@ -64,7 +64,7 @@ async function findSome(
     // Unless the message never changes, its content is unknown; the digest "found" makes the next plan edit it.
     const wanted = batch.find(({ key }) => key === record.key);
     const digest = wanted?.mode === "once" ? await digestOf(wanted) : "found";
-    await ledger.remember({ ...record, ts, digest }, undefined);
+    await ledger.remember({ ...record, ts, digest });
   }
   return found.size > 0;
 }

@@ -61,7 +61,7 @@ describe("sealwatch run --dry-run", () => {
     expect(plan).toMatch(/^PLAN: 1 call as things are now\n {2}1\. drop\n {5}call: {2}.*remove-peer/u);
     expect(plan).toContain("     gate:  destructive: 2 people must approve, each typing the cluster's name");
     expect(plan).toMatch(/now: {3}✔ /u);
-    expect(plan).toMatch(/now: {3}✘ NOT: /u);
+    expect(plan).toMatch(/now: {3}✘ /u);
     expect(plan).toContain('\nPLAN: it would stop at "Drop it": cannot vault.raft-remove-peer on prod: ');
     expect(changing(files)).toEqual([]);
   });

@@ -37,7 +37,7 @@ describe("the ledger", () => {
   it("stores what the store could not take before it reads again", async () => {
     const { ledger, messages } = openLedger();
     messages.failPuts = 2;
-    await expect(ledger.remember(message("run:R1/card"), content)).rejects.toThrow("the disk is full");
+    await expect(ledger.remember(message("run:R1/card"))).rejects.toThrow("the disk is full");
     await expect(ledger.records("run:R1/")).rejects.toThrow("the disk is full");
     expect([...(await ledger.records("run:R1/"))]).toEqual([["run:R1/card", message("run:R1/card")]]);
     expect(messages.all.has("run:R1/card")).toBe(true);
@@ -46,7 +46,7 @@ describe("the ledger", () => {
   it("tells a message that was given up, and older ones, from the one in its place, also while that is posted", async () => {
     const { ledger, messages } = openLedger();
     const old = { ...message("run:R1/card"), ts: "1000.000005" };
-    await ledger.remember(old, content);
+    await ledger.remember(old);
     await ledger.giveUp(old);
     for (const attempt of [1, 2, 3]) {
       const record = messages.all.get(old.key) ?? old;
@@ -61,7 +61,7 @@ describe("the ledger", () => {
   it("does not give up a message in whose place another stands", async () => {
     const { ledger, messages } = openLedger();
     const next = { ...message("run:R1/card"), ts: "2.2" };
-    await ledger.remember(next, content);
+    await ledger.remember(next);
     await ledger.giveUp(message("run:R1/card"));
     expect(messages.all.get("run:R1/card")).toEqual(next);
   });
@@ -77,19 +77,19 @@ describe("the ledger", () => {
 describe("what was sent lately", () => {
   it("is the last content and time under a key, and keeps the content when only a ts was found", () => {
     const { recent, time } = openLedger();
-    recent.note("k", content);
+    recent.note("k");
     time.now += 1000;
-    recent.note("k", undefined);
-    expect([recent.content("k"), recent.sentAt("k")]).toEqual([content, T0 + 1000]);
+    recent.note("k");
+    expect(recent.sentAt("k")).toBe(T0 + 1000);
   });
 
   it("is let go of when a thousand other messages were sent since, so that memory does not grow", () => {
     const { recent } = openLedger();
-    recent.note("first", content);
-    recent.note("second", content);
-    for (let index = 0; index < 998; index++) recent.note(`other ${index}`, content);
-    recent.note("first", content);
-    recent.note("last", content);
-    expect([recent.content("first"), recent.content("second")]).toEqual([content, undefined]);
+    recent.note("first");
+    recent.note("second");
+    for (let index = 0; index < 998; index++) recent.note(`other ${index}`);
+    recent.note("first");
+    recent.note("last");
+    expect([recent.sentAt("first"), recent.sentAt("second")]).toEqual([T0, undefined]);
   });
 });

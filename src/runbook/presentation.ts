@@ -1,0 +1,39 @@
+import { z } from "zod";
+import { Text } from "./text.ts";
+
+/* Keys that change how a run is shown, never what it does. None has a default, so stored runbooks stay as they are. */
+
+/** Slack cuts a longer text on a button. */
+const Label = z.string().min(1).max(75);
+
+export const shownStep = {
+  phase: z.string().min(1).max(30).optional().describe("Name of the phase on the card that begins with this step."),
+  fold: z.boolean().optional().describe("Whether its result is only under Details. A failure is always shown."),
+  help: Text.optional().describe('Troubleshooting behind "Not working?", while the run waits at this step.'),
+  offer: z.string().min(1).optional().describe("Id of a runbook that gets a button where this step is shown."),
+};
+
+export const shownManual = {
+  labels: z
+    .strictObject({
+      done: Label.optional().describe('Replaces "Done".'),
+      skip: Label.optional().describe('Replaces "Skip", and is recorded as the reason.'),
+    })
+    .optional()
+    .describe("Texts of its buttons."),
+};
+
+export const shownAsk = {
+  labels: z.record(z.string(), Label).optional().describe("Texts of its buttons, by option, or by `yes` and `no`."),
+};
+
+export const shownDo = {
+  meanwhile: Text.optional().describe("What to do while the gate waits for approval; shown below its buttons."),
+};
+
+export const shownRunbook = {
+  foldChecks: z
+    .boolean()
+    .optional()
+    .describe("Folds the `shows` of checks without `expect` too, also in included runbooks."),
+};

@@ -1,0 +1,21 @@
+/** A step's `help` and `meanwhile`, with their values filled in. */
+export type Asides = { readonly help?: string; readonly meanwhile?: string };
+
+/** What people were told at a step. It outlasts the step, because it may warn of what comes after. */
+export type Briefing = Asides & { readonly text?: string; readonly commands?: readonly string[] };
+
+export type Briefed = { readonly briefings?: { readonly [step: string]: Briefing } };
+
+export function briefingOf({ briefings = {} }: Briefed, step: string): Briefing {
+  return (Object.hasOwn(briefings, step) ? briefings[step] : undefined) ?? {};
+}
+
+const PARTS: ReadonlySet<string> = new Set(["help", "meanwhile", "text", "commands"]);
+
+/** Keeps those parts of a briefing that the event has. */
+export function briefed<Run extends Briefed>(run: Run, event: Briefing & { readonly step: string }): Run {
+  const parts = Object.entries(event).filter(([key]) => PARTS.has(key));
+  if (parts.length === 0) return run;
+  const briefing = { ...briefingOf(run, event.step), ...Object.fromEntries(parts) };
+  return { ...run, briefings: { ...run.briefings, [event.step]: briefing } };
+}

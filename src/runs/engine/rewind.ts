@@ -1,0 +1,59 @@
+import { isInside } from "./blocks.ts";
+import type { OpenRun, StepRecord } from "./run.ts";
+
+/** The latest answered question, unless something was done on it: a call was approved, or a task has ended. */
+export function changeableAnswer(run: OpenRun): StepRecord | undefined {
+  const index = run.steps.findLastIndex(({ kind, by }) => kind === "ask" && by !== undefined);
+  if (index === -1 || run.cancelling !== undefined) return undefined;
+  return run.steps.slice(index + 1).some((step) => wasActedOn(run, step)) ? undefined : run.steps[index];
+}
+
+/** A skipped task may be half done. */
+function wasActedOn({ gates }: OpenRun, { id, kind, attempts, status }: StepRecord): boolean {
+  if (kind === "manual") return attempts > 0 && status !== "running";
+  // A gate that was passed can become void later, also after a first attempt.
+  return gates.some(
+    ({ gate, brokenBy }) => gate.step === id && (brokenBy !== undefined || gate.votes.length >= gate.approvals),
+  );
+}
+
+export function undoneAttempts({ undone }: Pick<OpenRun, "undone">, step: string): number {
+  return undone?.findLast(({ id }) => id === step)?.attempts ?? 0;
+}
+
+const UNENDED = { text: undefined, endedAt: undefined, by: undefined } as const;
+
+/** Forgets a question's answer and every step since. The blocks around the question run again. */
+export function rewound(
+  run: OpenRun,
+  question: string,
+): Pick<OpenRun, "steps" | "results" | "blocks" | "undone" | "phase"> {
+  const index = run.steps.findIndex(({ id }) => id === question);
+  const since = run.steps.slice(index);
+  const begunBlocks = since.map(({ id }) => id).filter((id) => Object.hasOwn(run.blocks, id));
+  const steps = [
+    ...run.steps
+      .slice(0, index)
+      .map((step): StepRecord => (isInside(question, step.id) ? { ...step, ...UNENDED, status: "running" } : step)),
+    ...since
+      .filter(({ id }) => !begunBlocks.some((block) => isInside(id, block)))
+      .map(({ id, kind, title }): StepRecord => ({
+        id,
+        kind,
+        title,
+        ...UNENDED,
+        status: "pending",
+        startedAt: undefined,
+        attempts: 0,
+      })),
+  ];
+  const ended = new Set(steps.filter(({ endedAt }) => endedAt !== undefined).map(({ id }) => id));
+  const undone = since.filter(({ attempts }) => attempts > 0).map(({ id, attempts }) => ({ id, attempts }));
+  return {
+    steps,
+    results: Object.fromEntries(Object.entries(run.results).filter(([id]) => ended.has(id))),
+    blocks: Object.fromEntries(Object.entries(run.blocks).filter(([id]) => !begunBlocks.includes(id))),
+    undone: [...(run.undone ?? []), ...undone],
+    phase: { name: "between" },
+  };
+}

@@ -1,0 +1,30 @@
+import { allSteps, definitionPath } from "../../runbook/steps.ts";
+import { isInside } from "../engine/blocks.ts";
+import type { OpenRun } from "../engine/run.ts";
+import type { RunService } from "../runner/ports.ts";
+import type { AnyRun } from "./remarks.ts";
+
+/** Another run that holds the lock which this one needs. */
+export type Blocker = { readonly runId: string; readonly owner: string; readonly says: string };
+
+type Runs = Pick<RunService, "list">;
+
+/** Looks ahead, so that people hear of a lock before they have worked their way to the call. */
+export async function findBlocker(runs: Runs, run: AnyRun): Promise<Blocker | undefined> {
+  if (run.status !== "open" || !mayAskForLock(run)) return undefined;
+  const open = await runs.list({ open: true, cluster: run.cluster, limit: 1000 });
+  const holder = open.find((other) => other.run.locked && other.run.id !== run.id)?.run;
+  if (holder === undefined) return undefined;
+  const owner = holder.assignee.name;
+  const says = `${owner}'s run "${holder.runbook.title}" holds the lock on ${run.cluster}. This run can make no call until that one ends.`;
+  return { runId: holder.id, owner, says };
+}
+
+function mayAskForLock(run: OpenRun): boolean {
+  if (run.locked || run.cancelling !== undefined) return false;
+  if (run.phase.name === "locking") return true;
+  if (run.needsLock !== true) return false;
+  const calls = allSteps(run).filter(({ step }) => "do" in step);
+  const ahead = run.steps.filter(({ status }) => status === "pending").map(({ id }) => definitionPath(id));
+  return calls.some(({ path }) => ahead.some((id) => path === id || isInside(path, id)));
+}

@@ -1,0 +1,42 @@
+import { allSteps, CANCEL, definitionPath, ownSteps } from "../../runbook/steps.ts";
+import type { StepRecord } from "../engine/run.ts";
+import type { AnyRun, Tone } from "./remarks.ts";
+
+export type ShownPhase = { readonly name: string; readonly tone: Tone };
+
+/** The named phases in order, without those that were not needed or never reached. */
+export function phasesOf(run: AnyRun): readonly ShownPhase[] {
+  const names = phaseNames(run);
+  const steps = run.steps.filter(({ id }) => !Object.hasOwn(run.blocks, id) && names.has(definitionPath(id)));
+  const last = steps.findLast(({ attempts }) => attempts > 0);
+  return [...Map.groupBy(steps, ({ id }) => names.get(definitionPath(id)) ?? "")].flatMap(([name, inside]) => {
+    const tone = phaseTone(run, inside, last !== undefined && inside.includes(last));
+    return tone === undefined ? [] : [{ name, tone }];
+  });
+}
+
+function phaseTone(run: AnyRun, steps: readonly StepRecord[], isLatest: boolean): Tone | undefined {
+  const begun = steps.filter(({ attempts }) => attempts > 0);
+  if (run.status === "open" && isLatest) return "current";
+  if (run.status === "open" && steps.some(({ status }) => status === "pending")) return "pending";
+  if (begun.length === 0) return undefined;
+  if (run.dryRun) return "planned";
+  if (begun.some(({ status }) => status === "failed" || status === "skipped")) return "warning";
+  if (run.status === "open") return "neutral";
+  // That a phase is over says nothing about the cluster until the run is resolved.
+  if (run.result === "resolved") return "good";
+  return isLatest ? "warning" : "neutral";
+}
+
+/** By definition path. The phases of included runbooks count only if the run's own runbook names none. */
+function phaseNames(run: AnyRun): ReadonlyMap<string, string> {
+  const steps = allSteps(run).filter(({ path }) => !path.startsWith(CANCEL));
+  const own = ownSteps(run.runbook).filter(({ step }) => step.phase !== undefined);
+  const named = own.length > 0 ? own : steps.filter(({ step }) => step.phase !== undefined);
+  const work = steps.map(({ step }) => "manual" in step || "do" in step || "ask" in step);
+  const starts = new Map<string | undefined, string | undefined>(named.map(({ path, step }) => [path, step.phase]));
+  if (named.length === 0 && work.includes(true))
+    starts.set(steps[work.indexOf(true)]?.path, "Act").set(steps[work.lastIndexOf(true) + 1]?.path, "Verify");
+  let name = "Check";
+  return new Map(steps.map(({ path }) => [path, (name = starts.get(path) ?? name)]));
+}

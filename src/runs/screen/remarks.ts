@@ -1,0 +1,79 @@
+import type { Step } from "../../runbook/schema.ts";
+import { stepAtPath } from "../../runbook/steps.ts";
+import { includeAround } from "../engine/blocks.ts";
+import { ENDS_HERE } from "../engine/finish.ts";
+import type { FinishedRun, Note, OpenRun, StepRecord } from "../engine/run.ts";
+
+export type AnyRun = OpenRun | FinishedRun;
+
+/** Only `good` is drawn as a tick. `neutral` has ended, and nothing says whether that is good. */
+export type Tone = "good" | "neutral" | "warning" | "bad" | "skipped" | "planned" | "current" | "pending";
+
+const TONES = {
+  pending: "pending",
+  running: "current",
+  unexpected: "warning",
+  failed: "bad",
+  skipped: "skipped",
+  planned: "planned",
+} as const;
+
+/** A wait or a watch may also end because something went wrong, so neither is good by itself. */
+export function toneOf(run: AnyRun, { id, kind, status }: StepRecord): Tone {
+  if (status !== "done") return TONES[status];
+  const step = stepAtPath(run, id);
+  return kind === "do" || (step !== undefined && "check" in step && step.expect !== undefined) ? "good" : "neutral";
+}
+
+const WARNING_WORDS = /(?:^|[.:;!] )\W*(?:do not|don't|never|warning|caution|careful|danger|important)\b|⚠/imu;
+const SHOUTING = /\b(?:NOT|NEVER|WARNING)\b/u;
+
+export function readsAsWarning(text: string): boolean {
+  return WARNING_WORDS.test(text) || SHOUTING.test(text);
+}
+
+/** Whether a step's result is on the first screen. Every result is in the trace. */
+export function isRemark(run: AnyRun, record: StepRecord): boolean {
+  const { id, status, attempts, endedAt, text = "" } = record;
+  if (attempts === 0 || endedAt === undefined || status === "skipped" || Object.hasOwn(run.blocks, id)) return false;
+  if (run.dryRun || status === "failed" || record.printed !== undefined) return true;
+  const step = stepAtPath(run, id);
+  if (step === undefined || text === "" || text === ENDS_HERE) return false;
+  return step.fold === undefined ? isWorthShowing(run, record, step) : !step.fold;
+}
+
+function isWorthShowing(run: AnyRun, { id, kind, status, text = "" }: StepRecord, step: Step): boolean {
+  if (kind === "manual" || kind === "ask") return false;
+  if (status === "unexpected" || readsAsWarning(text)) return true;
+  if (!("check" in step)) return kind !== "wait";
+  if (foldsChecks(run, id)) return false;
+  // Nothing has judged a reading, and a sentence with a condition of its own may warn although the check has passed.
+  return step.expect === undefined || /"when":|\$\{[^}]* \? /u.test(JSON.stringify(step.shows ?? ""));
+}
+
+function foldsChecks(run: AnyRun, path: string): boolean {
+  const include = includeAround(run, path);
+  if (include === undefined) return run.runbook.foldChecks === true;
+  const step = stepAtPath(run, include);
+  const own = step !== undefined && "include" in step ? run.included[step.include]?.foldChecks : undefined;
+  return own ?? foldsChecks(run, include);
+}
+
+/** Those since the last step at which a person was asked. They belong to what is asked now, or to the end. */
+export function latestRemarks(run: AnyRun): readonly StepRecord[] {
+  const asked = run.steps.findLastIndex(
+    ({ kind, status, attempts }) => attempts > 0 && status !== "running" && (kind === "manual" || kind === "ask"),
+  );
+  return run.steps.slice(run.dryRun ? 0 : Math.max(0, asked)).filter((step) => isRemark(run, step));
+}
+
+/** Such as "8 checks passed"; undefined if none has. */
+export function passedChecks(run: AnyRun): string | undefined {
+  const { length } = run.steps.filter((step) => step.kind === "check" && toneOf(run, step) === "good");
+  return length === 0 ? undefined : `${length} ${length === 1 ? "check" : "checks"} passed`;
+}
+
+/** Said after every call that went as it should. */
+export function isRoutine({ by, text }: Note): boolean {
+  return by === undefined && text.startsWith("the token of this call was revoked;");
+}

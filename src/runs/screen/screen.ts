@@ -1,0 +1,78 @@
+import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import { DRILL_WARNING } from "../engine/drill-warning.ts";
+import { changeableAnswer } from "../engine/rewind.ts";
+import type { OpenRun, Phase, StepRecord } from "../engine/run.ts";
+import { viewRun } from "../engine/view.ts";
+import type { Blocker } from "./blocker.ts";
+import { offersIn, type RunbookOffer, type TitleOf } from "./offers.ts";
+import { phasesOf, type ShownPhase } from "./phases.ts";
+import { latestRemarks, passedChecks, type AnyRun } from "./remarks.ts";
+import { currentTitle } from "./request.ts";
+import { situationOf, type Situation } from "./situation.ts";
+
+/** What a run's first screen needs besides the run. */
+export type Surroundings = {
+  readonly now: Timestamp;
+  /** The state of the run's cluster; undefined until it has been read. */
+  readonly facts?: ToldCluster | undefined;
+  readonly blocker?: Blocker | undefined;
+  readonly titleOf?: TitleOf | undefined;
+};
+
+/** The first screen of a run in Slack, on the web and in a terminal: state, impact, the next action and who takes it. */
+export type Screen = {
+  readonly banners: readonly string[];
+  readonly situation: Situation | undefined;
+  readonly phases: readonly ShownPhase[];
+  readonly checks: string | undefined;
+  /** Undefined once the run has ended. Without `who`, sealwatch is at work. */
+  readonly next: { readonly action: string; readonly who: string | undefined } | undefined;
+  readonly remarks: readonly StepRecord[];
+  readonly offers: readonly RunbookOffer[];
+  /** The question whose answer can still be changed. */
+  readonly changeable: StepRecord | undefined;
+};
+
+export function screenOf(run: AnyRun, { now, facts, titleOf }: Surroundings): Screen {
+  const remarks = latestRemarks(run);
+  const open = run.status === "open" ? run : undefined;
+  const latest = run.steps.filter(({ attempts }) => attempts > 0).slice(-1);
+  return {
+    banners: bannersOf(run),
+    situation: open && situationOf(open, facts, now),
+    phases: phasesOf(run),
+    checks: passedChecks(run),
+    next: open && nextOf(open),
+    remarks,
+    offers: offersIn(run, { steps: [...latest, ...remarks], text: mainText(run) }, titleOf),
+    changeable: open && changeableAnswer(open),
+  };
+}
+
+export function bannersOf({ dryRun, drill }: AnyRun): readonly string[] {
+  if (dryRun) return ["Dry run: it only reads and plans, and changes nothing."];
+  return drill ? [DRILL_WARNING] : [];
+}
+
+function mainText(run: AnyRun): string {
+  if (run.status === "finished") return run.text;
+  if (run.phase.name === "stuck") return run.phase.failure.message;
+  return "text" in run.phase ? run.phase.text : "";
+}
+
+const PREFIXES: Readonly<Partial<Record<Phase["name"], string>>> = {
+  gate: "Approve: ",
+  stuck: "Failed: ",
+  unknown: "Did it happen? ",
+  held: "Held back, the alert is resolved: ",
+  locking: "Waiting for the lock: ",
+};
+
+export function nextOf(run: OpenRun): NonNullable<Screen["next"]> {
+  const { stateText, nextActor } = viewRun(run);
+  if (run.cancelling !== undefined || run.phase.name === "between") return { action: stateText, who: undefined };
+  const needsApprover = run.phase.name === "gate" || run.phase.name === "unknown";
+  const who = nextActor === undefined || needsApprover ? nextActor : run.assignee.name;
+  return { action: `${PREFIXES[run.phase.name] ?? ""}${currentTitle(run)}`, who };
+}

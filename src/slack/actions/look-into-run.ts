@@ -1,0 +1,104 @@
+import type { types } from "@slack/bolt";
+import { covers, Role } from "../../people/access/person.ts";
+import type { AnyRun } from "../../runs/screen/remarks.ts";
+import { helpOf } from "../../runs/screen/request.ts";
+import type { Bot } from "../bot.ts";
+import { clusterWords } from "../draw/cluster-words.ts";
+import { context, section } from "../draw/content.ts";
+import { demandWords, isAsked, planBlocks } from "../draw/gate.ts";
+import { bold, code, cut, line, link, time } from "../draw/mrkdwn.ts";
+import { nowWords, pageOf } from "../draw/run-words.ts";
+import { drawText } from "../draw/runbook-text.ts";
+import { traceBlocks } from "../draw/trace.ts";
+import { BLOCKS, readValue, VIEWS } from "../ids.ts";
+import type { ButtonHandler, Click } from "./button.ts";
+import { field, metadataOf, modal, NO_METADATA, noticeModal, openForm } from "./form.ts";
+import { START_TITLE, startRunModal } from "./start-form.ts";
+
+const GONE = "This run can no longer be found.";
+
+/** The whole plan of an open gate, the cluster's nodes, and the trace. */
+export const showDetails = aboutRun({ title: "Details", role: "viewer", verb: "see a run" }, async (bot, run) => {
+  const gate = run.gates.find((record) => isAsked(run, record))?.gate;
+  const told = run.status === "open" ? await bot.insight.cluster(run.cluster) : undefined;
+  const page = pageOf(run, bot.externalUrl);
+  return noticeModal("Details", [
+    ...(gate === undefined
+      ? []
+      : [
+          section(demandWords(gate, run)),
+          ...planBlocks(gate.plan),
+          context(`plan ${code(gate.planHash.slice(0, 12))}`, `runbook ${code(gate.plan.runbookDigest.slice(0, 12))}`),
+        ]),
+    ...(told === undefined ? [] : [section(clusterWords(told))]),
+    ...traceBlocks(run),
+    context(
+      link(page, "Run on the web"),
+      link(`${page}/export.md`, "Record (Markdown)"),
+      link(`${page}/export.json`, "Timeline (JSON)"),
+    ),
+  ]);
+});
+
+export const showHelp = aboutRun({ title: "Not working?", role: "viewer", verb: "see a run" }, async (bot, run) => {
+  if (run.status !== "open") return `The run ended: ${nowWords(run)}`;
+  const told = await bot.insight.cluster(run.cluster);
+  return noticeModal("Not working?", [
+    section(nowWords(run)),
+    ...helpOf(run).map(({ title, text }) => section(`*${title}*\n${drawText(text)}`)),
+    ...(told === undefined ? [] : [section([clusterWords(told), ...told.doNot.map((each) => line(each))].join("\n"))]),
+  ]);
+});
+
+/** Shows where the other run stands before it is aborted. The reason is posted in its thread and in the channel. */
+export const stopBlocker = aboutRun(
+  { title: "Stop the other run", role: "responder", verb: "abort runs" },
+  async (bot, run, { value, place }) => {
+    const other = (await bot.runs.get(readValue(value).what))?.run;
+    if (other?.status !== "open" || !other.locked || run.status !== "open") return "That run is no longer in the way.";
+    const metadata = { ...NO_METADATA, runId: other.id, ...metadataOf(place) };
+    return modal(VIEWS.abort, { title: "Stop the other run", submit: "Stop it" }, metadata, [
+      section(
+        `*${line(other.runbook.title)}*, started ${time(other.startedAt)}; in charge: ${bold(other.assignee.name)}\n${nowWords(other)}`,
+      ),
+      section(`Stopping it undoes nothing. *${line(run.runbook.title)}* then continues.`),
+      field(BLOCKS.reason, "Why are you stopping it?", {
+        initial: cut(`To make way for "${run.runbook.title}" (${run.id})`, 500),
+      }),
+    ]);
+  },
+);
+
+/** Opens the form of an offered runbook, for the same cluster. After a dry run or a drill it proposes the same. */
+export const followUp = aboutRun(
+  { title: START_TITLE, role: "responder", verb: "start a runbook" },
+  (bot, run, { value, place }) => {
+    const found = bot.catalog().get(readValue(value).what);
+    if (found === undefined) return "This runbook is gone. `/vault runbook` lists what can be started.";
+    const { runbook, digest } = found;
+    const clusterInputs = Object.entries(runbook.inputs).filter(([, { type }]) => type === "cluster");
+    const inputs = Object.fromEntries(clusterInputs.map(([name]) => [name, run.cluster]));
+    const how = { dryRun: run.dryRun, drill: run.drill };
+    return startRunModal({ runbook, digest, inputs, how, clusters: bot.clusters, place, alertGroup: undefined });
+  },
+);
+
+type Opening = { readonly title: string; readonly role: Role; readonly verb: string };
+type View = types.ModalView | string;
+
+/** A button that opens a modal about its run, for people with the role. */
+function aboutRun(
+  { title, role, verb }: Opening,
+  draw: (bot: Bot, run: AnyRun, click: Click) => Promise<View> | View,
+): ButtonHandler {
+  return async (bot, click) =>
+    await openForm(bot, { triggerId: click.triggerId, title }, async () => {
+      const actor = await bot.identify(click.slackId);
+      if (!covers(actor.role, role)) {
+        bot.observer.refused("role");
+        return `You need the role ${role} to ${verb}; you have ${actor.role ?? "none"}. \`/vault whoami\` shows who you are here.`;
+      }
+      const loaded = await bot.runs.get(readValue(click.value).runId);
+      return loaded === undefined ? GONE : await draw(bot, loaded.run, click);
+    });
+}

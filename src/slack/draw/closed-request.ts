@@ -1,0 +1,29 @@
+import { briefingOf } from "../../runs/engine/briefing.ts";
+import type { StepRecord } from "../../runs/engine/run.ts";
+import type { AnyRun } from "../../runs/screen/remarks.ts";
+import type { OpenKind } from "../ids.ts";
+import { context, section, type Content } from "./content.ts";
+import { line } from "./mrkdwn.ts";
+import { resultWords, stepSign } from "./run-words.ts";
+import { runText } from "./runbook-text.ts";
+
+const LONGEST = 800;
+
+/**
+ * A request that is no longer open: its title and outcome, without commands and buttons. A task that was carried out
+ * keeps its text, which may warn of what comes after it.
+ */
+export function closedMessage(run: AnyRun, kind: OpenKind, step: string): Content {
+  const record = run.steps.find(({ id }) => id === step);
+  const text = `*${line(record?.title ?? "An earlier step")}* · ${outcomeWords(run, record)}`;
+  const told = kind === "manual" && record?.status === "done" ? briefingOf(run, step).text : undefined;
+  return { text, blocks: [section(text), ...(told === undefined ? [] : [context(runText(run, told, step))])] };
+}
+
+function outcomeWords(run: AnyRun, record: StepRecord | undefined): string {
+  if (record === undefined || record.attempts === 0) return "Withdrawn: the answer was changed.";
+  const { kind, status, by, text = "", endedAt } = record;
+  if (kind === "manual" && status === "done") return by === undefined ? "Ended" : `Done by ${line(by.name, 80)}`;
+  if (endedAt !== undefined) return `${status === "done" ? "" : `${stepSign(run, record)} `}${line(text, LONGEST)}`;
+  return run.status === "finished" ? `Closed: ${resultWords(run.result)}` : "Closed: see the latest message.";
+}

@@ -1,0 +1,85 @@
+import { changeableAnswer } from "../../runs/engine/rewind.ts";
+import type { OpenRun } from "../../runs/engine/run.ts";
+import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
+import type { RunbookOffer } from "../../runs/screen/offers.ts";
+import type { AnyRun } from "../../runs/screen/remarks.ts";
+import { answerOptions, exitLabels } from "../../runs/screen/request.ts";
+import { ACTIONS, numbered, writeValue } from "../ids.ts";
+import { buttons, section, type Block, type Button } from "./content.ts";
+import { line, link } from "./mrkdwn.ts";
+import type { RunContext } from "./run-context.ts";
+import { pageOf } from "./run-words.ts";
+
+/** The buttons for one of the run's choices. A gate has its own. */
+export function choiceButtons(run: OpenRun, choice: RunChoice): readonly Button[] {
+  const step = viewRun(run).currentStep ?? "";
+  const options = choice === "answer" ? answerOptions(run) : [];
+  if (options.length > 0)
+    return options.map(({ label }, index) => ({
+      action: numbered(ACTIONS.choose, index),
+      text: label,
+      value: writeValue(run.id, `${step}:${index}`),
+    }));
+  const button = buttonOf(run, choice);
+  return button === undefined ? [] : [{ ...button, value: writeValue(run.id, choice === "abort" ? "" : step) }];
+}
+
+function buttonOf(run: OpenRun, choice: RunChoice): Omit<Button, "value"> | undefined {
+  const { done, skip } = exitLabels(run);
+  if (choice === "confirm-manual") return { action: ACTIONS.manualDone, text: done, style: "primary" };
+  if (choice === "skip" && skip !== undefined)
+    return {
+      action: ACTIONS.leave,
+      text: skip,
+      confirm: { title: skip, text: "The run goes on without this step.", yes: "Go on" },
+    };
+  if (choice === "retry" && run.phase.name === "unknown")
+    return { action: ACTIONS.retryUnknown, text: "Try again…", style: "danger" };
+  return BUTTONS[choice];
+}
+
+const BUTTONS: Readonly<Partial<Record<RunChoice, Omit<Button, "value">>>> = {
+  answer: { action: ACTIONS.answer, text: "Answer…", style: "primary" },
+  retry: { action: ACTIONS.retry, text: "Try again", style: "primary" },
+  reopen: {
+    action: ACTIONS.reopen,
+    text: "Re-open",
+    confirm: {
+      title: "Re-open the run?",
+      text: "The run will continue even though the alert is resolved. Each call still needs its approvals.",
+      yes: "Re-open",
+    },
+  },
+  "mark-done": { action: ACTIONS.markDone, text: "It took effect…" },
+  skip: { action: ACTIONS.skip, text: "Skip…" },
+  abort: { action: ACTIONS.abort, text: "Abort this run…", style: "danger" },
+};
+
+export function detailsButton({ id }: AnyRun): Button {
+  return { action: ACTIONS.details, text: "Details", value: writeValue(id, "") };
+}
+
+export function changeButtons(run: AnyRun): readonly Button[] {
+  const question = run.status === "open" ? changeableAnswer(run) : undefined;
+  return question === undefined
+    ? []
+    : [{ action: ACTIONS.changeAnswer, text: "Change last answer", value: writeValue(run.id, question.id) }];
+}
+
+export function offerButtons(run: AnyRun, offers: readonly RunbookOffer[]): readonly Button[] {
+  return offers.map(({ id, title }, index) => ({
+    action: numbered(ACTIONS.followUp, index),
+    text: `Start: ${title}`,
+    value: writeValue(run.id, id),
+  }));
+}
+
+/** Names the run whose lock is in the way, with the way through. */
+export function blockerBlocks(run: AnyRun, { blocker, externalUrl }: RunContext): readonly Block[] {
+  if (blocker === undefined) return [];
+  const { runId, owner, says } = blocker;
+  return [
+    section(`:no_entry_sign: ${line(says, 600)} ${link(pageOf({ id: runId }, externalUrl), "See that run") ?? ""}`),
+    buttons({ action: ACTIONS.stopBlocker, text: `Stop ${owner}'s run…`, value: writeValue(run.id, runId) }),
+  ];
+}
