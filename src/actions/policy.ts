@@ -1,7 +1,9 @@
 import { FailureError } from "../lib/failure.ts";
 import type { KubernetesNeed } from "../lib/kubernetes-role.ts";
+import { REMEDY_CHECK } from "../lib/manual-remedy.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { mergePolicy, type PolicyRule } from "../lib/vault-policy.ts";
+import { goalSteps } from "../runbook/goal.ts";
 import type { Runbook, Step } from "../runbook/schema.ts";
 import { allSteps } from "../runbook/steps.ts";
 import type { Action, Check } from "./action.ts";
@@ -57,7 +59,8 @@ function usedBy({ runbooks, checks, actions }: PolicySources): readonly (Check |
 
 /** Skips included runbooks: each of them is among the sources itself. */
 export function namesIn(runbook: Runbook): readonly string[] {
-  return allSteps({ runbook, included: {} }).flatMap(({ step }) => namesOf(step));
+  const steps = [...allSteps({ runbook, included: {} }).map(({ step }) => step), ...goalSteps(runbook)];
+  return [...steps.flatMap(namesOf), ...(steps.some((step) => "remedy" in step) ? [REMEDY_CHECK] : [])];
 }
 
 function namesOf(step: Step): string[] {

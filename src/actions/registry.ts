@@ -41,6 +41,7 @@ import { clocks } from "./checks/clocks.ts";
 import { clusterNodes } from "./checks/cluster-nodes.ts";
 import { clusterPorts } from "./checks/cluster-ports.ts";
 import { clusterProblems } from "./checks/cluster-problems.ts";
+import { clusterRemedy } from "./checks/cluster-remedy.ts";
 import { disks } from "./checks/disks.ts";
 import { databaseConnectionCheck } from "./checks/database-connection.ts";
 import { health } from "./checks/health.ts";
@@ -107,6 +108,7 @@ const CHECKS = [
   clusterNodes,
   clusterPorts,
   clusterProblems,
+  clusterRemedy,
   disks,
   databaseConnectionCheck,
   health,

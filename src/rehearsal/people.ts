@@ -1,4 +1,5 @@
 import type { Actor } from "../people/access/person.ts";
+import { CONTINUE, isWithdrawn } from "../runs/engine/guard.ts";
 import type { FinishedRun, OpenRun, Phase } from "../runs/engine/run.ts";
 import type { RunRequest } from "../runs/runner/ports.ts";
 import type { Instance } from "./stage/instance.ts";
@@ -43,6 +44,8 @@ class ScriptedPeople implements People {
   act = async (run: OpenRun, instance: Instance): Promise<Acted> => {
     this.#noteExpiry(run);
     const scene = this.#scenes[this.#next];
+    const confirmation = unscriptedConfirmation(run, scene);
+    if (confirmation !== undefined) return await this.#ask(confirmation, "starter", { run, instance });
     if (scene !== undefined && fits(scene, run)) {
       if (this.#isTooEarly(scene)) return { did: "nothing" };
       return deedOf(scene) === "expire" ? this.#letExpire(run) : await this.#play(scene, run, instance);
@@ -133,6 +136,13 @@ class ScriptedPeople implements People {
   }
 }
 
+/** A test need not script the confirmation of a point of no return, which an included runbook may gain at any time. */
+function unscriptedConfirmation({ phase }: OpenRun, next: Scene | undefined): Scene | undefined {
+  if (phase.name !== "asking" || phase.guard === undefined) return undefined;
+  const isScripted = next?.at === phase.step && next.answer !== undefined;
+  return isScripted ? undefined : { at: phase.step, by: "starter", answer: CONTINUE };
+}
+
 /** Whether the program died during a call, and that same step is now unknown or stuck. */
 function isLeftToPeople({ phase }: OpenRun, stage: Stage): boolean {
   return (phase.name === "unknown" || phase.name === "stuck") && phase.step === stage.diedInCallOf();
@@ -213,12 +223,13 @@ function fits(scene: Scene, run: OpenRun): boolean {
   const { phase } = run;
   if (phase.name === "between" || phase.step !== scene.at) return false;
   if (scene.refused !== undefined) return STANDS.includes(phase.name);
+  if (scene.confirm !== undefined && isWithdrawn(phase)) return false;
   const possible = PHASES[deedOf(scene)] ?? STANDS;
   return possible.includes(phase.name) || (possible === STANDS && scene.after !== undefined);
 }
 
 function waitsForHuman({ phase }: OpenRun): boolean {
-  if (phase.name === "manual") return phase.watch === undefined;
+  if (phase.name === "manual") return phase.watch === undefined && !isWithdrawn(phase);
   return ["gate", "held", "asking", "stuck", "unknown"].includes(phase.name);
 }
 

@@ -3,9 +3,10 @@ import { elementTypeOf } from "./expression/environment.ts";
 import type { Names } from "./expression/expand-names.ts";
 import { createPlaceCompiler, type PlaceCompiler } from "./places.ts";
 import type { Scope, ValueType } from "./expression/types.ts";
+import type { CompiledRemedy } from "./remedy.ts";
 import type { CausesStep, CheckStep, DoStep, ForEachStep, ManualStep, Runbook, Step, WaitStep } from "./schema.ts";
 import { calledBy, scopeOf, withResult, type Declarations, type ScopeSource } from "./scope.ts";
-import { ownSteps, type OwnStep } from "./steps.ts";
+import { ownGoalSteps, ownSteps, type OwnStep } from "./steps.ts";
 
 /** A compiled step with its expressions and their problems. Do NOT run it if there are problems. */
 export type StepCompilation = OwnStep &
@@ -21,7 +22,7 @@ export function compileSteps(
 ): readonly StepCompilation[] {
   const items = new Map<ForEachStep, ValueType>();
   const scopesOf = shareScopes({ runbook, declarations, items, typesOf });
-  return ownSteps(runbook).map((own) => {
+  return [...ownSteps(runbook), ...ownGoalSteps(runbook)].map((own) => {
     const scopes = scopesOf(own);
     const compilation = compileStep(own, scopes, runbook.names ?? {});
     const { compiled } = compilation;
@@ -166,6 +167,7 @@ function compileManual(step: ManualStep, places: PlaceCompiler, { before, after 
   const { watch } = step;
   return {
     kind: "manual",
+    ...(step.remedy && { remedy: compileRemedy(step.remedy, places, before) }),
     text: places.text(["manual"], step.manual, before),
     commands: places.chains(["commands"], step.commands, before),
     watch:
@@ -179,5 +181,18 @@ function compileManual(step: ManualStep, places: PlaceCompiler, { before, after 
               watch.progress === undefined ? undefined : places.text(["watch", "progress"], watch.progress, after),
             everyMs: watch.every,
           },
+  };
+}
+
+function compileRemedy(remedy: NonNullable<ManualStep["remedy"]>, places: PlaceCompiler, scope: Scope): CompiledRemedy {
+  const { kind, node, outage = false, irreversible } = remedy;
+  return {
+    kind,
+    node: node === undefined ? undefined : places.template(["remedy", "node"], node, scope),
+    outage: typeof outage === "string" ? places.condition(["remedy", "outage"], outage, scope) : outage,
+    irreversible:
+      typeof irreversible === "string"
+        ? places.template(["remedy", "irreversible"], irreversible, scope)
+        : irreversible,
   };
 }

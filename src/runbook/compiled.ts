@@ -3,6 +3,7 @@ import type { Expression } from "./expression/compile-expression.ts";
 import { evaluateCondition, type ExpressionValues } from "./expression/evaluate.ts";
 import { renderPromql } from "./expression/promql.ts";
 import { renderValue, type Template } from "./expression/template.ts";
+import type { CompiledRemedy } from "./remedy.ts";
 import type { Chains, CompiledCauses, CompiledText } from "./render-text.ts";
 import type { Answer, Gate, Runbook } from "./schema.ts";
 
@@ -51,6 +52,7 @@ type CompiledDo = Common & {
 type CompiledManual = Common & {
   readonly kind: "manual";
   readonly text: CompiledText;
+  readonly remedy?: CompiledRemedy;
   readonly commands: Chains;
   readonly watch: CompiledWatch | undefined;
 };

@@ -7,6 +7,7 @@ import {
   ForEachStep,
   IncludeStep,
   ManualStep,
+  GoalCheck,
   ManualWatch,
   Runbook,
   SayStep,
@@ -54,7 +55,8 @@ function describe(zodSchema: z.core.$ZodType, jsonSchema: JsonSchema, names: Cal
   const [title, description] = STEP_TITLES.get(zodSchema) ?? [];
   if (title !== undefined && description !== undefined) Object.assign(jsonSchema, { title, description });
   if (names === undefined) return;
-  if (zodSchema === CheckStep || zodSchema === ManualWatch) offer(jsonSchema, "check", names.checks);
+  if (zodSchema === CheckStep || zodSchema === ManualWatch || zodSchema === GoalCheck)
+    offer(jsonSchema, "check", names.checks);
   if (zodSchema === WaitStep) offer(jsonSchema, "wait", names.checks);
   if (zodSchema === DoStep) offer(jsonSchema, "do", names.actions);
 }

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { parseDuration } from "../lib/duration.ts";
+import { MANUAL_REMEDIES } from "../lib/manual-remedy.ts";
 import { CauseSentence, Command, MAX_COMMANDS, MAX_SENTENCES, Sentences, Template, Text } from "./text.ts";
 
 const Id = z.string().regex(/^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/u, "a lower-case name with dashes, like lost-peer");
@@ -182,6 +183,22 @@ export const ManualWatch = z.strictObject({
   every: Interval.prefault("5s").describe("Time between two polls."),
 });
 
+/** What a manual step does to nodes. The diagnosis withholds the step while that would do harm. */
+export const Remedy = z.strictObject({
+  kind: z.enum(MANUAL_REMEDIES).describe("What the person does; of several things, the most dangerous."),
+  node: Template.optional().describe("The node, or an expression that gives a list. For peers.json, the survivors."),
+  outage: z
+    .union([z.boolean(), Expression], "true, false or a condition")
+    .optional()
+    .describe("The cluster is meant to go down, or is being rebuilt, so its quorum is not protected."),
+  irreversible: z
+    .union([z.literal(false), Template], "what is lost, or false")
+    .optional()
+    .describe(
+      "What cannot be undone. A person confirms it before the instruction is shown. wipe and peers.json always ask, unless this is false.",
+    ),
+});
+
 /** With `watch`, the step ends by itself once the effect is seen. */
 export const ManualStep = z.strictObject({
   ...common,
@@ -191,6 +208,7 @@ export const ManualStep = z.strictObject({
     .max(MAX_COMMANDS)
     .default([])
     .describe("Commands to copy; values are quoted for the shell."),
+  remedy: Remedy.optional().describe("What the work does to nodes, so that it is withdrawn while it is unsafe."),
   watch: ManualWatch.optional().describe("A check that detects when the work is done."),
 });
 
@@ -263,6 +281,18 @@ const OnCancel = z.strictObject({
     .describe("Checks and messages: in what state the cluster was left, and what people must undo."),
 });
 
+/** One thing that must be true for a run to end as resolved. */
+export const GoalCheck = CheckStep.pick({ check: true, with: true }).extend({
+  when: Expression.optional().describe("This part of the goal applies only if this is true."),
+  expect: Expression.describe("What must be true of `result`."),
+  shows: z
+    .strictObject({
+      yes: Text.describe("What was reached."),
+      no: Text.describe('What is still wrong; it follows "Not fixed:".'),
+    })
+    .describe("The result in a sentence, under `yes` and `no`."),
+});
+
 const Expressions = z
   .record(Name, Expression)
   .refine((named) => Object.keys(named).length <= 100, "at most 100 names")
@@ -298,6 +328,12 @@ export const Runbook = z.strictObject({
     .describe("What a run is started with."),
   names: Expressions.describe("Short names for expressions; each stands for its expression wherever it is used."),
   gives: Expressions.describe("Values for a runbook that includes this one; it reads them as steps.<id>.<name>."),
+  goal: z
+    .array(GoalCheck)
+    .min(1)
+    .max(10)
+    .optional()
+    .describe("Checks that are read anew before a run ends as resolved. Unless all hold, it ends as stopped."),
   steps: z.array(Step).min(1).max(100).describe("What is done, in order."),
   onCancel: OnCancel.optional().describe("What is checked and reported when a run is aborted."),
 });

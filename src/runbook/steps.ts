@@ -1,4 +1,5 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
+import { goalSteps, isGoalPath } from "./goal.ts";
 import type { ForEachStep, IncludeStep, Runbook, Step } from "./schema.ts";
 
 /** The parent path of the `onCancel` steps. It is not a valid step id, so it cannot clash. */
@@ -28,6 +29,7 @@ export type RunbookWithIncludes = { readonly runbook: Runbook; readonly included
 
 /** `path` may have rounds or not. */
 export function stepAtPath(book: RunbookWithIncludes, path: string): Step | undefined {
+  if (isGoalPath(path)) return goalSteps(book.runbook).find(({ id }) => id === path);
   const [first = "", ...rest] = definitionPath(path).split(".");
   const [steps, ids] =
     first === CANCEL ? [book.runbook.onCancel?.steps ?? [], rest] : [book.runbook.steps, [first, ...rest]];
@@ -101,6 +103,12 @@ export function ownSteps({ steps, onCancel }: Runbook): readonly OwnStep[] {
       onCancel: true,
     }),
   ];
+}
+
+/** The goal may read every top-level step, though a run that ends early lacks some. */
+export function ownGoalSteps(runbook: Runbook): readonly OwnStep[] {
+  const around = { loops: [], before: runbook.steps, onCancel: false };
+  return goalSteps(runbook).map((step, index) => ({ ...around, step, path: step.id, at: ["goal", index] }));
 }
 
 export function allIncludes(runbook: Runbook): readonly IncludeStep[] {

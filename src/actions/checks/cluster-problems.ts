@@ -2,13 +2,14 @@ import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { isBehind } from "../../diagnosis/firing.ts";
 import type { FoundProblem, Judgement } from "../../diagnosis/judge.ts";
+import { objectionsTo } from "../../diagnosis/objections.ts";
 import { ON_PURPOSE, upgradeSentence } from "../../diagnosis/on-purpose.ts";
 import { REMEDIES } from "../../diagnosis/problem.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { forbiddenWords, problemSentence } from "../../diagnosis/told-cluster.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
-import { inSentences, objectionsTo } from "../shared/preconditions.ts";
+import { inSentences } from "../shared/preconditions.ts";
 
 /** Not a boolean, because `!is.hanging_leader` would treat "unknown" as "not there". */
 const Verdict = z.enum(["there", "not-there", "unknown"]);

@@ -4,6 +4,7 @@ import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
 import type { Member } from "../../diagnosis/facts/members.ts";
 import type { Judgement } from "../../diagnosis/judge.ts";
 import { hearsLeader } from "../../diagnosis/lead.ts";
+import { objectionsTo } from "../../diagnosis/objections.ts";
 import { objectToPeersJson } from "../../diagnosis/topology.ts";
 import { toFailure, FailureError } from "../../lib/failure.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
@@ -12,7 +13,7 @@ import type { ActionContext } from "../action.ts";
 import { defineCheck } from "../action.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { askWhoLeads, describeRefusing, inWords, readNodeStates, type NodeReading } from "../shared/nodes.ts";
-import { inSentences, objectionsTo } from "../shared/preconditions.ts";
+import { inSentences } from "../shared/preconditions.ts";
 import { MEMBERS_POLICY } from "../shared/raft.ts";
 import { readTopology } from "../shared/topology.ts";
 

@@ -1,5 +1,5 @@
 import { ceremonyPolicy, readCeremony, type CeremonyName, type Server } from "../../diagnosis/facts/ceremonies.ts";
-import type { FoundProblem, Judgement } from "../../diagnosis/judge.ts";
+import { objectionsTo, type Objection } from "../../diagnosis/objections.ts";
 import type { Remedy } from "../../diagnosis/problem.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { renderPolicyRule, type PolicyRule } from "../../lib/vault-policy.ts";
@@ -154,8 +154,6 @@ function permittedFact(ok: boolean, value: string, text: string): Precondition {
   return { name: "permitted", ok, value, text };
 }
 
-type Objection = Pick<FoundProblem, "name" | "says"> & { readonly why: string };
-
 /** The current problems that forbid a remedy, on this node or in the whole cluster. */
 async function findObjections(
   { cluster, services, signal }: ActionContext,
@@ -164,23 +162,6 @@ async function findObjections(
 ): Promise<readonly Objection[]> {
   const judgement = await services.diagnose?.(cluster, { signal });
   return judgement === undefined ? [] : objectionsTo(judgement, remedy, node);
-}
-
-export function objectionsTo(
-  { problems, consequences }: Pick<Judgement, "problems" | "consequences">,
-  remedy: Remedy,
-  node: string | undefined,
-): readonly Objection[] {
-  return [...problems, ...consequences]
-    .filter((problem) => node === undefined || problem.node === undefined || concerns(problem, node))
-    .flatMap(({ name, says, forbids }) =>
-      forbids.filter((forbidden) => forbidden.remedy === remedy).map(({ why }) => ({ name, says, why })),
-    );
-}
-
-function concerns({ node, forbidsAt = "node" }: FoundProblem, wanted: string): boolean {
-  if (forbidsAt === "every-node") return true;
-  return forbidsAt === "others" ? node !== wanted : node === wanted;
 }
 
 /**

@@ -267,11 +267,18 @@ const ANOTHER = "another-run";
 
 type Moment = { readonly step: string; readonly is: ChangeAt["is"] };
 
+function isGuarded(event: RunEvent | undefined): boolean {
+  return event?.type === "CheckRequested" && event.guard !== undefined;
+}
+
 function momentsOf(event: RunEvent, all: readonly RunEvent[]): readonly Moment[] {
   switch (event.type) {
     case "RunStarted":
       return [{ step: "start", is: "begun" }];
     case "StepStarted":
+      // Nobody can act on an instruction before the diagnosis has judged it.
+      return isGuarded(all[all.lastIndexOf(event) + 1]) ? [] : [{ step: event.step, is: "begun" }];
+    case "ManualBegun":
       return [{ step: event.step, is: "begun" }];
     case "GateOpened":
       return [{ step: event.gate.step, is: "gate" }];

@@ -12,6 +12,8 @@ import { endOfDryRun, leftOutChange, plannedStep } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { createReplay } from "./evolve.ts";
 import { finishEarly, givenBy } from "./finish.ts";
+import { isClosing, reachedText, requestGoal } from "./goal.ts";
+import { guardCall, newGuard } from "./guard.ts";
 import { showValue, stepProgram, type Program, type ScopeValues, type StepProgram } from "./program.ts";
 import type { OpenRun, ResolvedCall, Run, StepRecord, Values } from "./run.ts";
 
@@ -35,7 +37,9 @@ function goOnce(run: OpenRun, at: Timestamp, program: Program): readonly RunEven
   const block = endedBlock(run);
   if (block !== undefined) return [endOfBlock(run, block, at, program)];
   const next = run.steps.find((step) => step.status === "pending" && isDue(run, step));
-  if (next === undefined) return [endOfRun(run, at)];
+  const reading = isClosing(run, next) ? requestGoal(run, { since: at }, program) : undefined;
+  if (reading !== undefined) return [reading];
+  if (next === undefined) return [endOfRun(run, at, program)];
   const due = attemptEvaluation(() => stepProgram(program, next.id).when(valuesAt(run, next.id, at)));
   if (!due.ok) {
     const started: RunEvent = { type: "StepStarted", at, step: next.id, title: next.title };
@@ -152,11 +156,17 @@ function endOfBlock(run: OpenRun, { id }: StepRecord, at: Timestamp, program: Pr
   return { type: "StepSucceeded", at, step: id, result, text, by: undefined };
 }
 
-function endOfRun(run: OpenRun, at: Timestamp): RunEvent {
+function endOfRun(run: OpenRun, at: Timestamp, program: Program): RunEvent {
   const by = run.cancelling?.by;
   if (by !== undefined) return { type: "RunFinished", at, result: "aborted", text: abortedText(run), by };
   if (run.dryRun) return endOfDryRun(run, at);
-  return { type: "RunFinished", at, result: "resolved", text: "Every step is done.", by: undefined };
+  return {
+    type: "RunFinished",
+    at,
+    result: "resolved",
+    text: reachedText(run, at, program) ?? "Every step is done.",
+    by: undefined,
+  };
 }
 
 type Beginning = {
@@ -242,7 +252,18 @@ function beginInclude(run: OpenRun, step: IncludeStep, { path, compiled, scope, 
   return { type: "IncludeBegun", at, step: path, inputs };
 }
 
-function beginManual(step: ManualStep, { path, compiled, scope, at }: Beginning): RunEvent {
+/** A step with a remedy first asks the diagnosis (decide-guard.ts). */
+function beginManual(step: ManualStep, beginning: Beginning): RunEvent {
+  const { path, compiled, scope, at } = beginning;
+  if (compiled.remedy === undefined) return instructionOf(step, beginning);
+  const guard = newGuard(compiled.remedy(scope), compiled.title(scope));
+  return { type: "CheckRequested", at, step: path, call: guardCall(guard), guard };
+}
+
+export function instructionOf(
+  step: ManualStep,
+  { path, compiled, scope, at }: Omit<Beginning, "step" | "program">,
+): Extract<RunEvent, { type: "ManualBegun" }> {
   const watch =
     step.watch === undefined || compiled.watch === undefined
       ? undefined

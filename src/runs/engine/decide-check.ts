@@ -1,17 +1,28 @@
 import { advance, attemptEvaluation, fail } from "./advance.ts";
 import { stepOf, valuesAt } from "./blocks.ts";
 import type { Command } from "./commands.ts";
+import { recordGoal } from "./decide-goal.ts";
+import { recordGuard } from "./decide-guard.ts";
 import { followedBy, happened, nothing, type Decision } from "./decision.ts";
 import { leftOutChange, plannedStep } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { finishEarly } from "./finish.ts";
+import { guardOf, isWithdrawn } from "./guard.ts";
 import { showValues, stepProgram, type Program } from "./program.ts";
 import type { OpenRun, Values, Waiting } from "./run.ts";
 
-/** Records a check: its expectation holds, or the run takes its `otherwise`, or the step fails. */
+/** Records a reading: of a step's check, of the goal, or of the diagnosis about a remedy. */
 export function recordCheck(command: Command<"record-check">, run: OpenRun, program: Program): Decision {
   const { phase } = run;
-  if (phase.name !== "checking" || phase.step !== command.step) return nothing;
+  if (phase.name === "between" || phase.step !== command.step) return nothing;
+  const guard = guardOf(phase);
+  if (guard !== undefined) return recordGuard(command, run, guard, program);
+  if (phase.name !== "checking") return nothing;
+  return phase.goal === undefined ? recordStep(command, run, program) : recordGoal(command, run, phase.goal, program);
+}
+
+/** The check's expectation holds, or the run takes its `otherwise`, or the step fails. */
+function recordStep(command: Command<"record-check">, run: OpenRun, program: Program): Decision {
   const { step, at, outcome } = command;
   const plan = (text: string): Decision =>
     happened(...followedBy(run, [plannedStep(step, text, at)], (state) => advance(state, at, program)));
@@ -57,7 +68,8 @@ export function recordPoll(command: Command<"record-poll">, run: OpenRun, progra
   }
   if (phase.name === "waiting" && command.at >= phase.deadline)
     return happened(...timeOut(phase, judged.text, run, { at: command.at, program }));
-  return judged.text === phase.progress
+  // Progress such as "0 of 3 key shares" would ask for what is withdrawn.
+  return judged.text === phase.progress || isWithdrawn(phase)
     ? nothing
     : happened({ type: "Polled", at: command.at, step: command.step, progress: judged.text });
 }

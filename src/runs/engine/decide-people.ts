@@ -4,8 +4,10 @@ import { readInputText } from "../../runbook/input-value.ts";
 import { abortedText, advance, requestCall, startStep } from "./advance.ts";
 import { stepOf } from "./blocks.ts";
 import type { Command } from "./commands.ts";
+import { confirmRemedy } from "./decide-guard.ts";
 import { followedBy, happened, lacksRole, personOf, refuse, withAccounts, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
+import { isWithdrawn } from "./guard.ts";
 import type { Program } from "./program.ts";
 import type { Cancelling, OpenRun, Phase, Values } from "./run.ts";
 
@@ -22,6 +24,7 @@ export function confirmManual(command: Command<"confirm-manual">, run: OpenRun, 
   const { phase } = run;
   if (phase.name !== "manual" || phase.step !== command.step)
     return refuse("not-now", "this step no longer waits for anyone");
+  if (isWithdrawn(phase)) return refuse("not-now", `this step is withdrawn. ${phase.text}`);
   const step = stepOf(run, command.step);
   if (!("manual" in step) || step.watch !== undefined)
     return refuse(
@@ -39,6 +42,7 @@ export function answer(command: Command<"answer">, run: OpenRun, program: Progra
     return refuse("not-now", "this step no longer waits for an answer");
   const read = readInputText(phase.answer, command.value);
   if (!read.ok) return refuse("answer", `the answer does not fit: ${read.why}`);
+  if (phase.guard !== undefined) return confirmRemedy(command, phase.guard);
   const text = `${command.by.name} answered: ${command.value}`;
   return happened(...endStep(run, { command, result: { answer: read.value }, text }, program));
 }

@@ -2,6 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Person } from "../../people/access/person.ts";
 import { peopleToRecheck } from "./decide-vote.ts";
+import { guardCall } from "./guard.ts";
 import type { Attempt, OpenRun, Plan, ResolvedCall } from "./run.ts";
 import { nextExpiry } from "./vote-expiry.ts";
 
@@ -10,7 +11,7 @@ const LOCK_EVERY_MS = 5000;
 
 /** Work that the engine wants the runner to do. The runner does not start a second one with the same `key`. */
 export type Effect = { readonly key: string; readonly step: string } & (
-  | { readonly type: "read"; readonly call: ResolvedCall }
+  | { readonly type: "read"; readonly call: ResolvedCall; readonly everyMs?: number }
   | { readonly type: "poll"; readonly call: ResolvedCall; readonly everyMs: number }
   | { readonly type: "lock"; readonly everyMs: number }
   | { readonly type: "preconditions"; readonly call: ResolvedCall; readonly people?: readonly Person[] }
@@ -18,9 +19,21 @@ export type Effect = { readonly key: string; readonly step: string } & (
   | { readonly type: "probe"; readonly plan: Plan; readonly attempt: Attempt; readonly isAnswered?: true }
 );
 
+/** How often the diagnosis is asked about an open instruction. */
+const GUARD_EVERY_MS = 3000;
+
+/** The step's own effect, and beside it the guard of an open instruction, so that neither delays the other. */
+export function effects(run: OpenRun): readonly Effect[] {
+  const { phase } = run;
+  if ((phase.name !== "manual" && phase.name !== "asking") || phase.guard === undefined) return stepEffects(run);
+  const { step, guard } = phase;
+  const key = `${run.id}/${step}/guard`;
+  return [...stepEffects(run), { key, step, type: "read", call: guardCall(guard), everyMs: GUARD_EVERY_MS }];
+}
+
 /** At most one effect, because a run does one step at a time. */
 // oxlint-disable-next-line complexity -- one case a phase
-export function effects(run: OpenRun): readonly Effect[] {
+function stepEffects(run: OpenRun): readonly Effect[] {
   const { phase } = run;
   if (phase.name === "between") return [];
   const attempts = run.steps.find(({ id }) => id === phase.step)?.attempts ?? 0;

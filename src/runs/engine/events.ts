@@ -7,6 +7,8 @@ import type {
   Attempt,
   Evidence,
   Gate,
+  GoalReading,
+  Guard,
   LockHolder,
   ManualWatch,
   Origin,
@@ -38,7 +40,13 @@ export type RunEvent = { readonly at: Timestamp } & (
       readonly product?: string;
     }
   | { readonly type: "StepStarted"; readonly step: string; readonly title: string }
-  | { readonly type: "CheckRequested"; readonly step: string; readonly call: ResolvedCall }
+  | {
+      readonly type: "CheckRequested";
+      readonly step: string;
+      readonly call: ResolvedCall;
+      readonly guard?: Guard;
+      readonly goal?: GoalReading;
+    }
   | {
       readonly type: "WaitBegun";
       readonly step: string;
@@ -52,8 +60,16 @@ export type RunEvent = { readonly at: Timestamp } & (
       readonly text: string;
       readonly commands: readonly string[];
       readonly watch: ManualWatch | undefined;
+      /** With it, the event is repeated whenever the instruction is withdrawn or comes back. */
+      readonly guard?: Guard;
     }
-  | { readonly type: "AskBegun"; readonly step: string; readonly text: string; readonly answer: Answer }
+  | {
+      readonly type: "AskBegun";
+      readonly step: string;
+      readonly text: string;
+      readonly answer: Answer;
+      readonly guard?: Guard;
+    }
   | { readonly type: "LoopBegun"; readonly step: string; readonly items: readonly Json[] }
   | { readonly type: "IncludeBegun"; readonly step: string; readonly inputs: Values }
   | { readonly type: "Polled"; readonly step: string; readonly progress: string }

@@ -7,6 +7,7 @@ import { pastFailure, withPlaceholder } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { probingAfter, unknownAfter, withPrinted } from "./evolve-call.ts";
 import { countingVotes } from "./gate-terms.ts";
+import { withGuardedTitle } from "./guard.ts";
 import { planHash } from "./plan.ts";
 import { pendingTitle, type ScopeValues } from "./program.ts";
 import type { Attempt, Block, FinishedRun, Gate, GateRecord, Note, OpenRun, Phase, Run, StepRecord } from "./run.ts";
@@ -120,7 +121,7 @@ type Apply<T extends OpenEvent["type"]> = (
 
 const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   StepStarted: (run, { step, title, at }, own) => stepStarted(run, { step, title, at }, own),
-  CheckRequested: (run, { step, call }) => inPhase(run, { name: "checking", step, call }),
+  CheckRequested: (run, event) => inPhase(run, { ...phaseFields(event), name: "checking" }),
   WaitBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "waiting", progress: undefined }),
   ManualBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "manual", progress: undefined }),
   AskBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "asking" }),
@@ -177,7 +178,7 @@ function applyToOpen(run: OpenRun, event: OpenEvent, own: Own): OpenRun | Finish
   if (!Object.hasOwn(APPLY, event.type)) throw unknownEvent(run, event);
   // TypeScript cannot see that the entry and the event have the same type.
   const change = APPLY[event.type] as Apply<OpenEvent["type"]>;
-  return change(run, event, own);
+  return withGuardedTitle(run, change(run, event, own));
 }
 
 /** Refuses to guess at an event that a newer version wrote. */

@@ -2,6 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { childPath, stepAtPath } from "../../runbook/steps.ts";
 import { includeAround, isInside, valuesAt } from "./blocks.ts";
 import type { RunEvent } from "./events.ts";
+import { requestGoal } from "./goal.ts";
 import { stepProgram, type Program } from "./program.ts";
 import type { FinishedRun, OpenRun, StepRecord, Values } from "./run.ts";
 
@@ -25,14 +26,16 @@ export function finishEarly(
 ): readonly RunEvent[] {
   const { step, at } = ended;
   const include = includeAround(run, step);
+  const after = { ...run, results: { ...run.results, [step]: ended.result } };
   if (include === undefined || finish === "stopped") {
+    const reading = finish === "resolved" ? requestGoal(after, { since: at, ending: message }, program) : undefined;
+    if (reading !== undefined) return [ended, reading];
     const text = run.dryRun ? `Dry run: it would end here (${finish}). ${message}` : message;
     return [ended, { type: "RunFinished", at, result: run.dryRun ? "planned" : finish, text, by: undefined }];
   }
   const skipped = run.steps
     .filter(({ id, status }) => id !== step && isInside(id, include) && (status === "pending" || status === "running"))
     .map(({ id }): RunEvent => ({ type: "StepSkipped", at, step: id, text: "not needed any more", by: undefined }));
-  const after = { ...run, results: { ...run.results, [step]: ended.result } };
   const result = { ...givenBy(after, include, at, program), result: "resolved" };
   return [
     { ...ended, text: told },

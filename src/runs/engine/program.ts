@@ -1,5 +1,6 @@
 import type { Danger } from "../../lib/danger.ts";
 import type { Json } from "../../lib/json.ts";
+import type { RenderedRemedy } from "../../runbook/remedy.ts";
 import { definitionPath } from "../../runbook/steps.ts";
 import type { Values } from "./run.ts";
 
@@ -33,6 +34,7 @@ export type StepProgram = {
   /** Replaces `shows` when a check's expectation does not hold. */
   readonly showsNo: Evaluate<string> | undefined;
   readonly watch: { readonly input: Evaluate<Values>; readonly until: Evaluate<boolean> } | undefined;
+  readonly remedy?: Evaluate<RenderedRemedy>;
   /** The list of a `forEach`. */
   readonly list: Evaluate<readonly Json[]>;
   /** The subjects of a table's likely causes. */

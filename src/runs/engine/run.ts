@@ -3,6 +3,7 @@ import type { Danger } from "../../lib/danger.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
 import type { Person } from "../../people/access/person.ts";
+import type { RenderedRemedy } from "../../runbook/remedy.ts";
 import type { Answer, Runbook, StepKind } from "../../runbook/schema.ts";
 
 export type Values = { readonly [key: string]: Json };
@@ -98,7 +99,7 @@ export type Attempt = {
 /** What an open run is doing or waiting for. `between` exists only within a decision, never after one. */
 export type Phase =
   | { readonly name: "between" }
-  | { readonly name: "checking"; readonly step: string; readonly call: ResolvedCall }
+  | Checking
   | Waiting
   | Manual
   | Asking
@@ -125,6 +126,30 @@ export type Phase =
   | Unknown
   | { readonly name: "stuck"; readonly step: string; readonly failure: Failure };
 
+export type Checking = {
+  readonly name: "checking";
+  readonly step: string;
+  readonly call: ResolvedCall;
+  /** The diagnosis is asked about the remedy of a manual step. */
+  readonly guard?: Guard;
+  readonly goal?: GoalReading;
+};
+
+/** A check of the goal is being read. `ending` has the last words of a step that ends the run early. */
+export type GoalReading = { readonly since: Timestamp; readonly ending?: string };
+
+/** Where a manual step with a remedy stands. Only in state `shown` does the phase have its text and commands. */
+export type Guard = {
+  readonly remedy: RenderedRemedy;
+  readonly state: "checking" | "confirming" | "shown" | "withdrawn";
+  /** Rises with every change of `state`: each is news to people. */
+  readonly revision: number;
+  /** The step's own title. Its record has the prohibition instead while it is withdrawn. */
+  readonly title: string;
+  readonly isConfirmed: boolean;
+  readonly wasShown: boolean;
+};
+
 export type Waiting = {
   readonly name: "waiting";
   readonly step: string;
@@ -139,6 +164,8 @@ export type Asking = {
   readonly step: string;
   readonly text: string;
   readonly answer: Answer;
+  /** Set if this confirms the point of no return of a manual step. */
+  readonly guard?: Guard;
 };
 
 /** A person does the work; the run may watch for its effect. */
@@ -148,6 +175,7 @@ export type Manual = {
   readonly text: string;
   readonly commands: readonly string[];
   readonly watch: ManualWatch | undefined;
+  readonly guard?: Guard;
   readonly progress: string | undefined;
 };
 

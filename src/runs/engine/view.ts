@@ -1,9 +1,21 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
+import { prohibitionOf } from "../../lib/manual-remedy.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import type { Answer } from "../../runbook/schema.ts";
 import { CANCEL, parentOf } from "../../runbook/steps.ts";
-import type { FinishedRun, Gate, LockHolder, OpenRun, Plan, ResolvedCall, RunResult, StepRecord } from "./run.ts";
+import { guardOf } from "./guard.ts";
+import type {
+  FinishedRun,
+  Gate,
+  Guard,
+  LockHolder,
+  OpenRun,
+  Plan,
+  ResolvedCall,
+  RunResult,
+  StepRecord,
+} from "./run.ts";
 
 /** What a person can do now. Slack, web and terminal offer the same choices. */
 export type RunChoice =
@@ -51,6 +63,11 @@ export type RunView = {
   readonly question: { readonly text: string; readonly answer: Answer } | undefined;
   /** Set while this run waits for another run's lock. */
   readonly lockHeldBy: LockHolder | undefined;
+  /**
+   * Set at a manual step with a remedy. While it is `withdrawn`, the step's title and text are the prohibition, and it
+   * has no commands. While it is `confirming`, `question` asks to pass a point of no return.
+   */
+  readonly guard?: Guard;
   readonly assignee: string;
   readonly dryRun: boolean;
   readonly drill: boolean;
@@ -78,6 +95,7 @@ export function viewRun(run: OpenRun | FinishedRun): RunView {
   return {
     ...common,
     ...standing,
+    ...guardedStanding(phase),
     currentStep: phase.name === "between" ? undefined : phase.step,
     progress: "progress" in phase ? phase.progress : undefined,
     gate: phase.name === "gate" || phase.name === "rechecking" ? viewGate(phase.gate) : undefined,
@@ -173,6 +191,18 @@ function describePhase(run: OpenRun): Standing {
     default:
       return exhaustive(phase);
   }
+}
+
+/** What a goal or a remedy changes in the view of a phase. */
+function guardedStanding(phase: OpenRun["phase"]): Partial<RunView> {
+  if (phase.name === "checking" && phase.goal !== undefined) return { stateText: "verifying the result" };
+  const guard = guardOf(phase);
+  if (guard === undefined) return {};
+  if (guard.state === "checking") return { guard, stateText: "checking that the next step is safe" };
+  if (guard.state === "confirming") return { guard, stateText: "waiting for a confirmation", nextActor: "a responder" };
+  if (guard.state === "shown") return { guard };
+  const nextActor = "a responder, who fixes what makes it unsafe";
+  return { guard, stateText: prohibitionOf(guard.remedy), nextActor, choices: ["skip", "abort"] };
 }
 
 function probingText({ call: { name }, withoutProof }: Plan): string {

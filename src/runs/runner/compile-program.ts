@@ -6,6 +6,7 @@ import type { Expression } from "../../runbook/expression/compile-expression.ts"
 import { evaluate, evaluateCondition, evaluateList, type ExpressionValues } from "../../runbook/expression/evaluate.ts";
 import { references } from "../../runbook/expression/syntax-tree.ts";
 import { branchesOn, explainsFailure, renderText } from "../../runbook/expression/template.ts";
+import { renderRemedy } from "../../runbook/remedy.ts";
 import { writeCauses, writeCommands, writeText, type CompiledText } from "../../runbook/render-text.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { Declarations } from "../../runbook/scope.ts";
@@ -48,6 +49,7 @@ function programOf(step: CompiledStep): StepProgram {
     showsNo: step.kind === "check" ? showsNoOf(step) : undefined,
     watch: step.kind === "manual" && step.watch !== undefined ? watchOf(step.watch) : undefined,
     list: (scope) => (step.kind === "forEach" ? evaluateList(step.list, valuesOf(scope)) : []),
+    ...remedyOf(step),
     ...(step.kind === "causes" && { causes: (scope) => writeCauses(step, valuesOf(scope)).causes }),
     ...(step.kind === "include" && { gives: (scope) => givenValues(step.gives ?? {}, valuesOf(scope)) }),
   };
@@ -121,6 +123,11 @@ function readBy({ text }: Expression, result: Values): Values {
   const names = new Set(references(text).flatMap(({ path: [root, name] }) => (root === "result" ? [name] : [])));
   const read = Object.entries(result).filter(([name]) => names.has(name));
   return read.length === 0 ? result : Object.fromEntries(read);
+}
+
+function remedyOf(step: CompiledStep): Pick<StepProgram, "remedy"> {
+  const remedy = step.kind === "manual" ? step.remedy : undefined;
+  return remedy === undefined ? {} : { remedy: (scope) => renderRemedy(remedy, valuesOf(scope)) };
 }
 
 function watchOf(watch: CompiledWatch): NonNullable<StepProgram["watch"]> {

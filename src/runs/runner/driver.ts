@@ -362,5 +362,5 @@ function timeLimit(effect: Effect, checks: Checks, actions: Actions): number {
 /** The pause before an effect that is still wanted is executed again. */
 function pauseAfter(effect: Effect, actions: Actions): number {
   if (effect.type === "probe") return actions.get(effect.plan.call.name)?.probeEveryMs ?? RETRY_AFTER_MS;
-  return "everyMs" in effect ? effect.everyMs : RETRY_AFTER_MS;
+  return ("everyMs" in effect ? effect.everyMs : undefined) ?? RETRY_AFTER_MS;
 }

@@ -1,5 +1,6 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Failure } from "../../lib/failure.ts";
+import { guardOf, isWithdrawn } from "../../runs/engine/guard.ts";
 import { printedNow } from "../../runs/engine/printed.ts";
 import type { Asking, LockHolder, Manual, OpenRun, Phase, Unknown } from "../../runs/engine/run.ts";
 import { answerWords, viewRun, type RunChoice } from "../../runs/engine/view.ts";
@@ -28,7 +29,7 @@ export function askedNow(run: OpenRun, draw: RunContext): Asked | undefined {
   switch (phase.name) {
     case "manual": {
       const { message, question } = asks("manual", attemptOf(run, phase.step), manualMessage(run, phase, mention));
-      return { message: { ...message, urgent: false }, question };
+      return { message: { ...message, urgent: isWithdrawn(phase) }, question };
     }
     case "stuck":
       return asks("stuck", attemptOf(run, phase.step), stuckMessage(run, phase.step, phase.failure, mention));
@@ -107,16 +108,22 @@ function mentionAssignee({ assignee, startedBy, origin }: OpenRun, { memberOf }:
 }
 
 function attemptOf(run: OpenRun, step: string): string {
-  return String(run.steps.find((record) => record.id === step)?.attempts ?? 1);
+  const attempt = String(run.steps.find((record) => record.id === step)?.attempts ?? 1);
+  // An edit notifies nobody, so an instruction that is withdrawn or comes back gets a new message.
+  const revision = guardOf(run.phase)?.revision ?? 0;
+  return revision > 1 ? `${attempt}.${revision}` : attempt;
 }
 
 /** The mentions (mrkdwn) in front of a question; empty if the person's Slack id is unknown. */
 type Mention = string;
 
 function manualMessage(run: OpenRun, phase: Manual, mention: Mention): Content {
-  const title = head(mention, `:wrench: *Your turn:* ${line(stepTitle(run, phase.step))}`);
+  const title = head(
+    mention,
+    `${isWithdrawn(phase) ? ":no_entry:" : ":wrench: *Your turn:*"} ${line(stepTitle(run, phase.step))}`,
+  );
   const watching =
-    phase.watch === undefined
+    phase.watch === undefined || isWithdrawn(phase)
       ? undefined
       : `watching ${code(phase.watch.call.name)}; the run continues automatically once it sees the effect`;
   const blocks: Block[] = [

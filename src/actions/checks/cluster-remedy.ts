@@ -1,0 +1,29 @@
+import { z } from "zod";
+import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
+import { isAlwaysAllowed, objectToInstruction } from "../../diagnosis/instructions.ts";
+import { MANUAL_REMEDIES, REMEDY_CHECK } from "../../lib/manual-remedy.ts";
+import { defineCheck } from "../action.ts";
+import { requiredService } from "../services.ts";
+
+/** A run reads it for every manual step that declares a `remedy`. */
+export const clusterRemedy = defineCheck({
+  name: REMEDY_CHECK,
+  summary: "Say whether a person may restart, stop, wipe, unseal or recover nodes now",
+  input: z.strictObject({
+    kind: z.enum(MANUAL_REMEDIES).describe("What the person would do."),
+    nodes: z.array(z.string()).default([]).describe("To which nodes; for peers.json, the survivors."),
+    outage: z.boolean().default(false).describe("The cluster is meant to go down, or is being rebuilt."),
+    begun: z.boolean().default(false).describe("The person may be doing it already."),
+  }),
+  output: z.object({ objection: z.string().describe("Why it would do harm now; empty if nothing speaks against it.") }),
+  policy: DIAGNOSIS_POLICY,
+  read: async ({ cluster, services, signal }, asked) => {
+    if (isAlwaysAllowed(asked)) return { objection: "" };
+    const diagnose = requiredService(services.diagnose, {
+      task: "say whether a remedy is safe",
+      lack: "this program does not diagnose",
+      advice: "run sealwatch status",
+    });
+    return { objection: objectToInstruction(await diagnose(cluster, { signal }), asked) ?? "" };
+  },
+});

@@ -1,0 +1,155 @@
+import { exhaustive } from "../lib/exhaustive.ts";
+import type { Instruction } from "../lib/manual-remedy.ts";
+import type { Judgement } from "./judge.ts";
+import { isLed, viewOf } from "./lead.ts";
+import { objectionsTo, type Objection } from "./objections.ts";
+import { ON_PURPOSE } from "./on-purpose.ts";
+import type { NodeView } from "./picture.ts";
+import type { Remedy } from "./problem.ts";
+import { objectToPeersJson, tally, type Seat } from "./topology.ts";
+
+/** `begun`: people have seen the instruction, and may be carrying it out. */
+type Asked = Instruction & { readonly begun: boolean };
+
+/** These forbid a restart for the quorum's sake, also when the node that is away is the one being restarted. */
+const ABOUT_QUORUM: ReadonlySet<string> = new Set(["quorum-at-risk", "too-few-voters", "no-standby"]);
+
+/** Stopping nodes on purpose, as in an emergency seal, is never refused, and so never waits for a look. */
+export function isAlwaysAllowed({ kind, outage }: Instruction): boolean {
+  return kind === "stop" && outage;
+}
+
+/**
+ * Why a person must not carry out this instruction now, in words that follow "Do not stop vault-0:". What the work
+ * itself does to its nodes is no reason.
+ */
+export function objectToInstruction(judgement: Judgement, asked: Asked): string | undefined {
+  if (isAlwaysAllowed(asked)) return undefined;
+  switch (asked.kind) {
+    case "stop":
+      return objectToStop(judgement, asked);
+    case "restart":
+      return objectToStart(judgement, asked) ?? objectToStop(judgement, asked);
+    case "wipe":
+      return objectToWipe(judgement, asked);
+    case "unseal":
+      // A rebuild initialises an empty node, and then unseals it.
+      return inWords(
+        forbidding(judgement, "unseal", asked.nodes).filter(({ name }) => !asked.outage || name !== "empty-cluster"),
+      );
+    case "peers.json":
+      return objectToRecovery(judgement, asked);
+    default:
+      return exhaustive(asked.kind);
+  }
+}
+
+function forbidding(judgement: Judgement, remedy: Remedy, nodes: readonly string[]): readonly Objection[] {
+  return (nodes.length === 0 ? [undefined] : nodes).flatMap((node) => objectionsTo(judgement, remedy, node));
+}
+
+function inWords([worst]: readonly Objection[]): string | undefined {
+  return worst && (worst.name === ON_PURPOSE ? worst.says : `${worst.why}. ${worst.says}`);
+}
+
+/** With auto-unseal, a start unseals. */
+function objectToStart(judgement: Judgement, { nodes }: Asked): string | undefined {
+  if (judgement.nodes.some(({ word }) => word?.seal?.type === "shamir" && !word.seal.recoverySeal)) return undefined;
+  return inWords(forbidding(judgement, "unseal", nodes).filter(({ name }) => name === ON_PURPOSE));
+}
+
+/** A node that is down already costs nothing more, and the rest of the instruction brings it back. */
+function objectToStop(judgement: Judgement, { nodes, outage }: Asked): string | undefined {
+  const running = nodes.filter((name) => !isDown(judgement, name));
+  if (nodes.length > 0 && running.length === 0) return undefined;
+  const problems = forbidding(judgement, "restart", running).filter(({ name }) => !ABOUT_QUORUM.has(name));
+  return inWords(problems) ?? (outage ? undefined : objectToLoss(judgement, running));
+}
+
+/** A node that sealwatch cannot reach may still vote, unless the leader has lost it too or there is no leader. */
+function isDown({ nodes, lead, topology }: Judgement, name: string): boolean {
+  const view = viewOf(nodes, name);
+  if (view === undefined || topology.entry?.hidesNodes === true) return false;
+  if (view.contact === "answers") return !isUnsealed(view);
+  if (view.contact !== "unreached") return view.contact === "closed";
+  return lead.by === "nobody" || topology.seats.some((seat) => seat.name === name && seat.health === "lost");
+}
+
+function isUnsealed({ word }: NodeView): boolean {
+  return word !== undefined && ["active", "standby", "unsealed"].includes(word.state);
+}
+
+/** After an election autopilot doubts every node for some seconds, so an unsealed one counts until it is lost. */
+function counts({ part, health }: Seat): boolean {
+  return health === "healthy" || (part === "unsealed" && health === "doubtful");
+}
+
+const PART_WORDS: Readonly<Record<Seat["part"], string>> = {
+  unsealed: "is unhealthy",
+  unseen: "does not answer",
+  sealed: "is sealed",
+  waiting: "has not started",
+  stopped: "is down",
+  empty: "has no data",
+};
+
+function objectToLoss(judgement: Judgement, names: readonly string[]): string | undefined {
+  const { cluster, topology } = judgement;
+  const { ha, seats } = topology;
+  const left = seats.map((seat): Seat => ({
+    ...seat,
+    health: counts(seat) && !names.includes(seat.name) ? "healthy" : "lost",
+  }));
+  if (tally({ ha, seats: left }).tolerance >= unplaced(judgement, names)) return undefined;
+  const harm = ha === "raft" ? `${cluster} would have no quorum` : `no other node of ${cluster} could take over`;
+  const away = seats.filter((seat) => seat.voter && !counts(seat) && !names.includes(seat.name));
+  if (away.length === 0) return `${harm}. That needs a planned outage.`;
+  const states = away.map(({ name, part }) => `${name} ${PART_WORDS[part]}`).join(", ");
+  return `${harm}, because ${states}. Bring ${away.map(({ name }) => name).join(", ")} back first.`;
+}
+
+/** How many of these nodes have no known seat and may yet be voters. No name at all stands for any one voter. */
+function unplaced({ nodes, topology: { seats } }: Judgement, names: readonly string[]): number {
+  if (names.length === 0) return 1;
+  const isNode = (name: string): boolean => viewOf(nodes, name) !== undefined;
+  const areAllPlaced = seats.every(({ name }) => isNode(name));
+  return names.filter((name) => seats.every((seat) => seat.name !== name) && !(areAllPlaced && isNode(name))).length;
+}
+
+/** The data of a stopped node counts too: it may go only while the others serve without it. */
+function objectToWipe(judgement: Judgement, asked: Asked): string | undefined {
+  const { cluster, lead, nodes: views } = judgement;
+  const named = asked.nodes.length === 0 ? views.map(({ name }) => name) : asked.nodes;
+  if (asked.outage) {
+    const open = views.find((view) => named.includes(view.name) && isUnsealed(view));
+    return open && `${open.name} is still running and unsealed.`;
+  }
+  const nodes = named.filter((name) => viewOf(views, name)?.word?.state !== "empty");
+  if (named.length > 0 && nodes.length === 0) return undefined;
+  if (!isLed(lead))
+    return `${cluster} has no known leader, so this data may be needed. Bring the other nodes back first.`;
+  if (nodes.includes(lead.node)) return `${lead.node} is the active node.`;
+  // While the node stops, starts and joins, it has problems of its own.
+  const problems = forbidding(asked.begun ? apartFrom(judgement, nodes) : judgement, "remove", nodes);
+  const members = nodes.filter((name) => judgement.topology.seats.some((seat) => seat.name === name));
+  const loss = members.length === 0 ? undefined : objectToLoss(judgement, members);
+  return inWords(problems) ?? loss ?? objectToStop(judgement, { ...asked, nodes });
+}
+
+function apartFrom(judgement: Judgement, names: readonly string[]): Judgement {
+  const all = [...judgement.problems, ...judgement.consequences];
+  return { ...judgement, problems: all.filter(({ node }) => !names.includes(node ?? "")), consequences: [] };
+}
+
+/** The survivors stop, come back sealed and elect a leader as part of the work. From then on only the others matter. */
+function objectToRecovery(judgement: Judgement, { nodes: survivors, begun }: Asked): string | undefined {
+  const { topology, lead } = judgement;
+  const others = topology.seats.filter(({ name, voter }) => voter && !survivors.includes(name));
+  const back = others.find(({ part }) => part === "sealed" || part === "unsealed");
+  if (back !== undefined) return `${back.name} is running and has its data. Start and unseal the other nodes instead.`;
+  const problems = forbidding(begun ? apartFrom(judgement, survivors) : judgement, "peers.json", []);
+  if (begun) return inWords(problems.filter(({ name }) => name !== "majority-sealed" && name !== "waiting-pods"));
+  if (isLed(lead)) return `${lead.node} is active, so the quorum is there.`;
+  const needless = objectToPeersJson(topology) ?? (topology.recovery === "none" ? "a quorum is unsealed" : undefined);
+  return needless === undefined ? inWords(problems) : `${needless}.`;
+}

@@ -1,0 +1,20 @@
+/** What a runbook may ask a person to do to nodes. */
+export const MANUAL_REMEDIES = ["restart", "stop", "wipe", "unseal", "peers.json"] as const;
+export type ManualRemedy = (typeof MANUAL_REMEDIES)[number];
+
+export type Instruction = {
+  readonly kind: ManualRemedy;
+  /** Empty if the step names none. For `peers.json`, the survivors. */
+  readonly nodes: readonly string[];
+  /** The cluster is meant to go down, or is being rebuilt. */
+  readonly outage: boolean;
+};
+
+/** The check by which a run asks the diagnosis about an instruction. */
+export const REMEDY_CHECK = "cluster.remedy";
+
+/** "Do not stop vault-0" */
+export function prohibitionOf({ kind, nodes }: Instruction): string {
+  if (kind === "peers.json") return "Do not recover with peers.json";
+  return `Do not ${kind} ${nodes.length === 0 ? "any node" : nodes.join(", ")}`;
+}

@@ -1,0 +1,13 @@
+import type { CheckStep, Runbook } from "./schema.ts";
+
+/** It is not a valid step id, so it cannot clash. */
+const GOAL = "$goal";
+
+/** The goal's checks as steps `$goal1`, `$goal2` …, so that they are compiled and linted like any other check. */
+export function goalSteps({ goal = [] }: Runbook): readonly CheckStep[] {
+  return goal.map((check, index) => ({ ...check, id: `${GOAL}${index + 1}`, onFailure: "stop" }));
+}
+
+export function isGoalPath(path: string): boolean {
+  return path.startsWith(GOAL);
+}

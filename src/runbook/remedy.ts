@@ -1,0 +1,33 @@
+import type { Instruction, ManualRemedy } from "../lib/manual-remedy.ts";
+import type { Expression } from "./expression/compile-expression.ts";
+import { evaluateCondition, type ExpressionValues } from "./expression/evaluate.ts";
+import { renderText, renderValue, type Template } from "./expression/template.ts";
+
+export type CompiledRemedy = {
+  readonly kind: ManualRemedy;
+  readonly node: Template | undefined;
+  readonly outage: Expression | boolean;
+  readonly irreversible: Template | false | undefined;
+};
+
+/** `irreversible` says what is lost, if a person must confirm that first. */
+export type RenderedRemedy = Instruction & { readonly irreversible?: string };
+
+/** Throws `FailureError` if an expression cannot be evaluated. */
+export function renderRemedy(remedy: CompiledRemedy, values: ExpressionValues): RenderedRemedy {
+  const { kind, node, outage, irreversible } = remedy;
+  const named: readonly unknown[] = node === undefined ? [] : [renderValue(node, values)].flat();
+  const nodes = named.map(String).filter((name) => name !== "");
+  const loss = irreversible === undefined ? usualLoss(kind, nodes) : irreversible && renderText(irreversible, values);
+  return {
+    kind,
+    nodes,
+    outage: typeof outage === "boolean" ? outage : evaluateCondition(outage, values),
+    ...(loss !== false && { irreversible: loss.trim() }),
+  };
+}
+
+function usualLoss(kind: ManualRemedy, nodes: readonly string[]): string | false {
+  if (kind === "wipe") return `This erases the data of ${nodes.length === 0 ? "every node" : nodes.join(", ")}.`;
+  return kind === "peers.json" && "With peers.json, writes that only the lost nodes had are lost for good.";
+}

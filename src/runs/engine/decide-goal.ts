@@ -1,0 +1,46 @@
+import { advance, attemptEvaluation } from "./advance.ts";
+import { valuesAt } from "./blocks.ts";
+import type { Command } from "./commands.ts";
+import { followedBy, happened, nothing, type Decision } from "./decision.ts";
+import type { RunEvent } from "./events.ts";
+import { notVerified, requestGoal } from "./goal.ts";
+import { showValues, stepProgram, type Program } from "./program.ts";
+import type { GoalReading, OpenRun } from "./run.ts";
+
+/** A read that may succeed later is repeated this long, which outlasts an election. */
+const RETRY_FOR_MS = 20_000;
+
+/** The first check of the goal that does not hold, or cannot be read, ends the run as stopped. */
+export function recordGoal(
+  command: Command<"record-check">,
+  run: OpenRun,
+  goal: GoalReading,
+  program: Program,
+): Decision {
+  const { step, at, outcome } = command;
+  if (!outcome.ok) {
+    const { retryable, message } = outcome.failure;
+    return retryable && at < goal.since + RETRY_FOR_MS ? nothing : happened(notVerified(message, at));
+  }
+  const result = outcome.value;
+  const judged = attemptEvaluation(() => {
+    const { condition, shows, showsNo } = stepProgram(program, step);
+    const scope = { ...valuesAt(run, step, at), result };
+    const holds = condition(scope);
+    return { holds, text: (holds ? shows : showsNo)?.(scope) ?? showValues(result) };
+  });
+  if (!judged.ok) return happened(notVerified(judged.failure.message, at));
+  const { holds, text } = judged.value;
+  const read = { type: "StepSucceeded", at, step, result, text, by: undefined } as const;
+  if (holds) return happened(...followedBy(run, [read], (state) => goOn(state, { ...goal, since: at }, program)));
+  return happened(
+    { ...read, unexpected: true },
+    { type: "RunFinished", at, result: "stopped", text: `Not fixed: ${text}`, by: undefined },
+  );
+}
+
+function goOn(run: OpenRun, goal: GoalReading, program: Program): readonly RunEvent[] {
+  const { since: at, ending: text } = goal;
+  if (text === undefined) return advance(run, at, program);
+  return [requestGoal(run, goal, program) ?? { type: "RunFinished", at, result: "resolved", text, by: undefined }];
+}

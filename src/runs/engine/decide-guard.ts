@@ -1,0 +1,53 @@
+import { prohibitionOf } from "../../lib/manual-remedy.ts";
+import { attemptEvaluation, fail, instructionOf } from "./advance.ts";
+import { stepOf, valuesAt } from "./blocks.ts";
+import type { Command, Outcome } from "./commands.ts";
+import { happened, nothing, personOf, type Decision } from "./decision.ts";
+import { CONTINUE, guardCall } from "./guard.ts";
+import { stepProgram, type Program } from "./program.ts";
+import type { Guard, OpenRun, Values } from "./run.ts";
+
+/** SAFETY: the only way to the text and commands of a step with a remedy. Records nothing while the verdict stays. */
+export function recordGuard(command: Command<"record-check">, run: OpenRun, before: Guard, program: Program): Decision {
+  const { step, at, outcome } = command;
+  const objection = objectionIn(outcome, before);
+  const guard = guardAfter(before, objection);
+  const prohibition = `${prohibitionOf(guard.remedy)}: ${objection}\nThis step continues by itself when it is safe.`;
+  const isReworded = objection !== "" && outcome.ok && "text" in run.phase && run.phase.text !== prohibition;
+  if (guard.state === before.state && !isReworded) return nothing;
+  if (guard.state === "confirming") {
+    const text = `*Point of no return.* ${guard.remedy.irreversible} Continue to see the instruction.`;
+    return happened({ type: "AskBegun", at, step, text, answer: { type: "enum", options: [CONTINUE] }, guard });
+  }
+  const declared = stepOf(run, step);
+  if (!("manual" in declared)) return nothing;
+  const begun = attemptEvaluation(() =>
+    instructionOf(declared, { path: step, compiled: stepProgram(program, step), scope: valuesAt(run, step, at), at }),
+  );
+  if (!begun.ok) return happened(...fail(run, { step, failure: begun.failure, at, program }));
+  return happened({ ...begun.value, guard, ...(guard.state === "withdrawn" && { text: prohibition, commands: [] }) });
+}
+
+/** The diagnosis is asked again, as after the approval of a call. */
+export function confirmRemedy({ step, at, by }: Command<"answer">, before: Guard): Decision {
+  const guard: Guard = { ...before, state: "checking", revision: before.revision + 1, isConfirmed: true };
+  return happened(
+    { type: "Said", at, text: `Confirmed the point of no return: ${guard.title}`, by: personOf(by) },
+    { type: "CheckRequested", at, step, call: guardCall(guard), guard },
+  );
+}
+
+/** Empty if there is none. No answer is no permission, except that it does not keep a cluster sealed. */
+function objectionIn(outcome: Outcome<Values>, { remedy, state }: Guard): string {
+  const objection = outcome.ok ? outcome.value["objection"] : undefined;
+  if (typeof objection === "string") return objection;
+  if (remedy.kind === "unseal" && state !== "withdrawn") return "";
+  return `sealwatch cannot tell whether that is safe (${outcome.ok ? "no verdict" : outcome.failure.message}).`;
+}
+
+function guardAfter(before: Guard, objection: string): Guard {
+  const mustConfirm = before.remedy.irreversible !== undefined && !before.isConfirmed;
+  const state = objection === "" ? (mustConfirm ? "confirming" : "shown") : "withdrawn";
+  if (state === before.state) return before;
+  return { ...before, state, revision: before.revision + 1, wasShown: before.wasShown || state === "shown" };
+}

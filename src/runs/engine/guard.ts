@@ -1,0 +1,37 @@
+import { prohibitionOf, REMEDY_CHECK } from "../../lib/manual-remedy.ts";
+import type { FinishedRun, Guard, OpenRun, Phase, ResolvedCall } from "./run.ts";
+
+/** The only answer to the question before a point of no return. To decline, people skip the step or abort. */
+export const CONTINUE = "continue";
+
+export function newGuard(remedy: Guard["remedy"], title: string): Guard {
+  return { remedy, title, state: "checking", revision: 0, isConfirmed: false, wasShown: false };
+}
+
+export function guardOf(phase: Phase): Guard | undefined {
+  return "guard" in phase ? phase.guard : undefined;
+}
+
+export function isWithdrawn(phase: Phase): boolean {
+  return withdrawnIn(phase) !== undefined;
+}
+
+export function guardCall({ remedy: { kind, nodes, outage }, wasShown }: Guard): ResolvedCall {
+  return { name: REMEDY_CHECK, with: { kind, nodes: [...nodes], outage, begun: wasShown } };
+}
+
+/** A title such as "Shut the leader down" is an order too, so the prohibition replaces it while it is withdrawn. */
+export function withGuardedTitle(before: OpenRun, after: OpenRun | FinishedRun): OpenRun | FinishedRun {
+  const now = after.status === "open" ? withdrawnIn(after.phase) : undefined;
+  const then = withdrawnIn(before.phase);
+  const withdrawn = now ?? then;
+  if (withdrawn === undefined) return after;
+  const title = now === undefined ? withdrawn.title : prohibitionOf(now.remedy);
+  return { ...after, steps: after.steps.map((step) => (step.id === withdrawn.step ? { ...step, title } : step)) };
+}
+
+function withdrawnIn(phase: Phase): (Guard & { readonly step: string }) | undefined {
+  return phase.name === "manual" && phase.guard?.state === "withdrawn"
+    ? { ...phase.guard, step: phase.step }
+    : undefined;
+}
