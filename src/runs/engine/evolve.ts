@@ -8,6 +8,7 @@ import { pastFailure, withPlaceholder } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { probingAfter, unknownAfter, withPrinted } from "./evolve-call.ts";
 import { countingVotes } from "./gate-terms.ts";
+import { withGuardedTitle } from "./guard.ts";
 import { planHash } from "./plan.ts";
 import { pendingTitle, type ScopeValues } from "./program.ts";
 import { rewound, undoneAttempts } from "./rewind.ts";
@@ -123,7 +124,7 @@ type Apply<T extends OpenEvent["type"]> = (
 
 const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   StepStarted: (run, event, own) => stepStarted(briefed(run, event), event, own),
-  CheckRequested: (run, { step, call }) => inPhase(run, { name: "checking", step, call }),
+  CheckRequested: (run, event) => inPhase(run, { ...phaseFields(event), name: "checking" }),
   WaitBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "waiting", progress: undefined }),
   ManualBegun: (run, event) =>
     inPhase(briefed(run, event), { ...phaseFields(event), name: "manual", progress: undefined }),
@@ -182,7 +183,7 @@ function applyToOpen(run: OpenRun, event: OpenEvent, own: Own): OpenRun | Finish
   if (!Object.hasOwn(APPLY, event.type)) throw unknownEvent(run, event);
   // TypeScript cannot see that the entry and the event have the same type.
   const change = APPLY[event.type] as Apply<OpenEvent["type"]>;
-  return change(run, event, own);
+  return withGuardedTitle(run, change(run, event, own));
 }
 
 /** Refuses to guess at an event that a newer version wrote. */
