@@ -28,6 +28,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-28
 drillEvery: 180d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
 names:
@@ -65,6 +66,7 @@ steps:
   # No first-look here, because seconds count. Its diagnosis would add 4 s when a node is frozen, and more than 5 s when
   # an audit device blocks as well. These two checks need no token, so no audit device holds them up.
   - id: situation
+    phase: Decide
     title: Look at all nodes
     check: vault.cluster-nodes
     shows: >-
@@ -109,6 +111,7 @@ steps:
 
   # One token.
   - id: which_list
+    phase: Revoke
     title: Which list?
     when: has(steps.measure) && steps.measure.answer == "one token"
     ask: >-
@@ -293,10 +296,12 @@ steps:
 
   # Everything.
   - id: kubernetes
+    phase: Prepare
     title: Does it run on Kubernetes?
     check: kubernetes.access
     shows: ${result.summary}.
   - id: set
+    fold: false
     title: Read the StatefulSet
     when: k8s.reads
     check: kubernetes.stateful-set
@@ -311,6 +316,7 @@ steps:
       - &no_volumes
         else: SCALING IT TO 0 MAY DELETE THE DATA, so sealwatch does not.
   - id: healers
+    fold: false
     title: What would start its pods again?
     when: k8s.reads
     check: kubernetes.self-healing
@@ -456,11 +462,13 @@ steps:
     onFailure: continue
     shows: [*volumes, *no_volumes]
   - id: scale
+    phase: Seal
     title: Stop every pod
     when: scales_first
     do: kubernetes.scale-to-zero
     shows: &scaled Every pod was told to stop.
   - id: leader_now
+    fold: false
     title: Does a node lead now?
     when: must_close && !has(steps.scale)
     check: vault.leader
@@ -627,6 +635,7 @@ steps:
 
   # The watch.
   - id: rounds
+    phase: Watch
     title: Watch for a node that comes back
     forEach: "[1, 2, 3]"
     as: round
@@ -728,6 +737,7 @@ steps:
             what did that: a supervisor, a liveness probe, an autoscaler, configuration management, a machine that came
             back.
       - id: healers_now
+        fold: false
         title: Is self-healing active?
         when: can_scale
         check: kubernetes.self-healing
@@ -756,6 +766,7 @@ steps:
             say: "`${result.node}` LEADS: THE CLUSTER SERVES EVERYBODY."
           - else: No node leads yet.
       - id: leads
+        fold: false
         title: Does a node lead again?
         when: "!has(steps.scale_again)"
         check: vault.leader

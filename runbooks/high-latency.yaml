@@ -25,6 +25,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-26
 drillEvery: 90d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
 names:
@@ -38,6 +39,7 @@ names:
   again: steps.again
 steps:
   - id: look
+    phase: Measure
     title: Take a first look
     include: first-look
   - id: leaderless
@@ -151,6 +153,7 @@ steps:
       serving.
     finish: stopped
   - id: limit
+    phase: Fix
     title: Limit the client's mount
     when: cause == "client"
     do: vault.rate-limit-quota-set
@@ -274,6 +277,7 @@ steps:
     do: vault.step-down
     with: { node: "${again.node}" }
   - id: well
+    phase: Verify
     title: Is it fast again?
     wait: vault.latency
     until: result.cause == "healthy"

@@ -78,6 +78,7 @@ steps:
         This cluster has a Shamir seal: people with key shares unseal it, not a key service. If a node is sealed, start
         the runbook sealed-node.
   - id: metric
+    fold: false
     title: What does the active node say of its key service?
     when: leader.known
     check: vault.metric
@@ -125,6 +126,7 @@ steps:
     as: node
     steps:
       - id: log
+        fold: false
         title: What does `${node}` log of its seal?
         check: kubernetes.logs
         with: { node: "${node}", pattern: "${key_service_lines}", lines: 6 }
@@ -184,6 +186,7 @@ steps:
         - `destroyed`: the key cannot be brought back.
     answer: { type: enum, options: [disabled, deletion-pending, denied, unreachable, destroyed, works, unknown] }
   - id: restarters
+    fold: false
     title: What could restart a pod by itself?
     when: steps.kube.reads && !key_works
     check: kubernetes.stateful-set
@@ -485,6 +488,7 @@ steps:
         do: kubernetes.restart-pod
         with: { node: "${node}", uid: "${steps.pod.uid}", unsealed: false }
       - id: same
+        fold: false
         title: Is it still the same pod?
         when: may_restart && has(steps.pod) && !has(steps.evict)
         check: kubernetes.pod
@@ -548,6 +552,7 @@ steps:
         timeout: 3m
         onFailure: continue
       - id: new_log
+        fold: false
         title: What does its new pod log of the seal?
         when: restarted && !has(steps.unseals)
         check: kubernetes.logs

@@ -27,6 +27,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-26
 drillEvery: 90d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   leader_sick:
@@ -52,6 +53,7 @@ names:
   only_leader_clock_is_off: clocks.odd_names == [steps.now.node]
 steps:
   - id: look
+    phase: Diagnose
     title: Take a first look
     include: first-look
   - id: deliberate
@@ -160,6 +162,7 @@ steps:
       (${nodes.storage}), so check that first if a node does not start.
     finish: stopped
   - id: alive
+    fold: false
     title: Who is left?
     when: leaderless && !nodes.majority
     check: vault.survivors
@@ -178,6 +181,7 @@ steps:
         The survivors' data directories (${survivors}) may be the only copy of everything: wipe, initialise, remove and
         upgrade nothing.
   - id: way
+    phase: Recover
     title: Can enough nodes come back?
     when: majority_lost
     ask: >-
@@ -519,6 +523,7 @@ steps:
         - when: result.changes > 0
           say: The lead changed ${count(result.changes, "time")} in five seconds.
   - id: final
+    phase: Verify
     title: Is there one leader, and does it stay?
     wait: vault.stability
     until: result.stable && result.leads_seconds >= 15

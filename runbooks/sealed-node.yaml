@@ -27,6 +27,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-26
 drillEvery: 90d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   node:
@@ -48,6 +49,7 @@ names:
   spared: "has(steps.deliberate) ? steps.deliberate.nodes.sealed_on_purpose : []"
 steps:
   - id: look
+    phase: Diagnose
     title: Take a first look
     include: first-look
   - id: deliberate
@@ -96,6 +98,7 @@ steps:
     check: kubernetes.access
     shows: ${result.summary}.
   - id: pod
+    fold: false
     title: How is its pod?
     when: steps.kube.reads
     check: kubernetes.pod
@@ -106,6 +109,7 @@ steps:
       - when: result.last_exit.startsWith("OOMKilled")
         say: The server ran out of memory, and may do so again until the pod gets more.
   - id: host
+    fold: false
     title: How is the pod's host?
     when: has(steps.pod) && steps.pod.host != ""
     check: kubernetes.host
@@ -113,6 +117,7 @@ steps:
     onFailure: continue
     shows: ${result.summary}.
   - id: events
+    fold: false
     title: What has Kubernetes warned of?
     when: steps.kube.reads
     check: kubernetes.events
@@ -126,6 +131,7 @@ steps:
           ```
       - else: No warning in the last hour.
   - id: crash
+    fold: false
     title: What did it log before its last restart?
     when: has(steps.pod) && steps.pod.restarts > 0
     check: kubernetes.logs
@@ -141,6 +147,7 @@ steps:
         say: Kubernetes no longer has that log.
       - else: That log has no error from the last hour.
   - id: log
+    fold: false
     title: What does its log say of the seal?
     when: has(steps.pod) && steps.pod.found
     check: kubernetes.logs
@@ -317,6 +324,7 @@ steps:
         - else: "Do not unseal it: OpenBao does not tell it that it was removed, and it would serve only old data."
         - Stop it and wipe its raft data before it joins again. Wipe this node's data only.
   - id: migration
+    phase: Unseal
     title: Finish the seal migration
     when: has(steps.seal) && steps.seal.migration
     manual: |-
@@ -375,10 +383,10 @@ steps:
         manual:
           - when: on_kubernetes
             say: >
-              ${steps.now.threshold} of the ${steps.now.shares} holders of key shares each run the command below, which
+              ${steps.now.threshold} of the ${steps.now.shares} holders of key shares each run this command, which
               opens a prompt in this node's pod.
           - else: >
-              ${steps.now.threshold} of the ${steps.now.shares} holders of key shares each run the command below,
+              ${steps.now.threshold} of the ${steps.now.shares} holders of key shares each run this command,
               against this node's own address.
           - >
             It asks for the share. Type it into the prompt only: never into Slack, never on the command line. sealwatch
@@ -413,6 +421,7 @@ steps:
     when: "!has(steps.seal) || (steps.seal.auto_unseal && !steps.seal.migration)"
     include: kms-unavailable
   - id: unsealed
+    phase: Verify
     title: Does it serve again?
     wait: vault.health
     with: { node: "${inputs.node}" }

@@ -27,6 +27,7 @@ owner: the maintainers of sealwatch
 reviewed: 2026-12-26
 drillEvery: 180d
 lock: exclusive
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   version:
@@ -63,6 +64,7 @@ names:
   another_is_lost: result.lost_names.size() > 0
 steps:
   - id: look
+    phase: Prepare
     title: Take a first look
     include: first-look
   - id: situation
@@ -256,6 +258,7 @@ steps:
           3. On Kubernetes: the chart's new values are applied, the StatefulSet's update strategy is `OnDelete`, and no
           pod has been deleted yet.
   - id: snapshot
+    phase: Back up
     title: Take a snapshot
     when: on_raft && !steps.ready.leader_done
     do: vault.snapshot-save
@@ -301,6 +304,7 @@ steps:
           version may be unable to read that snapshot: keep the backup from before it too.
       - If the leader changes, so does the order. The node that leads is always upgraded last.
   - id: image
+    phase: Upgrade
     title: Give the StatefulSet the new image
     when: has(steps.set) && steps.set.version != inputs.version
     manual:
@@ -726,6 +730,7 @@ steps:
         timeout: 3m
         onFailure: continue
       - id: new_pod
+        fold: false
         title: What is the state of its pod?
         when: evicted && !has(steps.started)
         check: kubernetes.pod
@@ -733,6 +738,7 @@ steps:
         shows: ${result.summary}.
         onFailure: continue
       - id: log
+        fold: false
         title: What does its log say?
         when: has(steps.new_pod)
         check: kubernetes.logs
@@ -774,7 +780,7 @@ steps:
         when: has(steps.seal) && !steps.seal.auto_unseal
         manual:
           - >
-            Have ${steps.seal.threshold} of the ${count(steps.seal.shares, "key holder")} each run the command below,
+            Have ${steps.seal.threshold} of the ${count(steps.seal.shares, "key holder")} each run this command,
             against this node's own address.
           - "It asks for the key share. Type it into the prompt only: never into Slack, never on the command line."
         commands:
@@ -828,6 +834,7 @@ steps:
             - ${result.health}.
         otherwise: *stop_for_lost_nodes
   - id: proof
+    phase: Verify
     title: Do all nodes run the new version?
     check: vault.upgrade-order
     with: { target: "${inputs.version}" }
@@ -849,6 +856,7 @@ steps:
           say: "Not ready: ${result.waits_for}."
         - "Start this runbook again: it goes on here. Do not leave the versions mixed."
   - id: rollout
+    fold: false
     title: Is the rollout paused?
     when: acts
     check: kubernetes.stateful-set

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import type { Actor } from "../people/access/person.ts";
+import { changeableAnswer } from "../runs/engine/rewind.ts";
 import type { FinishedRun, OpenRun } from "../runs/engine/run.ts";
 import { answerWords, viewRun } from "../runs/engine/view.ts";
 import type { LoadedRun, RunRequest } from "../runs/runner/ports.ts";
@@ -53,6 +54,15 @@ export const answers: readonly Answer[] = [
     description: "answer the run's question",
     takes: "text",
     request: (run, by, { text }) => ({ type: "answer", runId: run.id, step: stepOf(run), by, value: text }),
+  },
+  {
+    name: "change-answer",
+    description: "ask the last question again, if nothing was done on its answer",
+    takes: "nothing",
+    request: (run, by) => {
+      const question = run.status === "open" ? changeableAnswer(run) : undefined;
+      return { type: "change-answer", runId: run.id, step: question?.id ?? "", by };
+    },
   },
   {
     name: "confirm",

@@ -112,9 +112,10 @@ function addFollow(program: Command, cli: Cli): void {
     .addOption(idTokenOption(cli.env))
     .addOption(serverOption(cli.env))
     .addOption(jsonOption())
-    .action(async (runId: string, { json }: WithConfig, command: Command) => {
+    .option("--details", "print every step, and help with the current one")
+    .action(async (runId: string, { json, details }: WithConfig & { details?: boolean }, command: Command) => {
       const { followOpenRun } = await import("./run/start-run.ts");
-      await withAnyTerminal(cli, command, async (terminal) => await followOpenRun(terminal, runId, json));
+      await withAnyTerminal(cli, command, async (terminal) => await followOpenRun(terminal, runId, json, details));
     });
 }
 

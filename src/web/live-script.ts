@@ -1,6 +1,7 @@
 /**
  * Keeps a page with `data-live` up to date. With `data-version` it polls the version and loads the page when that
- * changes; without, it loads the page every five seconds. It waits while text is selected, so that a command can be
+ * changes, and every 15 s for the state of the cluster;
+ * without, it loads the page every five seconds. It waits while text is selected, so that a command can be
  * copied. What a person has typed, opened or focused stays, by its id; a gate's fields have the gate in their ids, so
  * nothing is carried over to another plan. If polling fails it shows a banner, because a stale page that looks current
  * is worse than none.
@@ -10,6 +11,7 @@ export const LIVE_SCRIPT = `
 const lost = document.getElementById("lost");
 const shown = () => document.querySelector("main");
 let seen = new Date();
+let drawn = seen;
 async function ask(address) {
   const answer = await fetch(address, { signal: AbortSignal.timeout(10000) });
   if (!answer.ok) throw answer;
@@ -39,10 +41,11 @@ function replace(fresh) {
 async function look() {
   const { live, version } = shown().dataset;
   const isSame = version !== undefined && String((await (await ask(live)).json()).version) === version;
-  if (!isSame) {
+  if (!isSame || new Date() - drawn > 15000) {
     const text = await (await ask(location.pathname)).text();
     if (isBusy()) return;
     replace(new DOMParser().parseFromString(text, "text/html"));
+    drawn = new Date();
   }
   seen = new Date();
 }

@@ -37,7 +37,8 @@ pre.preview{user-select:auto;color:var(--soft)}
 .row>.grow{flex:1 1 12rem}
 .steps>li{padding-left:2rem;position:relative}
 .steps>li::before{content:attr(data-mark);position:absolute;left:.25rem;width:1.4rem;font-weight:700}
-.steps .done::before{color:var(--ok)}.steps .failed::before{color:var(--bad)}.steps .running::before,.steps .unexpected::before{color:var(--warn)}
+.phase{white-space:nowrap;margin-right:.5rem}.phase.current{color:var(--ink);font-weight:700}
+.steps [data-mark="✓"]::before{color:var(--ok)}.steps .failed::before{color:var(--bad)}.steps .running::before,.steps .unexpected::before{color:var(--warn)}
 .steps>.in1{margin-left:1.5rem}.steps>.in2{margin-left:3rem}.steps>.in3{margin-left:4.5rem}.steps>.in4{margin-left:6rem}
 .banner{padding:.5rem .8rem;border-radius:.5rem;font-weight:600}
 .commands{grid-template-columns:minmax(9rem,14rem) 1fr;align-items:center}.commands pre{margin:.15rem 0}

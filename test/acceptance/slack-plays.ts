@@ -257,8 +257,10 @@ export function describePlays(mode: "socket" | "http"): void {
 /** No button still asks something, and the card says how it ended. */
 function expectNoButtons({ slack }: PlaysWorld, runId: string, outcome: string): void {
   const mine = slack.messages().filter((message) => JSON.stringify(message.metadata ?? {}).includes(`run:${runId}/`));
-  expect(mine.length).toBeGreaterThan(2);
-  expect(mine.flatMap(actionsOf)).toEqual([ACTIONS.postmortem]);
+  expect(mine.length).toBeGreaterThan(1);
+  expect(mine.flatMap(actionsOf).filter((id) => id !== ACTIONS.details && !id.startsWith(ACTIONS.followUp))).toEqual([
+    ACTIONS.postmortem,
+  ]);
   const card = mine.find((message) => JSON.stringify(message.metadata).includes(`run:${runId}/card`));
   expect(JSON.stringify(card?.blocks)).toContain(outcome);
 }

@@ -1,9 +1,10 @@
 import type { WholeApp } from "../../src/app/app.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
+import { answerOptions } from "../../src/runs/screen/request.ts";
 import type { SlackStandIn } from "../../src/sandbox/slack/stand-in.ts";
 import type { StandInMessage } from "../../src/sandbox/slack/workspace.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
-import { ACTIONS, BLOCKS, COMMAND, VIEWS } from "../../src/slack/ids.ts";
+import { ACTIONS, BLOCKS, COMMAND, numbered, VIEWS } from "../../src/slack/ids.ts";
 import { PEOPLE, type PersonName } from "./slack-people.ts";
 
 const PATIENCE_MS = 30_000;
@@ -71,7 +72,7 @@ export async function confirmWork(world: SlackWorld, { run }: LoadedRun, person:
   await press(world, person, message, ACTIONS.manualDone);
 }
 
-/** Presses "Answer" under a question and gives the answer; gives "answered" or what the person was told. */
+/** Presses the answer under a question, or types it into the form; gives "answered" or what the person was told. */
 export async function answer(
   world: SlackWorld,
   { run }: LoadedRun,
@@ -79,6 +80,19 @@ export async function answer(
   value: string,
 ): Promise<string> {
   const message = await asking(world, run.id, `asking:${stepOf(run)}:`);
+  const options = run.status === "open" ? answerOptions(run) : [];
+  if (options.length > 0) {
+    await press(
+      world,
+      person,
+      message,
+      numbered(
+        ACTIONS.choose,
+        options.findIndex((option) => option.value === value),
+      ),
+    );
+    return "answered";
+  }
   await press(world, person, message, ACTIONS.answer);
   return await submit(world, person, VIEWS.answer, { [BLOCKS.answer]: value }, "answered");
 }

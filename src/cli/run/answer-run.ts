@@ -10,7 +10,7 @@ import { viewGate } from "../../runs/engine/view.ts";
 import type { LoadedRun, RunRequest } from "../../runs/runner/ports.ts";
 import { EXIT, type Io } from "../io.ts";
 import type { Cli } from "../options.ts";
-import { gateLines } from "./render-run.ts";
+import { gateLines, motionLines } from "./render-run.ts";
 import type { RemoteTerminal, RunAccess } from "./run-access.ts";
 import { noSuchRun, refused, withRuns, type RunTerminal } from "./run-terminal.ts";
 
@@ -51,7 +51,7 @@ export async function showGate(
 ): Promise<string | undefined | false> {
   if (run.status !== "open" || run.phase.name !== "gate") return phrase;
   if (phrase === undefined && io.interactive) return (await askApproval(io, run, { signal, breakGlass })) ?? false;
-  for (const line of gateLines(viewGate(run.phase.gate))) io.err(line);
+  for (const line of [...gateLines(viewGate(run.phase.gate)), ...motionLines(run, run.phase.gate)]) io.err(line);
   return phrase;
 }
 
@@ -62,12 +62,13 @@ export type ApprovalQuestion = { readonly signal: AbortSignal; readonly breakGla
  */
 export async function askApproval(
   io: Io,
-  { phase }: Extract<LoadedRun["run"], { status: "open" }>,
+  run: Extract<LoadedRun["run"], { status: "open" }>,
   { signal, breakGlass = false }: ApprovalQuestion,
 ): Promise<string | undefined> {
+  const { phase } = run;
   if (phase.name !== "gate") return "";
   const gate = viewGate(phase.gate);
-  for (const line of gateLines(gate)) io.err(line);
+  for (const line of [...gateLines(gate), ...motionLines(run, phase.gate)]) io.err(line);
   if (breakGlass)
     io.err(
       `  !!! BREAK-GLASS: you are passing this gate alone (approvals needed: ${gate.approvals}). Everyone will see this, with your reason.`,

@@ -1,14 +1,19 @@
 import type { Actor } from "../../people/access/person.ts";
 import type { Answer } from "../../runbook/schema.ts";
+import type { OpenRun } from "../../runs/engine/run.ts";
 import { answerWords, viewRun, type RunChoice } from "../../runs/engine/view.ts";
 import type { LoadedRun, RunRequest, RunService } from "../../runs/runner/ports.ts";
+import { findBlocker } from "../../runs/screen/blocker.ts";
 import { EXIT, reportFailure, type Io } from "../io.ts";
+import { promptFor, readReply } from "./prompt.ts";
 import { renderRun } from "./render-run.ts";
 
 /** `signal` stops following; the run stays open. */
 type FollowOptions = {
   readonly io: Io;
-  readonly runs: Pick<RunService, "get" | "ask" | "subscribe">;
+  readonly runs: Pick<RunService, "get" | "summaries" | "ask" | "subscribe">;
+  /** Prints every step, not only what people need. */
+  readonly details?: boolean | undefined;
   /** Returns the user with their current role; called again for every answer. */
   readonly who: () => Promise<Actor>;
   readonly signal: AbortSignal;
@@ -28,7 +33,7 @@ export async function followRun(runId: string, options: FollowOptions): Promise<
     while (!options.signal.aborted) {
       const loaded = await options.runs.get(runId);
       if (loaded === undefined) return EXIT.badInput;
-      print(loaded, printed, options.io);
+      await print(loaded, printed, options);
       if (loaded.run.status === "finished") return WELL.has(loaded.run.result) ? EXIT.fine : EXIT.failed;
       const asking = new AbortController();
       const question = ask(loaded, options, AbortSignal.any([asking.signal, options.signal])).catch((error: unknown) =>
@@ -44,8 +49,10 @@ export async function followRun(runId: string, options: FollowOptions): Promise<
   }
 }
 
-function print(loaded: LoadedRun, printed: Set<string>, io: Io): void {
-  for (const { key, lines } of renderRun(loaded.run, printed, io.styled)) {
+async function print({ run }: LoadedRun, printed: Set<string>, { io, runs, details }: FollowOptions): Promise<void> {
+  const looksAround = printed.size === 0 || viewRun(run).state === "waiting";
+  const blocker = looksAround ? await findBlocker(runs, run).catch(() => undefined) : undefined;
+  for (const { key, lines } of renderRun(run, printed, io.styled, { details, blocker })) {
     if (printed.has(key)) continue;
     printed.add(key);
     for (const line of lines) io.out(line);
@@ -64,7 +71,7 @@ async function ask({ run }: LoadedRun, { io, runs, who }: FollowOptions, signal:
     await aborted(signal);
     return;
   }
-  const answer = await io.ask(`  ${[...choices, "abort"].join(" / ")} ? `, signal);
+  const answer = await io.ask(promptFor(run, choices), signal);
   if (answer === undefined) {
     // The input has ended: asking again would loop forever.
     await aborted(signal);
@@ -72,7 +79,7 @@ async function ask({ run }: LoadedRun, { io, runs, who }: FollowOptions, signal:
   }
   const isUnknown = choices.includes("mark-done");
   const asked: Asked = { io, signal, runId: run.id, step, who, choices, isUnknown, answer: view.question?.answer };
-  const request = await requestFor(answer.trim(), asked);
+  const request = await requestFor(answer.trim(), run, asked);
   if (request === undefined) return;
   const told = await runs.ask(request);
   if (!told.ok) io.err(`  ${told.why}`);
@@ -90,16 +97,19 @@ type Asked = {
   readonly answer: Answer | undefined;
 };
 
-/** Turns the typed line into a request. The line is a choice, or `answer` followed by its value. */
-async function requestFor(typed: string, asked: Asked): Promise<RunRequest | undefined> {
-  const { io, runId, step, who, choices, isUnknown } = asked;
-  const [word = "", ...rest] = typed.split(/\s+/u);
-  const choice = [...choices, "abort" as const].find((candidate) => candidate === typed || isAnswer(candidate, word));
-  if (choice === undefined) {
-    if (typed !== "") io.err(`  "${typed}" is not one of the choices`);
+async function requestFor(typed: string, run: OpenRun, asked: Asked): Promise<RunRequest | undefined> {
+  const { io, runId, who, choices } = asked;
+  const meant = readReply(typed, run, choices);
+  if (meant === undefined) {
+    if (typed !== "") io.err("  that is not one of the choices");
     return undefined;
   }
-  if (choice === "answer") return await answerRequest(rest.join(" "), asked);
+  if ("backTo" in meant) return { type: "change-answer", runId, step: meant.backTo, by: await who() };
+  return "value" in meant ? await answerRequest(meant.value, asked) : await choiceRequest(meant.choice, asked);
+}
+
+async function choiceRequest(choice: RunChoice, asked: Asked): Promise<RunRequest | undefined> {
+  const { runId, step, who, isUnknown } = asked;
   if (choice === "confirm-manual" || choice === "reopen" || (choice === "retry" && !isUnknown))
     return { type: choice, runId, step, by: await who() };
   const reason = await askText("reason", asked);
@@ -109,10 +119,6 @@ async function requestFor(typed: string, asked: Asked): Promise<RunRequest | und
   return choice === "skip" || choice === "mark-done" || choice === "retry"
     ? { type: choice, runId, step, by, reason }
     : undefined;
-}
-
-function isAnswer(choice: RunChoice, word: string): boolean {
-  return choice === "answer" && word === "answer";
 }
 
 async function answerRequest(given: string, asked: Asked): Promise<RunRequest | undefined> {

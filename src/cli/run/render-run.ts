@@ -1,72 +1,71 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
-import { formatForeign, formatLine } from "../../runbook/formatting.ts";
+import { cleanText, formatForeign, formatLine } from "../../runbook/formatting.ts";
 import { isInside } from "../../runs/engine/blocks.ts";
-import { LAST_LINES, printedNow, viewPrinted, type PrintedView } from "../../runs/engine/printed.ts";
-import type {
-  Evidence,
-  FinishedRun,
-  GateRecord,
-  LockHolder,
-  Note,
-  OpenRun,
-  StepRecord,
-} from "../../runs/engine/run.ts";
-import {
-  answerWords,
-  choiceCommand,
-  stepDepth,
-  stepPlace,
-  viewGate,
-  viewRun,
-  type GateView,
-} from "../../runs/engine/view.ts";
+import { viewPrinted } from "../../runs/engine/printed.ts";
+import type { Evidence, FinishedRun, Gate, GateRecord, Note, OpenRun, StepRecord } from "../../runs/engine/run.ts";
+import { stepDepth, stepPlace, viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
+import type { Blocker } from "../../runs/screen/blocker.ts";
+import { phasesOf } from "../../runs/screen/phases.ts";
+import { isRemark, isRoutine, passedChecks, toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
+import { helpOf, motionOf } from "../../runs/screen/request.ts";
+import { bannersOf, type Surroundings } from "../../runs/screen/screen.ts";
+import { firstFinding } from "../../runs/screen/situation.ts";
 import { drawLine, drawText } from "./draw-text.ts";
+import { printedLines, standing, type Draw, type RunLine } from "./render-standing.ts";
 
-const MARKS: Readonly<Record<StepRecord["status"], string>> = {
-  pending: "·",
-  running: "▸",
-  done: "✔",
-  unexpected: "≠",
-  failed: "✘",
+const MARKS: Readonly<Record<Tone, string>> = {
+  good: "✔",
+  neutral: "•",
+  warning: "!",
+  bad: "✘",
   skipped: "–",
   planned: "◇",
+  current: "▸",
+  pending: "·",
 };
 
 /** Characters of a hash that are shown for comparison. */
 const SHORT_HASH = 12;
 
-/** `key` identifies the lines, so that they are printed only once. */
-type RunLine = { readonly key: string; readonly lines: readonly string[] };
-
-/** Draws what a step said, or else how the run ended, as lines. */
-type Draw = (text: string, step: string | undefined, indent?: string) => readonly string[];
+/** With `details`, every step is printed, and the help for the current one. */
+type Look = Pick<Surroundings, "blocker"> & { readonly details?: boolean | undefined };
 
 /** Renders the run so far. Steps whose key is in `printed` are skipped, because a run may have a thousand. */
 export function renderRun(
   run: OpenRun | FinishedRun,
   printed: ReadonlySet<string> = new Set(),
   styled = false,
+  { details = false, blocker }: Look = {},
 ): readonly RunLine[] {
   const draw: Draw = (text, step, indent = "") => drawText(formatRunText(run, text, step), { indent, styled });
   const noteLines = (note: Note) => drawText(formatForeign(noteText(note)), { indent: "    ", styled });
   const steps = run.steps.filter((step) => step.attempts > 0);
-  const shown = unprintedSteps(run.steps, printed);
+  const shown = unprintedSteps(run.steps, printed).filter(
+    (step) => details || step.by !== undefined || isRemark(run, step),
+  );
   const notes = run.notes
     .map((note, index) => ({ key: `note:${index}`, note }))
-    .filter(({ key }) => !printed.has(key))
+    .filter(({ key, note }) => !printed.has(key) && (details || !isRoutine(note)))
     .map(({ key, note }) => ({ line: { key, lines: noteLines(note) }, before: stepAfter(note, steps) }));
   const notesBefore = (step?: StepRecord) =>
-    notes.filter(({ before }) => shown.find((each) => each === before) === step).map(({ line }) => line);
+    notes
+      .filter(
+        ({ before }) =>
+          shown.find((each) => before !== undefined && steps.indexOf(each) >= steps.indexOf(before)) === step,
+      )
+      .map(({ line }) => line);
   return [
-    ...banner(run),
-    ...shown.flatMap((step) => [...notesBefore(step), renderStep(step, draw, styled)]),
-    ...run.gates.flatMap((record) => renderGate(record, run.id)),
+    ...heading(run, blocker),
+    ...shown.flatMap((step) => [...notesBefore(step), renderStep(run, step, draw, { styled, details })]),
+    ...phaseLines(run),
+    ...run.gates.flatMap((record) => renderGate(record, run, draw)),
     ...notesBefore(),
     ...run.evidence.map((evidence, index) => ({ key: `evidence:${index}`, lines: [evidenceText(evidence)] })),
     ...standing(run, draw),
+    ...(details && run.status === "open" && run.phase.name !== "checking" ? helpLines(run, styled) : []),
   ];
 }
 
@@ -88,14 +87,45 @@ export function gateLines(gate: GateView): readonly string[] {
   ];
 }
 
-function banner({ dryRun, drill }: OpenRun | FinishedRun): readonly RunLine[] {
+function heading(run: AnyRun, blocker: Blocker | undefined): readonly RunLine[] {
+  const locked = blocker && `! ${blocker.says} To stop it: sealwatch abort ${blocker.runId} --reason 'WHY'`;
+  return [...bannersOf(run), firstFinding(run), locked]
+    .filter((text) => text !== undefined)
+    .map((text) => ({ key: `heading:${text}`, lines: [`  ${cleanText(text)}`] }));
+}
+
+/** Printed once in each phase in which the run waits, and at its end. */
+function phaseLines(run: AnyRun): readonly RunLine[] {
+  if (run.status === "open" && viewRun(run).state !== "waiting" && run.phase.name !== "waiting") return [];
+  const phases = phasesOf(run)
+    .map(({ name, tone }) => `${MARKS[tone]} ${cleanText(name)}`)
+    .join("  ");
+  const checks = passedChecks(run);
   return [
-    ...(dryRun ? [{ key: "dry-run", lines: ["  DRY RUN: only reads and plans; changes nothing"] }] : []),
-    ...(drill ? [{ key: "drill", lines: ["  DRILL: this run is for practice, but its calls are real"] }] : []),
+    { key: `phases:${phases}`, lines: [`  ${phases}${checks === undefined ? "" : ` (${checks})`}`] },
+    {
+      key: "details",
+      lines: [
+        `  ${run.status === "open" ? "Not working? Help and every step" : "Every step"}: sealwatch follow ${run.id} --details`,
+      ],
+    },
   ];
 }
 
-function renderGate(record: GateRecord, runId: string): readonly RunLine[] {
+function helpLines(run: OpenRun, styled: boolean): readonly RunLine[] {
+  return helpOf(run).map(({ title, text }) => {
+    const lines = [`  ${title}`, ...drawText(text, { indent: "    ", styled })];
+    return { key: lines.join(""), lines };
+  });
+}
+
+/** Who asks and why, and that a drill is real. */
+export function motionLines(run: AnyRun, gate: Gate): readonly string[] {
+  const { who, why } = motionOf(run, gate);
+  return [`${who} asks: ${why}`, ...bannersOf(run)].map((text) => `    ${cleanText(text)}`);
+}
+
+function renderGate(record: GateRecord, run: AnyRun, draw: Draw): readonly RunLine[] {
   const { gate, outcome, text } = record;
   const view = viewGate(gate);
   const from = gate.groups.length === 0 ? "" : ` of ${gate.groups.join(" or ")}`;
@@ -106,8 +136,10 @@ function renderGate(record: GateRecord, runId: string): readonly RunLine[] {
     key: `gate:${gate.id}`,
     lines: [
       ...gateLines(view),
+      ...motionLines(run, gate),
       `    needs ${gate.approvals} approval(s)${from}${who}:`,
-      `      sealwatch approve ${runId} ${shellWord(gate.id)} --plan ${gate.planHash.slice(0, SHORT_HASH)}`,
+      `      sealwatch approve ${run.id} ${shellWord(gate.id)} --plan ${gate.planHash.slice(0, SHORT_HASH)}`,
+      ...draw(motionOf(run, gate).meanwhile ?? "", gate.step, "    "),
     ],
   };
   const votes = allVotes(record).map((vote) => ({
@@ -138,30 +170,30 @@ function stepKey({ id, attempts, status }: StepRecord): string {
   return `step:${id}:${attempts}:${status}`;
 }
 
-function renderStep(step: StepRecord, draw: Draw, styled: boolean): RunLine {
+function renderStep(
+  run: AnyRun,
+  step: StepRecord,
+  draw: Draw,
+  { styled, details }: Record<"styled" | "details", boolean>,
+): RunLine {
   const took =
-    step.startedAt !== undefined && step.endedAt !== undefined
+    details && step.startedAt !== undefined && step.endedAt !== undefined
       ? ` (${formatDuration(step.endedAt - step.startedAt)})`
       : "";
-  const indent = "  ".repeat(stepDepth(step.id));
-  const place = stepPlace(step.id);
+  const indent = "  ".repeat(details ? stepDepth(step.id) : 0);
+  const place = details ? stepPlace(step.id) : undefined;
   const printed = step.printed === undefined || step.status === "running" ? undefined : viewPrinted(step.printed);
   const text = [...printedLines(printed, `      ${indent}`), ...draw(step.text ?? "", step.id, `      ${indent}`)];
   const title = drawLine(formatLine(step.title), styled);
   return {
     key: stepKey(step),
     lines: [
-      [`  ${indent}${MARKS[step.status]} ${title}${place === undefined ? "" : ` [${place}]`}${took}`, ...text].join(
-        "\n",
-      ),
+      [
+        `  ${indent}${MARKS[toneOf(run, step)]} ${title}${place === undefined ? "" : ` [${place}]`}${took}`,
+        ...text,
+      ].join("\n"),
     ],
   };
-}
-
-/** The bar keeps a program's lines from passing for sealwatch's own. */
-function printedLines(printed: PrintedView | undefined, indent: string): readonly string[] {
-  if (printed === undefined) return [];
-  return [`${indent}${printed.caption}`, ...printed.text.split("\n").map((line) => `${indent}│ ${line}`.trimEnd())];
 }
 
 function noteText({ by, text }: Note): string {
@@ -170,86 +202,4 @@ function noteText({ by, text }: Note): string {
 
 function evidenceText({ by, name, bytes, sha256 }: Evidence): string {
   return `    ${by.name} attached ${name}: ${bytes} bytes, sha256:${sha256}`;
-}
-
-function standing(run: OpenRun | FinishedRun, draw: Draw): readonly RunLine[] {
-  if (run.status === "finished")
-    return [{ key: "finished", lines: [draw(`${run.result.toUpperCase()}: ${run.text}`, undefined).join("\n")] }];
-  const { phase, cancelling } = run;
-  const { stateText } = viewRun(run);
-  if (cancelling !== undefined) return [{ key: `cancelling:${stateText}`, lines: [`  ! ${stateText}`] }];
-  switch (phase.name) {
-    case "manual":
-      return manualLines(run, phase, draw);
-    case "asking":
-      return [
-        {
-          key: `asking:${phase.step}:${phase.guard?.revision ?? attemptsOf(run, phase.step)}`,
-          lines: [
-            ...draw(phase.text, phase.step, "    "),
-            `    answer with ${answerWords(phase.answer)}: sealwatch answer ${run.id} VALUE`,
-          ],
-        },
-      ];
-    case "locking":
-      return phase.heldBy === undefined ? [] : [lockLine(phase.heldBy, wayOn(run))];
-    case "held":
-    case "stuck":
-    case "unknown": {
-      // The key includes the attempt, so that a retry that fails with the same message is printed again.
-      const key = `${phase.name}:${phase.step}:${attemptsOf(run, phase.step)}.${run.gates.length}:${stateText}`;
-      const printed = printedNow(run);
-      const wrote = printedLines(printed && viewPrinted(printed, LAST_LINES), "    ");
-      return [{ key, lines: [`  ${draw(`! ${stateText}`, phase.step).join("\n")}`, ...wrote, ...wayOn(run)] }];
-    }
-    case "waiting":
-    case "attempted":
-    case "probing":
-      return progressLines(phase, draw);
-    default:
-      return [];
-  }
-}
-
-function manualLines(
-  run: OpenRun,
-  phase: Extract<OpenRun["phase"], { name: "manual" }>,
-  draw: Draw,
-): readonly RunLine[] {
-  const work = [...draw(phase.text, phase.step, "    "), ...phase.commands.map((command) => `    $ ${command}`)];
-  const mayConfirm = viewRun(run).choices.includes("confirm-manual");
-  const lines = mayConfirm ? [...work, `    when it is done: sealwatch confirm ${run.id}`] : work;
-  return [
-    { key: `manual:${phase.step}${phase.guard === undefined ? "" : `:${phase.guard.revision}`}`, lines },
-    ...progressLines(phase, draw),
-  ];
-}
-
-function progressLines(
-  { step, progress }: { step: string; progress?: string | undefined },
-  draw: Draw,
-): readonly RunLine[] {
-  return progress === undefined
-    ? []
-    : [{ key: `progress:${step}:${progress}`, lines: draw(`… ${progress}`, step, "    ") }];
-}
-
-/** Prints every choice as a full command, because the reader may be at another terminal than the prompt. */
-function wayOn(run: OpenRun): readonly string[] {
-  const view = viewRun(run);
-  return view.choices.map((choice) => `      ${choiceCommand(choice, view)}`);
-}
-
-function lockLine({ runId, since }: LockHolder, ways: readonly string[]): RunLine {
-  return {
-    key: `lock:${runId}:${since}`,
-    lines: [
-      `  ! waiting for the cluster: run ${runId} has held its lock since ${new Date(since).toISOString()}`,
-      ...ways,
-    ],
-  };
-}
-
-function attemptsOf(run: OpenRun, step: string): number {
-  return run.steps.find(({ id }) => id === step)?.attempts ?? 0;
 }

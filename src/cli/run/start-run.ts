@@ -81,13 +81,14 @@ export async function followOpenRun(
   terminal: RunTerminal | RemoteTerminal,
   runId: string,
   json = false,
+  details = false,
 ): Promise<number> {
   const { io, signal } = terminal;
   return await withRuns(terminal, async (access) => {
     const { runs, who } = access;
     await access.begin();
     if ((await runs.get(runId)) === undefined) return await noSuchRun(io, access, runId, json);
-    const code = await followRun(runId, { io: progressIo(io, json), runs, who, signal });
+    const code = await followRun(runId, { io: progressIo(io, json), runs, who, signal, details });
     await printResult(io, access, { runId, dryRun: false, json });
     return code;
   });

@@ -3,7 +3,7 @@ import { attemptEvaluation, fail, instructionOf } from "./advance.ts";
 import { stepOf, valuesAt } from "./blocks.ts";
 import type { Command, Outcome } from "./commands.ts";
 import { happened, nothing, personOf, type Decision } from "./decision.ts";
-import { CONTINUE, guardCall } from "./guard.ts";
+import { CONFIRMED, CONTINUE, guardCall } from "./guard.ts";
 import { stepProgram, type Program } from "./program.ts";
 import type { Guard, OpenRun, Values } from "./run.ts";
 
@@ -32,7 +32,7 @@ export function recordGuard(command: Command<"record-check">, run: OpenRun, befo
 export function confirmRemedy({ step, at, by }: Command<"answer">, before: Guard): Decision {
   const guard: Guard = { ...before, state: "checking", revision: before.revision + 1, isConfirmed: true };
   return happened(
-    { type: "Said", at, text: `Confirmed the point of no return: ${guard.title}`, by: personOf(by) },
+    { type: "Said", at, text: `${CONFIRMED}: ${guard.title}`, by: personOf(by) },
     { type: "CheckRequested", at, step, call: guardCall(guard), guard },
   );
 }

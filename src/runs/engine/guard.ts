@@ -4,6 +4,9 @@ import type { FinishedRun, Guard, OpenRun, Phase, ResolvedCall } from "./run.ts"
 /** The only answer to the question before a point of no return. To decline, people skip the step or abort. */
 export const CONTINUE = "continue";
 
+/** Begins the note about it. */
+export const CONFIRMED = "Confirmed the point of no return";
+
 export function newGuard(remedy: Guard["remedy"], title: string): Guard {
   return { remedy, title, state: "checking", revision: 0, isConfirmed: false, wasShown: false };
 }

@@ -1,10 +1,11 @@
 import { isInside } from "./blocks.ts";
+import { guardOf } from "./guard.ts";
 import type { OpenRun, StepRecord } from "./run.ts";
 
 /** The latest answered question, unless something was done on it: a call was approved, or a task has ended. */
 export function changeableAnswer(run: OpenRun): StepRecord | undefined {
   const index = run.steps.findLastIndex(({ kind, by }) => kind === "ask" && by !== undefined);
-  if (index === -1 || run.cancelling !== undefined) return undefined;
+  if (index === -1 || run.cancelling !== undefined || guardOf(run.phase)?.isConfirmed === true) return undefined;
   return run.steps.slice(index + 1).some((step) => wasActedOn(run, step)) ? undefined : run.steps[index];
 }
 

@@ -7,13 +7,21 @@ import type { AnyRun } from "./remarks.ts";
 /** Another run that holds the lock which this one needs. */
 export type Blocker = { readonly runId: string; readonly owner: string; readonly says: string };
 
-type Runs = Pick<RunService, "list">;
+const MOST_RUNS = 100;
+
+type Runs = Pick<RunService, "summaries" | "get">;
 
 /** Looks ahead, so that people hear of a lock before they have worked their way to the call. */
 export async function findBlocker(runs: Runs, run: AnyRun): Promise<Blocker | undefined> {
   if (run.status !== "open" || !mayAskForLock(run)) return undefined;
-  const open = await runs.list({ open: true, cluster: run.cluster, limit: 1000 });
-  const holder = open.find((other) => other.run.locked && other.run.id !== run.id)?.run;
+  const open = await runs.summaries({ open: true, cluster: run.cluster, limit: MOST_RUNS });
+  // A run that cannot be read must not keep this one from being shown.
+  const others = await Promise.all(
+    open.filter(({ id }) => id !== run.id).map(async ({ id }) => await runs.get(id).catch(() => undefined)),
+  );
+  const holder = others
+    .map((other) => other?.run)
+    .find((other) => other?.status === "open" && other.locked && other.cluster === run.cluster);
   if (holder === undefined) return undefined;
   const owner = holder.assignee.name;
   const says = `${owner}'s run "${holder.runbook.title}" holds the lock on ${run.cluster}. This run can make no call until that one ends.`;

@@ -26,10 +26,10 @@ export function toneOf(run: AnyRun, { id, kind, status }: StepRecord): Tone {
 }
 
 const WARNING_WORDS = /(?:^|[.:;!] )\W*(?:do not|don't|never|warning|caution|careful|danger|important)\b|⚠/imu;
-const SHOUTING = /\b(?:NOT|NEVER|WARNING)\b/u;
+const EMPHASIS = /\b(?:NOT|NEVER|WARNING)\b|\b(?:[A-Z]{2,} ){2}[A-Z]{2,}\b|(?:^|\s)\*[^\s*][^*\n]*\*/u;
 
 export function readsAsWarning(text: string): boolean {
-  return WARNING_WORDS.test(text) || SHOUTING.test(text);
+  return WARNING_WORDS.test(text) || EMPHASIS.test(text);
 }
 
 /** Whether a step's result is on the first screen. Every result is in the trace. */

@@ -4,7 +4,8 @@ import { optionsOf } from "../../runbook/input-value.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import { briefingOf } from "../engine/briefing.ts";
 import { DRILL_WARNING } from "../engine/drill-warning.ts";
-import type { Gate, Manual, OpenRun } from "../engine/run.ts";
+import { guardOf, isWithdrawn } from "../engine/guard.ts";
+import type { Gate, Manual, OpenRun, Phase } from "../engine/run.ts";
 import { readsAsWarning, type AnyRun } from "./remarks.ts";
 
 /** Work for a person. */
@@ -14,15 +15,18 @@ export type Task = {
   /** The text leads up to the commands or puts a condition on them, so it must be read first. */
   readonly textLeads: boolean;
   readonly secretWarning: string | undefined;
+  /** Says that nobody has to confirm it. */
+  readonly ending: string | undefined;
 };
 
 const LEADS =
   /\b(?:commands? below|following|before (?:you|running|this)|only (?:if|when|after)|unless|make sure|(?:do not|don't|never) run)\b|(?:^|[.:] )first\b|\bfirst[.:]|:\s*$/iu;
 
-export function taskOf(run: OpenRun, { step, text, commands }: Manual): Task {
+export function taskOf(run: OpenRun, { step, text, commands, watch }: Manual): Task {
   const first = run.steps.find(({ id, kind, attempts }) => kind === "manual" && attempts > 0 && needsSecret(run, id));
   const secretWarning = first?.id === step ? "Do not paste key shares or tokens here." : undefined;
-  return { text, commands, textLeads: LEADS.test(text), secretWarning };
+  const ending = watch === undefined || isWithdrawn(run.phase) ? undefined : "Continues by itself.";
+  return { text, commands, textLeads: LEADS.test(text), secretWarning, ending };
 }
 
 function needsSecret(run: OpenRun, step: string): boolean {
@@ -32,12 +36,21 @@ function needsSecret(run: OpenRun, step: string): boolean {
   );
 }
 
-/** The title of the current step. A task that watches a node names it. */
+/** The title of the current step, with the node of a task. It reads as an order only while the instruction stands. */
 export function currentTitle({ phase, steps }: OpenRun): string {
   if (phase.name === "between") return "";
+  if (phase.name === "checking" && phase.goal !== undefined) return "Verifying the result";
+  const guard = guardOf(phase);
+  if (guard?.state === "checking") return "Checking that the next step is safe";
   const title = steps.find(({ id }) => id === phase.step)?.title ?? phase.step;
-  const node = phase.name === "manual" ? phase.watch?.call.with["node"] : undefined;
-  return typeof node !== "string" || title.includes(node) ? title : `${title} (${node})`;
+  const nodes = nodesOf(phase).filter((node) => !title.includes(node));
+  const named = nodes.length === 0 ? title : `${title} (${nodes.join(", ")})`;
+  return guard?.state === "confirming" ? `Confirm first: ${named}` : named;
+}
+
+function nodesOf(phase: Phase): readonly string[] {
+  const watched = phase.name === "manual" ? phase.watch?.call.with["node"] : undefined;
+  return guardOf(phase)?.remedy.nodes ?? (typeof watched === "string" ? [watched] : []);
 }
 
 export type AnswerOption = { readonly value: string; readonly label: string };
@@ -51,7 +64,14 @@ export function answerOptions(run: OpenRun): readonly AnswerOption[] {
   const step = stepAtPath(run, run.phase.step);
   const labels = new Map(Object.entries((step !== undefined && "ask" in step && step.labels) || {}));
   const values = optionsOf(run.phase.answer);
-  return values.length > MOST_BUTTONS ? [] : values.map((value) => ({ value, label: labels.get(value) ?? value }));
+  return values.length > MOST_BUTTONS
+    ? []
+    : values.map((value) => ({ value, label: labels.get(value) ?? plainLabel(value) }));
+}
+
+/** Other options may be names, whose case matters. */
+function plainLabel(value: string): string {
+  return value.replace(/^(?:y(?=es$)|n(?=o$)|c(?=ontinue$))/u, (first) => first.toUpperCase());
 }
 
 /** What the current task calls its two exits. A skip with a label needs no typed reason. */
@@ -90,7 +110,8 @@ export type HelpPart = { readonly title: string; readonly text: Formatted };
 export function helpOf(run: OpenRun): readonly HelpPart[] {
   const { escalate, rollback } = run.runbook;
   const step = "step" in run.phase ? run.phase.step : "";
-  const { help = "" } = briefingOf(run, step);
+  // Help with an instruction may repeat it, so it comes and goes with the instruction.
+  const { help = "" } = (guardOf(run.phase)?.state ?? "shown") === "shown" ? briefingOf(run, step) : {};
   return [
     ...(help === "" ? [] : [{ title: "Troubleshooting", text: formatRunText(run, help, step) }]),
     { title: "Escalation", text: formatWritten(escalate) },

@@ -2,7 +2,7 @@ import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { DRILL_WARNING } from "../engine/drill-warning.ts";
 import { changeableAnswer } from "../engine/rewind.ts";
-import type { OpenRun, Phase, StepRecord } from "../engine/run.ts";
+import type { FinishedRun, OpenRun, Phase, StepRecord } from "../engine/run.ts";
 import { viewRun } from "../engine/view.ts";
 import type { Blocker } from "./blocker.ts";
 import { offersIn, type RunbookOffer, type TitleOf } from "./offers.ts";
@@ -75,4 +75,11 @@ export function nextOf(run: OpenRun): NonNullable<Screen["next"]> {
   const needsApprover = run.phase.name === "gate" || run.phase.name === "unknown";
   const who = nextActor === undefined || needsApprover ? nextActor : run.assignee.name;
   return { action: `${PREFIXES[run.phase.name] ?? ""}${currentTitle(run)}`, who };
+}
+
+/** The word for how a run ended, and the rest. A stopped run may bring its own word, such as "Not fixed". */
+export function outcomeOf({ result, text }: FinishedRun): { readonly word: string; readonly text: string } {
+  const own = result === "stopped" ? /^(?<bold>\*?)(?<word>Not fixed|Not verified|Stopped): /u.exec(text) : null;
+  const { word = result.charAt(0).toUpperCase() + result.slice(1), bold = "" } = own?.groups ?? {};
+  return { word, text: bold + text.slice(own?.[0].length ?? 0) };
 }

@@ -1,9 +1,11 @@
 import { briefingOf } from "../../runs/engine/briefing.ts";
+import { CONFIRMED } from "../../runs/engine/guard.ts";
 import type { StepRecord } from "../../runs/engine/run.ts";
+import { viewRun } from "../../runs/engine/view.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import type { OpenKind } from "../ids.ts";
-import { context, section, type Content } from "./content.ts";
-import { line } from "./mrkdwn.ts";
+import { context, say, section, type Content } from "./content.ts";
+import { bold, line } from "./mrkdwn.ts";
 import { resultWords, stepSign } from "./run-words.ts";
 import { runText } from "./runbook-text.ts";
 
@@ -14,16 +16,29 @@ const LONGEST = 800;
  * keeps its text, which may warn of what comes after it.
  */
 export function closedMessage(run: AnyRun, kind: OpenKind, step: string): Content {
+  const { guard, currentStep } = viewRun(run);
+  if (currentStep === step && guard?.state === "withdrawn")
+    return say(":no_entry: *Withdrawn:* this instruction is not safe now. See the latest message.");
   const record = run.steps.find(({ id }) => id === step);
-  const text = `*${line(record?.title ?? "An earlier step")}* · ${outcomeWords(run, record)}`;
+  const confirmed = run.notes.findLast(
+    (note) => note.text.startsWith(CONFIRMED) && note.at >= (record?.startedAt ?? 0),
+  );
+  if (kind === "asking" && record?.kind === "manual" && confirmed?.by !== undefined)
+    return say(`${CONFIRMED}: ${bold(confirmed.by.name)}`);
+  return endedMessage(run, kind, record);
+}
+
+function endedMessage(run: AnyRun, kind: OpenKind, record: StepRecord | undefined): Content {
+  const step = record?.id ?? "";
+  const text = `${outcomeWords(run, record)} · ${line(record?.title ?? "an earlier step")}`;
   const told = kind === "manual" && record?.status === "done" ? briefingOf(run, step).text : undefined;
   return { text, blocks: [section(text), ...(told === undefined ? [] : [context(runText(run, told, step))])] };
 }
 
 function outcomeWords(run: AnyRun, record: StepRecord | undefined): string {
-  if (record === undefined || record.attempts === 0) return "Withdrawn: the answer was changed.";
+  if (record === undefined || record.attempts === 0) return "Withdrawn: the answer was changed";
   const { kind, status, by, text = "", endedAt } = record;
   if (kind === "manual" && status === "done") return by === undefined ? "Ended" : `Done by ${line(by.name, 80)}`;
   if (endedAt !== undefined) return `${status === "done" ? "" : `${stepSign(run, record)} `}${line(text, LONGEST)}`;
-  return run.status === "finished" ? `Closed: ${resultWords(run.result)}` : "Closed: see the latest message.";
+  return run.status === "finished" ? `Closed: ${resultWords(run.result)}` : "Closed";
 }

@@ -1,17 +1,17 @@
 import type { FinishedRun, StepRecord } from "../../runs/engine/run.ts";
-import { screenOf } from "../../runs/screen/screen.ts";
+import { outcomeOf, screenOf } from "../../runs/screen/screen.ts";
 import { ACTIONS, KEYS, writeValue } from "../ids.ts";
 import { chartsOfRemarks, remarkBlocks } from "./carried-remarks.ts";
 import { buttons, context, section, type Wanted } from "./content.ts";
 import { code, line } from "./mrkdwn.ts";
 import { detailsButton, offerButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
-import { markWords, resultWords, took } from "./run-words.ts";
+import { markWords, outcomeSign, took } from "./run-words.ts";
 import { runLine, runText } from "./runbook-text.ts";
 
 /** How a run ended, and the head of its hash chain to compare with `sealwatch run verify`. */
 export function endMessage(run: FinishedRun, head: string, draw: RunContext, remarks: readonly StepRecord[]): Wanted {
-  const title = `${resultWords(run.result)}: ${runLine(run, run.text, 800)}`;
+  const title = `${outcomeSign(run)}: ${runLine(run, outcomeOf(run).text, 800)}`;
   const postmortem = { action: ACTIONS.postmortem, text: "Draft the post-mortem", value: writeValue(run.id, "") };
   return {
     key: KEYS.end(run.id),
@@ -20,7 +20,7 @@ export function endMessage(run: FinishedRun, head: string, draw: RunContext, rem
     broadcast: (run.result === "failed" && !run.dryRun) || run.result === "aborted",
     text: `${markWords(run)}${line(run.runbook.title)} on ${line(run.cluster, 100)}: ${title}`,
     blocks: [
-      section(`${resultWords(run.result)}: ${runText(run, run.text)}`),
+      section(`${outcomeSign(run)}: ${runText(run, outcomeOf(run).text)}`),
       ...remarkBlocks(run, remarks),
       buttons(
         ...offerButtons(run, screenOf(run, draw).offers),

@@ -105,7 +105,7 @@ const KIND_WORDS: Readonly<Record<AskingKind, string>> = {
 function asked({ run, kind, which, mention }: QuestionParts, content: Content): Asked {
   const step = stepOf(run.phase);
   const key = KEYS.open(run.id, kind, step, which);
-  const asks = `${KIND_WORDS[kind]} ${line(stepTitle(run, step))}`;
+  const asks = `${KIND_WORDS[kind]} ${line(currentTitle(run))}`;
   return { message: { key, mode: "open", urgent: true, ...content }, question: { key, asks, mention } };
 }
 
@@ -132,11 +132,11 @@ function attemptOf(run: OpenRun, step: string): string {
 type Mention = string;
 
 function manualMessage(run: OpenRun, phase: Manual, mention: Mention): Content {
-  const title = head(mention, `:wrench: *${line(currentTitle(run))}*`);
+  const title = head(mention, `${isWithdrawn(phase) ? ":no_entry:" : ":wrench:"} *${line(currentTitle(run))}*`);
   const task = taskOf(run, phase);
   const text = section(runText(run, task.text, phase.step));
   const commands = task.commands.map((command) => section(codeBlock(command)));
-  const small = [task.secretWarning, phase.watch && "Continues by itself."].filter((each) => each !== undefined);
+  const small = [task.secretWarning, task.ending].filter((each) => each !== undefined);
   const blocks: Block[] = [
     section(title),
     ...(task.textLeads ? [text, ...commands] : [...commands, text]),
@@ -175,7 +175,7 @@ function unknownMessage(run: OpenRun, phase: Unknown, mention: Mention): Content
 }
 
 function askMessage(run: OpenRun, { step, text }: Asking, mention: Mention): Content {
-  const title = head(mention, `:speech_balloon: *${line(stepTitle(run, step))}*`);
+  const title = head(mention, `:speech_balloon: *${line(currentTitle(run))}*`);
   const blocks: Block[] = [section(`${title}\n${runText(run, text, step)}`)];
   return { text: title, blocks };
 }

@@ -1,4 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
+import { CONFIRMED } from "../../runs/engine/guard.ts";
 import type { Evidence, GateRecord, Note } from "../../runs/engine/run.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
@@ -61,7 +62,9 @@ function happened(run: AnyRun, draw: RunContext, { before, alone }: Carried): re
     message: withRemarks(run, before.get(record.gate.step), gateOf(run, record, draw)),
   }));
   const notes = run.notes.flatMap((note, index) =>
-    isRoutine(note) ? [] : [{ at: note.at, message: noteMessage(run.id, note, index) }],
+    isRoutine(note) || note.text.startsWith(CONFIRMED)
+      ? []
+      : [{ at: note.at, message: noteMessage(run.id, note, index) }],
   );
   const evidence = run.evidence.map((each, index) => ({ at: each.at, message: evidenceMessage(run.id, each, index) }));
   return [...steps, ...gates, ...notes, ...evidence]

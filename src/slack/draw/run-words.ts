@@ -3,7 +3,7 @@ import { exhaustive } from "../../lib/exhaustive.ts";
 import type { FinishedRun, Phase, RunResult, StepRecord } from "../../runs/engine/run.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import { toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
-import { nextOf } from "../../runs/screen/screen.ts";
+import { nextOf, outcomeOf } from "../../runs/screen/screen.ts";
 import { line, time } from "./mrkdwn.ts";
 import { runLine } from "./runbook-text.ts";
 
@@ -46,11 +46,17 @@ export function resultWords(result: RunResult): string {
   }
 }
 
+/** Like `resultWords`, with the run's own word if its goal was not reached. */
+export function outcomeSign(run: FinishedRun): string {
+  const { word } = outcomeOf(run);
+  return word.startsWith("Not ") ? `:x: *${word}*` : resultWords(run.result);
+}
+
 const LONGEST = 800;
 
 /** What a run is doing or waiting for, and who must act next, in one or two lines. */
 export function nowWords(run: AnyRun): string {
-  if (run.status === "finished") return `${resultWords(run.result)} ${runLine(run, run.text, LONGEST)}`;
+  if (run.status === "finished") return `${outcomeSign(run)} ${runLine(run, outcomeOf(run).text, LONGEST)}`;
   const { action, who } = nextOf(run);
   const { progress, currentStep } = viewRun(run);
   const sign = run.cancelling === undefined ? PHASE_SIGNS[run.phase.name] : ":octagonal_sign:";

@@ -23,7 +23,7 @@ import type { Sender, Thread } from "./sender.ts";
 
 export type RunPlanner = {
   readonly sender: Sender;
-  readonly runs: Pick<RunService, "get" | "list">;
+  readonly runs: Pick<RunService, "get" | "summaries">;
   readonly groups: RunGroups;
   readonly drawing: RunDrawing;
   readonly channelOf: (cluster: string | undefined) => string;
@@ -104,7 +104,10 @@ function closingCalls(
     const isPosting = sender.ledger.posting.has(record.key);
     if (asked === undefined || keys.has(record.key) || isClosed(record.digest) || isPosting) return [];
     const { before } = carryRemarks(run, (key) => records.get(key)?.ts !== undefined);
-    const content = withRemarks(run, before.get(asked.step), closedMessage(run, asked.kind, asked.step));
+    const content = withRemarks(run, before.get(asked.step), {
+      key: record.key,
+      ...closedMessage(run, asked.kind, asked.step),
+    });
     return [
       {
         id: `close:${record.key}`,

@@ -55,7 +55,7 @@ export type PublisherStatus = {
 
 export type PublisherOptions = Omit<RunDrawing, "facts" | "permalink"> & {
   readonly outgoing: Pick<Outgoing, "post" | "update" | "findKeys" | "whoAmI" | "permalink">;
-  readonly runs: Pick<RunService, "get" | "list" | "subscribe">;
+  readonly runs: Pick<RunService, "get" | "list" | "summaries" | "subscribe">;
   readonly alerts: AlertStore;
   readonly messages: MessageStore;
   readonly records: RecordStore;

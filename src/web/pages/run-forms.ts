@@ -3,8 +3,11 @@ import { html, type Html, type HtmlValue } from "../../lib/html.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
 import type { Answer } from "../../runbook/schema.ts";
 import { whyNotApprove } from "../../runs/engine/decide-vote.ts";
+import { changeableAnswer } from "../../runs/engine/rewind.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
-import type { RunChoice, RunView } from "../../runs/engine/view.ts";
+import { viewRun, type RunChoice, type RunView } from "../../runs/engine/view.ts";
+import type { Blocker } from "../../runs/screen/blocker.ts";
+import { answerOptions, exitLabels } from "../../runs/screen/request.ts";
 import { LONGEST_TEXT } from "../requests.ts";
 import { valueField } from "./fields.ts";
 
@@ -59,13 +62,39 @@ export function answerForm(view: RunView, answer: Answer, offer: Offer): Html | 
   );
 }
 
-export function confirmForm({ id, choices, currentStep: step = "" }: RunView, offer: Offer): Html | undefined {
-  if (!mayAnswer(offer) || !choices.includes("confirm-manual")) return undefined;
-  return form(
-    id,
-    { type: "confirm-manual", step },
-    html`<button class="go" id="confirm-${step}">I have done it</button>`,
+/** One button for each answer; undefined if it needs a field. */
+export function optionsForm(run: OpenRun, offer: Offer): Html | undefined {
+  const options = answerOptions(run);
+  if (!mayAnswer(offer) || options.length === 0) return undefined;
+  const step = viewRun(run).currentStep ?? "";
+  const row = options.map(
+    ({ value, label }, index) =>
+      html`<button id="answer-${step}-${index}" name="value" value="${value}">${label}</button>`,
   );
+  return form(run.id, { type: "answer", step }, row);
+}
+
+export function changeForm(run: OpenRun, offer: Offer): Html | undefined {
+  const question = changeableAnswer(run);
+  if (!mayAnswer(offer) || question === undefined) return undefined;
+  const body = html`<span class="soft">${question.text}</span> <button id="change-${question.id}">Change last answer</button>`;
+  return form(run.id, { type: "change-answer", step: question.id }, body);
+}
+
+/** A task's Done, and the other exit if its runbook has labelled that. */
+export function exitForms(run: OpenRun, offer: Offer): Html | undefined {
+  if (!mayAnswer(offer)) return undefined;
+  const { id, choices, currentStep: step = "" } = viewRun(run);
+  const { done, skip } = exitLabels(run);
+  return html`${choices.includes("confirm-manual") && form(id, { type: "confirm-manual", step }, html`<button class="go" id="confirm-${step}">${done}</button>`)}
+    ${skip !== undefined && folded({ runId: id, key: `leave-${step}`, button: skip, hidden: { type: "skip", step, reason: skip } }, offer, html`<p>The run goes on without this step.</p>`)}`;
+}
+
+export function stopBlockerForm({ runId, owner }: Blocker, offer: Offer): Html | undefined {
+  if (!mayAnswer(offer)) return undefined;
+  const key = `stop-${runId}`;
+  const reason = textField(`${key}-reason`, "reason", "Why? Stopping it undoes nothing.");
+  return folded({ runId, key, button: `Stop ${owner}'s run`, hidden: { type: "abort" } }, offer, reason);
 }
 
 /** The choices that have no panel of their own: the button's word, and what the person is asked to write. */

@@ -4,6 +4,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import { html, type Html, type Page } from "../../lib/html.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import type { Formatted } from "../../runbook/formatting.ts";
+import { briefingOf } from "../../runs/engine/briefing.ts";
 import { listedSteps } from "../../runs/engine/finish.ts";
 import { viewPrinted, type PrintedView } from "../../runs/engine/printed.ts";
 import { showValue } from "../../runs/engine/program.ts";
@@ -11,40 +12,47 @@ import type { Evidence, FinishedRun, GateRecord, OpenRun, Origin, StepRecord } f
 import { stepDepth, stepPlace, viewRun, type RunView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
+import { toneOf, type AnyRun } from "../../runs/screen/remarks.ts";
+import { bannersOf, screenOf, type Surroundings } from "../../runs/screen/screen.ts";
 import { runCharts } from "./measures.ts";
 import type { Offer } from "./run-forms.ts";
 import { runChip, runTarget } from "./run-list.ts";
+import { offerLinks, remarkList, standingPanel, TONE_MARKS } from "./run-screen.ts";
 import { waitPanels, type Said } from "./run-waits.ts";
 import { clockTag, distance, inline, prose, templateText, timeTag } from "./text.ts";
 
-type Around = Offer & {
-  /** The person wanted to start it, and was led here instead. */
-  readonly wasOpen?: boolean;
-  readonly slackUrl: string | undefined;
-  /** Those of the run's cluster. */
-  readonly vitals: readonly Vital[];
-};
+type Around = Offer &
+  Surroundings & {
+    /** The person wanted to start it, and was led here instead. */
+    readonly wasOpen?: boolean;
+    readonly slackUrl: string | undefined;
+    /** Those of the run's cluster. */
+    readonly vitals: readonly Vital[];
+  };
 
 /** First what the run waits for and from whom, then its steps and timeline. Updates itself while the run is open. */
 export function runPage(loaded: LoadedRun, around: Around): Page {
   const { run } = loaded;
   const { now, refusal, wasOpen, slackUrl } = around;
   const view = viewRun(run);
+  const screen = screenOf(run, around);
   const said: Said = (text, step = view.currentStep) => formatRunText(run, text, step);
   const body = html`<h1>${view.title}</h1>
     <p class="soft">${runTarget(run)} · run <code>${run.id}</code> · in charge: <b>${view.assignee}</b>${slackUrl !== undefined && html` · <a href="${slackUrl}" rel="noreferrer">Open in Slack</a>`}</p>
     ${refusal !== undefined && html`<p class="banner bad" role="alert">Nothing was done: ${refusal.why}</p>`}
     ${wasOpen === true && html`<p class="banner warn">This run was open already, so no second one was started.</p>`}
     ${runBanners(run)}
-    <p>${runChip(view.state)} ${inline(said(view.stateText))}</p>
-    ${view.nextActor !== undefined && html`<p>Next: <b>${view.nextActor}</b></p>`}
+    ${standingPanel(run, screen)}
+    ${remarkList(run, screen)}
+    ${offerLinks(run, screen)}
     ${run.status === "open" ? waitPanels(run, around, said) : html`<p><a class="button go" href="/runs/${encodeURIComponent(run.id)}/postmortem.md">Draft the post-mortem</a></p>`}
-    ${facts(loaded)}
     ${runCharts(run, around.vitals, now)}
-    <section><h2>Steps</h2><ol class="rows steps">${listedSteps(run).map((step) => stepRow(titled(step, run), view, said))}</ol></section>
+    <details id="trace" class="choice"><summary id="trace-summary">Details: every step, the timeline and the export</summary>
+    ${facts(loaded)}
+    <section><h2>Steps</h2><ol class="rows steps">${listedSteps(run).map((step) => stepRow(run, titled(step, run), view, said))}</ol></section>
     <section><h2>Timeline</h2>${timeline(run)}</section>
     ${evidencePanel(run.evidence, run.startedAt)}
-    ${chain(loaded)}`;
+    ${chain(loaded)}</details>`;
   return {
     title: `${view.state}: ${view.title}`,
     body,
@@ -95,22 +103,13 @@ function query(inputs: LoadedRun["run"]["inputs"]): string {
   ).toString();
 }
 
-const MARKS: Readonly<Record<StepRecord["status"], string>> = {
-  pending: "○",
-  running: "▶",
-  done: "✓",
-  unexpected: "≠",
-  failed: "✗",
-  skipped: "–",
-  planned: "◇",
-};
-
-function stepRow(step: StepRecord, view: RunView, said: Said): Html {
+function stepRow(run: AnyRun, step: StepRecord, view: RunView, said: Said): Html {
   const current = step.id === view.currentStep;
   const shown = step.text ?? (current ? (view.progress ?? view.stateText) : undefined);
   const place = stepPlace(step.id);
-  return html`<li class="${step.status}${current && " now"}${inBlock(step.id)}" data-mark="${MARKS[step.status]}">
+  return html`<li class="${step.status}${current && " now"}${inBlock(step.id)}" data-mark="${TONE_MARKS[toneOf(run, step)]}">
     <div class="row"><b class="grow">${inline(step.title)}</b>${place !== undefined && html`<span class="soft">${place}</span>`}<span class="soft">${step.status}${step.attempts > 1 && `, ${step.attempts} attempts`}${took(step)}</span></div>
+    ${step.status === "done" && prose(said(briefingOf(run, step.id).text ?? "", step.id))}
     ${step.printed !== undefined && printedBlock(viewPrinted(step.printed))}
     ${shown !== undefined && prose(said(shown, step.id))}</li>`;
 }
@@ -149,12 +148,11 @@ function chain({ run, version, head }: LoadedRun): Html {
 }
 
 /** Banners for a dry run, a drill, and each use of break-glass. */
-function runBanners({ dryRun, drill, gates }: OpenRun | FinishedRun): Html {
-  const broken = gates.flatMap(({ gate, brokenBy, text }) =>
+function runBanners(run: AnyRun): Html {
+  const broken = run.gates.flatMap(({ gate, brokenBy, text }) =>
     brokenBy === undefined ? [] : [{ gate, brokenBy, text }],
   );
-  return html`${dryRun && html`<p class="banner idle">Dry run: it only reads and plans, and changes nothing.</p>`}
-    ${drill && html`<p class="banner idle">Drill: this run is for practice, but its calls are real.</p>`}
+  return html`${bannersOf(run).map((banner) => html`<p class="banner warn">${banner}</p>`)}
     ${broken.map(
       ({ gate, brokenBy, text = "" }) =>
         html`<p class="banner bad">${inline(text.startsWith("BREAK-GLASS") ? text : `BREAK-GLASS by ${brokenBy.name} alone; ${text}`)} (gate ${gate.id}: ${inline(gate.plan.explain.call)})</p>`,

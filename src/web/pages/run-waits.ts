@@ -1,25 +1,50 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { shellWord } from "../../lib/shell-word.ts";
+import { formatRunText } from "../../runbook/format-filled.ts";
 import type { Formatted } from "../../runbook/formatting.ts";
 import { whyNotApprove } from "../../runs/engine/decide-vote.ts";
-import type { Gate, LockHolder, Manual, OpenRun } from "../../runs/engine/run.ts";
+import type { Asking, Gate, LockHolder, Manual, OpenRun } from "../../runs/engine/run.ts";
 import { answerWords, choiceCommand, viewGate, viewRun, type RunChoice, type RunView } from "../../runs/engine/view.ts";
-import { answerForm, approveForm, confirmForm, otherForms, type Offer } from "./run-forms.ts";
+import type { Blocker } from "../../runs/screen/blocker.ts";
+import { currentTitle, helpOf, motionOf, taskOf } from "../../runs/screen/request.ts";
+import { nextOf, type Surroundings } from "../../runs/screen/screen.ts";
+import {
+  answerForm,
+  approveForm,
+  changeForm,
+  exitForms,
+  optionsForm,
+  otherForms,
+  stopBlockerForm,
+  type Offer,
+} from "./run-forms.ts";
 import { distance, inline, prose, timeTag } from "./text.ts";
 
 /** Formats what a step said; without `step`, the current one. */
 export type Said = (text: string, step?: string) => Formatted;
 
 /** What an open run waits for, with the form that answers it, and then everything else that can be done. */
-export function waitPanels(run: OpenRun, offer: Offer, said: Said): Html {
+export function waitPanels(run: OpenRun, offer: Offer & Surroundings, said: Said): Html {
   const view = viewRun(run);
   const phase = view.state === "waiting" ? run.phase : undefined;
-  return html`${view.lockHeldBy !== undefined && lockPanel(view.lockHeldBy, offer.now)}
+  const { blocker } = offer;
+  const isTrouble = ["stuck", "unknown", "held"].includes(phase?.name ?? "");
+  return html`${blocker === undefined ? view.lockHeldBy && lockPanel(view.lockHeldBy, offer.now) : blockerPanel(blocker, offer)}
     ${phase?.name === "gate" && gatePanel(run, phase.gate, offer)}
-    ${phase?.name === "asking" && questionPanel(phase, said, answerForm(view, phase.answer, offer))}
-    ${phase?.name === "manual" && manualPanel(phase, view, said, confirmForm(view, offer))}
+    ${phase?.name === "asking" && questionPanel(run, phase, said, offer)}
+    ${phase?.name === "manual" && manualPanel(run, phase, said, offer)}
+    ${isTrouble && html`<section class="call"><h2>${inline(nextOf(run).action)}</h2>${prose(said(view.stateText))}</section>`}
+    ${changeForm(run, offer)}
+    <details id="help" class="choice"><summary id="help-summary">Not working?</summary>${helpOf(run).map(({ title, text }) => html`<p><b>${title}</b></p>${prose(text)}`)}</details>
     ${choicePanel(view, offer)}`;
+}
+
+function blockerPanel(blocker: Blocker, offer: Offer): Html {
+  return html`<section class="call"><h2>The cluster is locked</h2>
+    <p>${blocker.says} <a href="/runs/${encodeURIComponent(blocker.runId)}">See that run</a></p>
+    ${stopBlockerForm(blocker, offer)}
+  </section>`;
 }
 
 function lockPanel({ runId, since }: LockHolder, now: Timestamp): Html {
@@ -33,19 +58,23 @@ function gatePanel(run: OpenRun, open: Gate, offer: Offer): Html {
   const { now } = offer;
   const gate = viewGate(open);
   const onCall = offer.onCall.filter((by) => whyNotApprove(run, open, { by, at: now }) === undefined);
+  const { who, why, warnings, meanwhile } = motionOf(run, open);
   return html`<section class="call"><h2>Approval needed</h2>
-    <p><b>${inline(gate.ask)}</b> <span class="soft">${gate.danger}</span></p>
+    <p><b>${who} asks: ${inline(currentTitle(run))}.</b> ${why}</p>
+    ${warnings.map((warning) => html`<p class="banner warn">${inline(warning)}</p>`)}
     ${gate.differences.length > 0 && html`<p><b>Changed since the earlier approval, which no longer counts:</b></p>${list(gate.differences)}`}
-    <dl><dt>Call</dt><dd>${inline(gate.call)}</dd>
+    <p><b>Call</b> ${inline(gate.call)}</p>
+    <p><b>Cost</b> ${inline(gate.cost)}</p>
+    ${approveForm(run, open, offer)}
+    ${meanwhile !== undefined && html`<p><b>Meanwhile</b></p>${prose(formatRunText(run, meanwhile, gate.step))}`}
+    <dl><dt>Action</dt><dd>${inline(gate.ask)} <span class="soft">${gate.danger}</span></dd>
       <dt>What holds now</dt><dd>${list(gate.facts)}</dd>
-      <dt>Cost</dt><dd>${inline(gate.cost)}</dd>
       <dt>Proof</dt><dd>${inline(gate.proof)}</dd>
       <dt>Approvals</dt><dd><b>${gate.approvedBy.length} of ${gate.approvals}</b>${gate.approvedBy.length > 0 && ` (${gate.approvedBy.join(", ")})`}${gate.notTheStarter && ", not from the person who started the run or is in charge of it"}${gate.groups.length > 0 && html`, from ${gate.groups.join(" or ")}`}</dd>
       ${onCall.length > 0 && html`<dt>On call, and may approve</dt><dd>${onCall.map(({ name }) => name).join(", ")}</dd>`}
       ${gate.phrase !== undefined && html`<dt>Phrase to type</dt><dd><code>${gate.phrase}</code></dd>`}
       <dt>Plan</dt><dd><code>${gate.planHash.slice(0, 12)}</code> <span class="soft">an approval counts for this plan only: compare it with the one shown where you approve</span></dd>
       <dt>Expires</dt><dd>${timeTag(gate.expiresAt)}, ${distance(gate.expiresAt, now)}</dd></dl>
-    ${approveForm(run, open, offer)}
   </section>`;
 }
 
@@ -53,18 +82,21 @@ function list(sentences: readonly string[]): Html {
   return html`<ul>${sentences.map((sentence) => html`<li>${inline(sentence)}</li>`)}</ul>`;
 }
 
-function questionPanel({ text, answer }: NonNullable<RunView["question"]>, said: Said, form: Html | undefined): Html {
-  return html`<section class="call"><h2>A question</h2>${prose(said(text))}
-    <p>Answer with <b>${answerWords(answer)}</b>${answer.type === "enum" && html`: ${answer.options.map((option) => html`<code>${option}</code> `)}`}</p>
-    ${form}
+function questionPanel(run: OpenRun, { text, answer }: Asking, said: Said, offer: Offer): Html {
+  return html`<section class="call"><h2>${inline(currentTitle(run))}</h2>${prose(said(text))}
+    ${optionsForm(run, offer) ?? html`<p>Answer with <b>${answerWords(answer)}</b></p>${answerForm(viewRun(run), answer, offer)}`}
   </section>`;
 }
 
-function manualPanel({ text, commands, watch }: Manual, view: RunView, said: Said, form: Html | undefined): Html {
-  return html`<section class="call"><h2>Manual step</h2>${prose(said(text))}
-    ${commands.map((command) => html`<pre>${command}</pre>`)}
-    ${view.progress !== undefined && html`<p><b>${inline(said(view.progress))}</b></p>`}
-    ${form ?? html`<p class="soft">${watch === undefined ? "Confirm it in the run's Slack thread or in a terminal when it is done." : "The run continues automatically when it sees the effect."}</p>`}
+function manualPanel(run: OpenRun, phase: Manual, said: Said, offer: Offer): Html {
+  const task = taskOf(run, phase);
+  const text = prose(said(task.text));
+  const commands = task.commands.map((command) => html`<pre>${command}</pre>`);
+  return html`<section class="call"><h2>${inline(currentTitle(run))}</h2>
+    ${task.textLeads ? [text, ...commands] : [...commands, text]}
+    ${phase.progress !== undefined && html`<p><b>${inline(said(phase.progress))}</b></p>`}
+    <p class="soft">${task.secretWarning} ${task.ending}</p>
+    ${exitForms(run, offer)}
   </section>`;
 }
 
@@ -73,7 +105,8 @@ function choicePanel(view: RunView, offer: Offer): Html {
   const { signInUrl } = offer;
   return html`<section><h2>What can be done now</h2>
     ${signInUrl !== undefined && html`<p><a class="button go" href="${signInUrl}">Sign in to answer here</a></p>`}
-    ${forms === undefined ? html`<p class="soft">In the run's Slack thread, or in a terminal:</p>${commandList(view)}` : html`${forms}<details id="commands" class="choice"><summary id="commands-summary">The same in a terminal</summary>${commandList(view)}</details>`}
+    ${forms ?? html`<p class="soft">Answer in the run's Slack thread, or in a terminal.</p>`}
+    <details id="commands" class="choice"><summary id="commands-summary">In a terminal</summary>${commandList(view)}</details>
     ${forms !== undefined && html`<noscript><p><a href="/runs/${encodeURIComponent(view.id)}">Reload this page</a> to see how the run goes on.</p></noscript>`}
   </section>`;
 }

@@ -1,6 +1,9 @@
 import type { RequestHandler, Response } from "express";
 import { findSecret, redact } from "../../lib/secret.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
+import { findBlocker } from "../../runs/screen/blocker.ts";
+import type { AnyRun } from "../../runs/screen/remarks.ts";
+import type { Surroundings } from "../../runs/screen/screen.ts";
 import { redirect, sendPage, signInUrl } from "../page.ts";
 import { notFoundPage } from "../pages/error-pages.ts";
 import type { Refusal } from "../pages/run-forms.ts";
@@ -52,6 +55,7 @@ async function sendRun(web: Web, response: Response, { id, ...told }: Shown): Pr
   const atGate = run.status === "open" && run.phase.name === "gate";
   const around = {
     ...told,
+    ...(await surroundingsOf(web, run)),
     now,
     actor: person?.actor,
     signInUrl: signInUrl(response),
@@ -62,6 +66,15 @@ async function sendRun(web: Web, response: Response, { id, ...told }: Shown): Pr
     vitals: web.vitals?.(run.cluster) ?? [],
   };
   sendPage(response, runPage(shownRun(loaded), around));
+}
+
+async function surroundingsOf(web: Web, run: AnyRun): Promise<Omit<Surroundings, "now">> {
+  const cluster = run.status === "open" ? web.clusters().find(({ name }) => name === run.cluster) : undefined;
+  const [facts, blocker] = await Promise.all([
+    cluster && web.look(cluster).catch(() => undefined),
+    findBlocker(web.runs, run),
+  ]);
+  return { facts, blocker: blocker && redactTexts(blocker), titleOf: (id) => web.catalog().get(id)?.runbook.title };
 }
 
 function nodesOf({ clusters }: Web, cluster: string): readonly string[] {

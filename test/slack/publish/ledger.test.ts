@@ -3,7 +3,6 @@ import { createLedger, createRecent, isGivenUp, isInsteadOf, postedIn } from "..
 import { memoryMessages } from "../memory.ts";
 import { T0 } from "../timeline.ts";
 
-const content = { text: "hello", blocks: [] };
 const place = { channel: "C1", threadTs: "1.0" };
 const message = (key: string) => ({ key, channel: "C1", ts: "1.1", digest: "d" });
 
@@ -75,7 +74,7 @@ describe("the ledger", () => {
 });
 
 describe("what was sent lately", () => {
-  it("is the last content and time under a key, and keeps the content when only a ts was found", () => {
+  it("is the last time under a key", () => {
     const { recent, time } = openLedger();
     recent.note("k");
     time.now += 1000;

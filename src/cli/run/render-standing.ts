@@ -1,0 +1,137 @@
+import { shellWord } from "../../lib/shell-word.ts";
+import { allSteps } from "../../runbook/steps.ts";
+import { LAST_LINES, printedNow, viewPrinted, type PrintedView } from "../../runs/engine/printed.ts";
+import type { FinishedRun, LockHolder, Manual, OpenRun } from "../../runs/engine/run.ts";
+import { answerWords, choiceCommand, viewRun } from "../../runs/engine/view.ts";
+import type { AnyRun } from "../../runs/screen/remarks.ts";
+import { answerOptions, exitLabels, taskOf } from "../../runs/screen/request.ts";
+import { nextOf, outcomeOf, screenOf } from "../../runs/screen/screen.ts";
+
+/** `key` identifies the lines, so that they are printed only once. */
+export type RunLine = { readonly key: string; readonly lines: readonly string[] };
+
+/** Draws what a step said, or else how the run ended, as lines. */
+export type Draw = (text: string, step: string | undefined, indent?: string) => readonly string[];
+
+/** What the run waits for, or how it ended. */
+export function standing(run: OpenRun | FinishedRun, draw: Draw): readonly RunLine[] {
+  if (run.status === "finished") return [endLine(run, draw)];
+  const { phase, cancelling } = run;
+  const { stateText } = viewRun(run);
+  if (cancelling !== undefined) return [{ key: `cancelling:${stateText}`, lines: [`  ! ${stateText}`] }];
+  switch (phase.name) {
+    case "manual":
+      return manualLines(run, phase, draw);
+    case "asking":
+      return [
+        {
+          key: `asking:${phase.step}:${attemptsOf(run, phase.step)}.${phase.guard?.revision}`,
+          lines: [
+            ...titleLines(run, draw),
+            ...draw(phase.text, phase.step, "    "),
+            ...answerOptions(run).flatMap(({ value, label }) =>
+              label.toLowerCase() === value.toLowerCase() ? [] : draw(`${value}: ${label}`, phase.step, "      "),
+            ),
+            `    answer with ${answerWords(phase.answer)}: sealwatch answer ${run.id} VALUE`,
+          ],
+        },
+      ];
+    case "locking":
+      return phase.heldBy === undefined ? [] : [lockLine(phase.heldBy, wayOn(run))];
+    case "held":
+    case "stuck":
+    case "unknown": {
+      // The key includes the attempt, so that a retry that fails with the same message is printed again.
+      const key = `${phase.name}:${phase.step}:${attemptsOf(run, phase.step)}.${run.gates.length}:${stateText}`;
+      const printed = printedNow(run);
+      const wrote = printedLines(printed && viewPrinted(printed, LAST_LINES), "    ");
+      return [
+        {
+          key,
+          lines: [
+            ...titleLines(run, draw),
+            `  ${draw(`! ${stateText}`, phase.step).join("\n")}`,
+            ...wrote,
+            ...wayOn(run),
+          ],
+        },
+      ];
+    }
+    case "waiting":
+    case "attempted":
+    case "probing":
+      return [
+        ...(phase.progress === undefined ? [] : [{ key: `working:${phase.step}`, lines: titleLines(run, draw) }]),
+        ...progressLines(phase, draw),
+      ];
+    default:
+      return [];
+  }
+}
+
+function endLine(run: FinishedRun, draw: Draw): RunLine {
+  const { word, text } = outcomeOf(run);
+  return { key: "finished", lines: [draw(`${word.toUpperCase()}: ${text}`, undefined).join("\n"), ...offerLines(run)] };
+}
+
+/** A terminal may not know the catalog, so it names only what a step offers; a text names its runbook itself. */
+function offerLines(run: AnyRun): readonly string[] {
+  const offered = new Set(allSteps(run).map(({ step }) => step.offer));
+  const { offers } = screenOf(run, { now: run.startedAt, titleOf: (id) => (offered.has(id) ? id : undefined) });
+  return offers.map(({ id }) => `    next: sealwatch run ${shellWord(id)} ${shellWord(`cluster=${run.cluster}`)}`);
+}
+
+function titleLines(run: OpenRun, draw: Draw): readonly string[] {
+  return draw(`▸ ${nextOf(run).action}`, undefined, "  ");
+}
+
+function manualLines(run: OpenRun, phase: Manual, draw: Draw): readonly RunLine[] {
+  const { step, guard } = phase;
+  const task = taskOf(run, phase);
+  const text = draw(task.text, step, "    ");
+  const commands = task.commands.map((command) => `    $ ${command}`);
+  const { skip } = exitLabels(run);
+  const lines = [
+    ...titleLines(run, draw),
+    ...(task.textLeads ? [...text, ...commands] : [...commands, ...text]),
+    ...(viewRun(run).choices.includes("confirm-manual") ? [`    when it is done: sealwatch confirm ${run.id}`] : []),
+    ...(skip === undefined ? [] : [`    or: sealwatch skip ${run.id} --reason ${shellWord(skip)}`]),
+    ...offerLines(run),
+  ];
+  return [{ key: `manual:${step}:${attemptsOf(run, step)}.${guard?.revision}`, lines }, ...progressLines(phase, draw)];
+}
+
+function progressLines(
+  { step, progress }: { step: string; progress?: string | undefined },
+  draw: Draw,
+): readonly RunLine[] {
+  return progress === undefined
+    ? []
+    : [{ key: `progress:${step}:${progress}`, lines: draw(`… ${progress}`, step, "    ") }];
+}
+
+/** Prints every choice as a full command, because the reader may be at another terminal than the prompt. */
+function wayOn(run: OpenRun): readonly string[] {
+  const view = viewRun(run);
+  return view.choices.map((choice) => `      ${choiceCommand(choice, view)}`);
+}
+
+function lockLine({ runId, since }: LockHolder, ways: readonly string[]): RunLine {
+  return {
+    key: `lock:${runId}:${since}`,
+    lines: [
+      `  ! waiting for the cluster: run ${runId} has held its lock since ${new Date(since).toISOString()}`,
+      ...ways,
+    ],
+  };
+}
+
+function attemptsOf(run: OpenRun, step: string): number {
+  return run.steps.find(({ id }) => id === step)?.attempts ?? 0;
+}
+
+/** The bar keeps a program's lines from passing for sealwatch's own. */
+export function printedLines(printed: PrintedView | undefined, indent: string): readonly string[] {
+  if (printed === undefined) return [];
+  return [`${indent}${printed.caption}`, ...printed.text.split("\n").map((line) => `${indent}│ ${line}`.trimEnd())];
+}

@@ -1,0 +1,53 @@
+import type { Condition } from "../../diagnosis/condition.ts";
+import { Html, html } from "../../lib/html.ts";
+import { formatRunText } from "../../runbook/format-filled.ts";
+import type { FinishedRun } from "../../runs/engine/run.ts";
+import { viewRun } from "../../runs/engine/view.ts";
+import { toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
+import type { Screen } from "../../runs/screen/screen.ts";
+import { runChip } from "./run-list.ts";
+import { inline, prose } from "./text.ts";
+
+export const TONE_MARKS: Readonly<Record<Tone, string>> = {
+  good: "✓",
+  neutral: "●",
+  warning: "⚠",
+  bad: "✗",
+  skipped: "–",
+  planned: "◇",
+  current: "▶",
+  pending: "○",
+};
+
+const CONDITIONS: Readonly<Record<Condition, string>> = {
+  Healthy: "ok",
+  Degraded: "warn",
+  Down: "bad",
+  Unknown: "idle",
+};
+
+/** The cluster's state, the phases, and what comes next or how the run ended. */
+export function standingPanel(run: AnyRun, { situation, phases, checks, next }: Screen): Html {
+  const { progress, currentStep } = viewRun(run);
+  const working =
+    next !== undefined &&
+    html`${runChip("running")} ${inline(next.action)} ${inline(formatRunText(run, progress ?? "", currentStep))}`;
+  return html`${situation !== undefined && html`<p><span class="chip ${CONDITIONS[situation.condition]}">${situation.condition}</span> ${inline(situation.sentences.join(" "))}</p>`}
+    <p class="soft">${phases.map(({ name, tone }) => html`<span class="phase ${tone}">${TONE_MARKS[tone]} ${name}</span> `)}${checks}</p>
+    ${run.status === "finished" ? outcome(run) : html`<p>${next?.who === undefined ? working : html`${runChip("waiting")} for <b>${next.who}</b>`}</p>`}`;
+}
+
+function outcome(run: FinishedRun): Html {
+  return html`<p>${runChip(run.result)}</p>${prose(formatRunText(run, run.text))}`;
+}
+
+export function remarkList(run: AnyRun, { remarks }: Screen): Html {
+  return html`${remarks.map((step) => {
+    const tone = toneOf(run, step);
+    return html`<p><b>${tone !== "neutral" && `${TONE_MARKS[tone]} `}${inline(step.title)}</b></p>${prose(formatRunText(run, step.text ?? "", step.id))}`;
+  })}`;
+}
+
+export function offerLinks({ cluster }: AnyRun, { offers }: Screen): Html {
+  return html`${offers.map(({ id, title }) => html`<a class="button" href="/runbooks/${encodeURIComponent(id)}?cluster=${encodeURIComponent(cluster)}">Start: ${title}</a>`)}`;
+}

@@ -1,0 +1,94 @@
+/** What people do to the servers, simulated or real. */
+export type Machines = Readonly<
+  Record<"seal" | "unseal" | "stop" | "start" | "install", (node: string) => Promise<void> | void>
+> & {
+  readonly slowDisk: (isSlow: boolean) => Promise<void> | void;
+  readonly unsealed: () => Promise<readonly string[]>;
+  readonly leader: string;
+  readonly standby: string;
+  /** The version that `install` puts in place. */
+  readonly target: string;
+};
+
+export type Figures = Readonly<Record<"messages" | "words" | "wordsBeforeFix" | "clicks" | "cardWords", number>>;
+
+/** The usual path through a runbook on three nodes. Steps are named by their own id. */
+export type Emergency = {
+  readonly runbook: string;
+  readonly inputs?: (machines: Machines) => string;
+  readonly breakIt?: (machines: Machines) => Promise<void> | void;
+  readonly answers?: Readonly<Record<string, string>>;
+  /** The work at tasks that watch for it, on the node that the task's title names. */
+  readonly work: Readonly<Record<string, (machines: Machines, node: string) => Promise<void> | void>>;
+  /** The step whose command or Approve is the fix. */
+  readonly fix: string;
+  /** Where the run stays open on purpose. */
+  readonly restsAt?: string;
+  /** No more than this is allowed. */
+  readonly limits: Figures;
+};
+
+async function replace(machines: Machines, node: string): Promise<void> {
+  await machines.stop(node);
+  await machines.install(node);
+  await machines.start(node);
+}
+
+export const FIVE: readonly Emergency[] = [
+  {
+    runbook: "sealed-node",
+    inputs: ({ standby }) => standby,
+    breakIt: async ({ seal, standby }) => await seal(standby),
+    work: { key_shares: async ({ unseal }, node) => await unseal(node) },
+    fix: "key_shares",
+    limits: { messages: 99, words: 9999, wordsBeforeFix: 9999, clicks: 99, cardWords: 999 },
+  },
+  {
+    runbook: "no-leader",
+    breakIt: async ({ stop, leader, standby }) => {
+      await stop(standby);
+      await stop(leader);
+    },
+    answers: { way: "yes" },
+    work: {
+      bring_back: async ({ start, unseal, leader, standby }) => {
+        for (const node of [leader, standby]) await start(node);
+        for (const node of [leader, standby]) await unseal(node);
+      },
+    },
+    fix: "bring_back",
+    limits: { messages: 99, words: 9999, wordsBeforeFix: 9999, clicks: 99, cardWords: 999 },
+  },
+  {
+    runbook: "high-latency",
+    breakIt: async ({ slowDisk }) => await slowDisk(true),
+    work: { repair: async ({ slowDisk }) => await slowDisk(false) },
+    fix: "repair",
+    limits: { messages: 99, words: 9999, wordsBeforeFix: 9999, clicks: 99, cardWords: 999 },
+  },
+  {
+    runbook: "emergency-seal",
+    answers: { measure: "seal everything" },
+    work: {
+      stop_open: async ({ stop, unsealed }) => {
+        for (const node of await unsealed()) await stop(node);
+      },
+    },
+    fix: "seal_all",
+    restsAt: "guard",
+    limits: { messages: 99, words: 9999, wordsBeforeFix: 9999, clicks: 99, cardWords: 999 },
+  },
+  {
+    runbook: "upgrade",
+    inputs: ({ target }) => `version=${target} snapshot=before.snap stable=1s`,
+    answers: { between: "0", stop_leader: "continue" },
+    work: {
+      swap: replace,
+      stop_leader: async ({ stop }, node) => await stop(node),
+      swap_leader: replace,
+      unseal: async ({ unseal }, node) => await unseal(node),
+    },
+    fix: "swap",
+    limits: { messages: 99, words: 9999, wordsBeforeFix: 9999, clicks: 99, cardWords: 999 },
+  },
+];
