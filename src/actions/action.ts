@@ -43,6 +43,8 @@ export type Check<N extends string = string, I extends z.ZodObject = z.ZodObject
   /** Time limit; the default is 10 s. */
   readonly readWithinMs?: number;
   readonly read: (context: ActionContext, input: Values) => Promise<Values>;
+  /** What people read of a result if the step has no text of its own. Without it, they see every output. */
+  readonly sentence?: (result: Values, input: Values) => string;
 };
 
 /**
@@ -157,9 +159,10 @@ type CallAnswer = {
 
 type CheckOf<N extends string, I extends z.ZodObject, O extends z.ZodObject> = Omit<
   Check<N, I>,
-  "kind" | "output" | "read"
+  "kind" | "output" | "read" | "sentence"
 > & {
   readonly output: O;
+  readonly sentence?: (result: z.infer<O>, input: z.infer<I>) => string;
   readonly read: (context: ActionContext, input: z.infer<I>) => Promise<z.infer<O>>;
 };
 
@@ -181,9 +184,13 @@ type ActionOf<N extends string, I extends z.ZodObject, O extends z.ZodObject> = 
 export function defineCheck<N extends string, I extends z.ZodObject, O extends z.ZodObject>(
   check: CheckOf<N, I, O>,
 ): Check<N, I> {
+  const { sentence, ...declared } = check;
   const { name } = check;
   return {
-    ...check,
+    ...declared,
+    ...(sentence && {
+      sentence: (result: Values, input: Values) => sentence(result as z.infer<O>, parseInput(name, check.input, input)),
+    }),
     kind: "check",
     read: async (context, input) => {
       throwIfEnded(context, name);

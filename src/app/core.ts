@@ -136,6 +136,7 @@ export function openRuns(
     timers: systemTimers,
     logger,
     readRights,
+    site: (cluster) => current().clusters.find(({ name }) => name === cluster),
     breakGlass: () => breakGlassRoleIn(current().access),
     ...(options.observeRuns === undefined ? {} : { observer: options.observeRuns }),
   });

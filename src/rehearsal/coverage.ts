@@ -1,3 +1,4 @@
+import { marksOf } from "../runbook/assembly/marks.ts";
 import type { CatalogEntry } from "../runbook/catalog/load.ts";
 import { stepKind, type CausesStep, type Step, type StepKind } from "../runbook/schema.ts";
 import { allSteps, definitionPath, stepAtPath } from "../runbook/steps.ts";
@@ -25,9 +26,12 @@ const BRANCHES: Readonly<Record<StepKind, readonly string[]>> = {
 /** A list that is written out, like `[1, 2, 3]`, is never empty. */
 const LITERAL = /^\s*\[[^\]]+\]\s*$/u;
 
-/** Includes the steps of `onCancel`, but not those of included runbooks, which have their own tests. */
-export function branchesOf({ runbook }: Pick<CatalogEntry, "runbook">): readonly string[] {
-  const steps = allSteps({ runbook, included: {} });
+/** Includes the steps of `onCancel`, but not those of includes, parts or an extended runbook: they have own tests. */
+export function branchesOf({ runbook, extends: base }: Pick<CatalogEntry, "runbook" | "extends">): readonly string[] {
+  const steps = allSteps({ runbook, included: {} }).filter(({ step }) => {
+    const { part, addedAt } = marksOf(step);
+    return part === undefined && (base === undefined || addedAt !== undefined);
+  });
   const branches = steps.flatMap(({ path, step }) => ofStep(step).map((branch) => `${path}: ${branch}`));
   return steps.some(({ step }) => MAY_WAIT.has(stepKind(step))) ? [...branches, "run: aborted"] : branches;
 }

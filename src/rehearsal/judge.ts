@@ -10,9 +10,10 @@ export function judgePlay(played: Performance, expected: Expectation): readonly 
   // A play that broke off differs in everything that follows, and those differences would hide the cause.
   if (problems.length > 0) return problems;
   const facts = factsOf(played);
+  const says = expected.says.filter((text) => !played.outputs.some((each) => oneLine(each).includes(oneLine(text))));
   return [
     ...compareReached(expected, facts.path),
-    ...compare(expected, { ...facts, path: pathToCompare(played, expected) }),
+    ...compare({ ...expected, says }, { ...facts, path: pathToCompare(played, expected) }),
   ];
 }
 

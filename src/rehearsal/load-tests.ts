@@ -78,13 +78,13 @@ async function loadOne(
   const own = await ownCallsOf(file, text, config);
   if (!own.ok) return own.findings;
   const declarations = registryFor(own.calls);
-  const { runbooks, findings } = await loadCatalog({
+  const { runbooks, parts, findings } = await loadCatalog({
     directory: dirname(file),
     includable,
     declarations,
     only: [`${id}.yaml`],
   });
-  const entry = runbooks.get(id);
+  const entry = runbooks.get(id) ?? parts?.get(id);
   const reading = readTestFile({ file, text, id, entry, own });
   if (!reading.ok || entry === undefined) return [...findings, ...(reading.ok ? [] : reading.findings)];
   return suiteOf(file, reading.file, { entry, own, registry: declarations });

@@ -1,6 +1,7 @@
 import type { RunEvent } from "../runs/engine/events.ts";
 import { initialRun, replay } from "../runs/engine/evolve.ts";
 import type { FinishedRun, OpenRun, Run } from "../runs/engine/run.ts";
+import { notingOutputs } from "./outputs.ts";
 import { createPeople, personNamed, standing, type People } from "./people.ts";
 import { createInstance, type Instance } from "./stage/instance.ts";
 import type { ClusterEnd } from "./stage/simulated-cluster.ts";
@@ -12,6 +13,8 @@ export type Performance = {
   readonly events: readonly RunEvent[];
   readonly run: OpenRun | FinishedRun | undefined;
   readonly calls: readonly StagedCall[];
+  /** What steps without a text of their own read, as `name: value` pairs. `says` finds these too. */
+  readonly outputs: readonly string[];
   readonly cluster: ClusterEnd;
   /** What went wrong during the play, in sentences. */
   readonly problems: readonly string[];
@@ -51,13 +54,14 @@ class Play {
   readonly #stage: Stage;
   readonly #people: People;
   readonly #problems: string[] = [];
+  readonly #outputs = new Set<string>();
   #instance: Instance;
   #instances = 1;
   #left = false;
   #known: { readonly count: number; readonly run: Run } = { count: 0, run: initialRun };
 
   constructor(rehearsed: Rehearsed, stage: Stage) {
-    this.#rehearsed = rehearsed;
+    this.#rehearsed = { ...rehearsed, compile: notingOutputs(rehearsed, this.#outputs) };
     this.#stage = stage;
     this.#people = createPeople(rehearsed, stage);
     this.#instance = this.#open();
@@ -108,6 +112,7 @@ class Play {
       events,
       run,
       calls,
+      outputs: [...this.#outputs],
       cluster: cluster.now(),
       problems: this.#problems.length > 0 ? this.#problems : this.#people.leftOver(run),
       boundaries: { appends: this.#stage.appends(), calls: this.#stage.leftCalls() },

@@ -8,6 +8,7 @@ import type { OwnCalls } from "./answer.ts";
 import { NODE_CHANGES, type Change } from "./change.ts";
 import { checkAnswers, type Problem } from "./check-answers.ts";
 import { castOf } from "./people.ts";
+import { isGone } from "./shipped-steps.ts";
 import { nodeNames, RunbookTestFile, settingOf, type ClusterSetting, type Rehearsal } from "./test-file.ts";
 
 export type TestFileReading =
@@ -101,12 +102,14 @@ function ofTest(test: Rehearsal, { at, cast, entry, shared }: TestContext): read
       ...[scene.by].flat().flatMap((name) => person(name, "people", index, "by")),
       ...(scene.assign === undefined ? [] : person(scene.assign, "people", index, "assign")),
     ]),
-    ...path.flatMap((each, index) => step(each, "expect", "path", index)),
+    ...path.flatMap((each, index) => (isGone(entry, each) ? [] : step(each, "expect", "path", index))),
     ...(["reaches", "neverReaches"] as const).flatMap((key) =>
       (test.expect[key] ?? []).flatMap((each, index) => reachProblems(each, [...at, "expect", key, index], entry)),
     ),
     ...gates.flatMap((gate, index) => step(gate.step, "expect", "gates", index, "step")),
-    ...failures.flatMap((failure, index) => step(failure.step, "expect", "failures", index, "step")),
+    ...failures.flatMap((failure, index) =>
+      isGone(entry, failure.step) ? [] : step(failure.step, "expect", "failures", index, "step"),
+    ),
     ...nodeProblems(
       [cluster?.leader ?? "none", ...(cluster?.sealed ?? []), ...(cluster?.members ?? [])],
       [...at, "expect", "cluster"],

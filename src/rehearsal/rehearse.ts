@@ -4,6 +4,7 @@ import { coverageOf, type Coverage } from "./coverage.ts";
 import { crashWords, judgeCrash, judgePlay, oneLine, textsOf, type Difference } from "./judge.ts";
 import type { TestSuite } from "./load-tests.ts";
 import { play, type Performance } from "./play.ts";
+import { withoutShippedSteps } from "./shipped-steps.ts";
 import { crashPoints, type CrashPoint } from "./stage/stage.ts";
 import type { Rehearsed } from "./test-file.ts";
 
@@ -65,7 +66,7 @@ async function resultOf(
   { crashEverywhere, choosePoints = (all) => all }: RehearseOptions,
 ): Promise<TestResult> {
   const { name, expect } = rehearsed.test;
-  const differences = judgePlay(played, expect);
+  const differences = judgePlay(played, withoutShippedSteps(expect, rehearsed.entry));
   if (differences.length > 0) {
     const flop = { crash: undefined, point: undefined, differences, timeline: timelineText(played.events) };
     return { name, flops: [flop], crashes: 0, leftToPeople: 0 };

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { Action, Check } from "../actions/action.ts";
+import { KeyHolders, ServerCommands } from "../config/sections/site.ts";
 import { DANGERS } from "../lib/danger.ts";
 import { FAILURE_REASONS } from "../lib/failure.ts";
 import { REVOCATION_LIST_NAME } from "../lib/revocation-list.ts";
@@ -65,6 +66,8 @@ export const ClusterSetting = z.strictObject({
   ),
   shares: z.int().min(1).max(10).optional().describe("The number of key shares; default: 5."),
   threshold: z.int().min(1).max(10).optional().describe("The number of key shares needed to unseal; default: 3."),
+  commands: ServerCommands.optional().describe("As `commands` of a cluster in the configuration."),
+  keyHolders: KeyHolders.optional().describe("As `keyHolders` of a cluster in the configuration."),
   electionTakes: Duration.optional().describe("How long the cluster has no leader after losing one; default: 0."),
   votesAfter: Duration.optional().describe("How long a joining node stays a non-voter; default: 0."),
   unmatched: z
@@ -216,7 +219,7 @@ const Expectation = z.strictObject({
     .array(StepPath)
     .optional()
     .describe(
-      "All steps that began, in order; those that were not needed are left out. The steps inside an `include` may be left out, all or none.",
+      "All steps that began, in order; those that were not needed are left out. The steps inside an `include` may be left out, all or none; those inside a shipped runbook are not compared.",
     ),
   reaches: z
     .array(StepPath)

@@ -1,14 +1,13 @@
 import { z } from "zod";
+import { Block, Loop, Point, Stop, Use, WrittenRunbook } from "./assembly/written.ts";
 import {
   AskStep,
   CausesStep,
   CheckStep,
   DoStep,
-  ForEachStep,
   IncludeStep,
   ManualStep,
   ManualWatch,
-  Runbook,
   SayStep,
   WaitStep,
 } from "./schema.ts";
@@ -28,7 +27,10 @@ export const STEP_TITLES: ReadonlyMap<z.core.$ZodType, readonly [title: string, 
   [SayStep, ["say", "Posts a message, and may end the run with it."]],
   [CausesStep, ["causes", "Posts a table of possible causes, the likely ones first."]],
   [IncludeStep, ["include", "Carries out the steps of another runbook, your own or a shipped one."]],
-  [ForEachStep, ["forEach", "Carries out steps once for every item of a list."]],
+  [Loop, ["forEach", "Carries out steps once for every item of a list."]],
+  [Block, ["steps", "A block: several steps under one condition, or with one stop condition."]],
+  [Use, ["use", "Stands for the steps of a part."]],
+  [Point, ["point", "Stands for the steps that a team adds here."]],
 ]);
 
 /**
@@ -40,7 +42,7 @@ export function runbookJsonSchema(names?: CallNames): Readonly<Record<string, un
     $schema,
     $defs = {},
     ...schema
-  } = z.toJSONSchema(Runbook, {
+  } = z.toJSONSchema(WrittenRunbook, {
     io: "input",
     override: ({ zodSchema, jsonSchema }) => describe(zodSchema, jsonSchema, names),
   });
@@ -54,7 +56,8 @@ function describe(zodSchema: z.core.$ZodType, jsonSchema: JsonSchema, names: Cal
   const [title, description] = STEP_TITLES.get(zodSchema) ?? [];
   if (title !== undefined && description !== undefined) Object.assign(jsonSchema, { title, description });
   if (names === undefined) return;
-  if (zodSchema === CheckStep || zodSchema === ManualWatch) offer(jsonSchema, "check", names.checks);
+  if (zodSchema === CheckStep || zodSchema === ManualWatch || zodSchema === Stop)
+    offer(jsonSchema, "check", names.checks);
   if (zodSchema === WaitStep) offer(jsonSchema, "wait", names.checks);
   if (zodSchema === DoStep) offer(jsonSchema, "do", names.actions);
 }

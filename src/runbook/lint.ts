@@ -4,7 +4,10 @@ import type { DocumentPath } from "../lib/document/positions.ts";
 import { firstFindings, sortFindings } from "../lib/document/read-document.ts";
 import type { Finding } from "../lib/finding.ts";
 import { isRecord } from "../lib/json.ts";
-import { redact } from "../lib/secret.ts";
+import { assemble } from "./assembly/assemble.ts";
+import { PART } from "./assembly/marks.ts";
+import { findingAt, traceBack } from "./assembly/origins.ts";
+import { Entry, WrittenRunbook } from "./assembly/written.ts";
 import { compileSteps } from "./compile-step.ts";
 import { createGivesCompiler } from "./gives.ts";
 import { EMPTY_LIBRARY } from "./library.ts";
@@ -82,22 +85,27 @@ export function lintRunbook(
   declarations: Declarations,
   surroundings: LintSurroundings = {},
 ): readonly Finding[] {
-  const { file, runbook, positions } = parsed;
+  const { runbook, placed, mistakes } = parsed;
+  // Steps are missing then, and the rules would only report what follows from that.
+  if (mistakes.length > 0) return distinct(mistakes);
   const { library = EMPTY_LIBRARY, groups, counts = () => true } = surroundings;
   const { of, typesOf } = createGivesCompiler(declarations, library.get);
   const compilations = compileSteps(runbook, declarations, typesOf);
   const subject: LintSubject = { runbook, declarations, compilations, gives: of(runbook), library, groups };
   const findings = rules.flatMap((rule) =>
-    [...first(MAX_FINDINGS_PER_RULE, rule.check(subject))]
-      .filter((problem) => counts(problem, rule.name))
-      .map(({ path, on, offset, message }) => ({
-        file,
-        ...positions.at(path, { on: on ?? "value", offset }),
-        rule: rule.name,
-        message: redact(message),
-      })),
+    [...first(MAX_FINDINGS_PER_RULE, rule.check(subject))].flatMap((problem) => {
+      const traced = traceBack({ source: parsed, at: [], inner: placed }, rule.name, problem);
+      if (traced === undefined) return [];
+      const path = [...traced.at, ...traced.problem.path];
+      return counts({ ...problem, path }, rule.name) ? [findingAt(traced, rule.name, traced.problem)] : [];
+    }),
   );
-  return firstFindings(sortFindings(findings));
+  return distinct(findings);
+}
+
+/** A mistake in the condition of a block is found at each of its steps. */
+function distinct(findings: readonly Finding[]): readonly Finding[] {
+  return firstFindings(sortFindings([...new Map(findings.map((each) => [JSON.stringify(each), each])).values()]));
 }
 
 /** At most this many findings per rule. */
@@ -145,11 +153,13 @@ export function lintRest(
   const yaml = parseYaml(file, text, MAX_CHARACTERS);
   if (!yaml.ok || !isRecord(yaml.value) || checkSize(yaml.value).length > 0) return findings;
   const damage: Damage = { paths: [], names: [] };
-  const runbook = Runbook.safeParse(soundPart(yaml.value, damage)).data;
-  if (runbook === undefined) return findings;
+  const written = WrittenRunbook.safeParse(soundPart(yaml.value, damage)).data;
+  if (written === undefined || file.endsWith(`${PART}.yaml`)) return findings;
+  const assembled = assemble({ file, text, written, positions: yaml.positions });
+  if (assembled.mistakes.length > 0) return findings;
   const counts = (problem: RunbookProblem, rule: string): boolean =>
     BY_NAME.has(rule) || !(OF_THE_WHOLE.has(rule) || mayFollow(problem, damage));
-  const more = lintRunbook({ file, text, runbook, positions: yaml.positions }, declarations, { ...around, counts });
+  const more = lintRunbook(assembled, declarations, { ...around, counts });
   return more.length === 0 ? findings : firstFindings(sortFindings([...findings, ...more]));
 }
 
@@ -204,8 +214,8 @@ function soundSteps(steps: unknown, at: DocumentPath, damage: Damage): readonly 
 function soundStep(given: unknown, at: DocumentPath, damage: Damage): unknown {
   const written = isRecord(given) ? given : {};
   const step =
-    "forEach" in written ? { ...written, steps: soundSteps(written["steps"], [...at, "steps"], damage) } : written;
-  const schema = chooseStepSchema(at[0] === "onCancel" ? CancelStep : Step, step);
+    "steps" in written ? { ...written, steps: soundSteps(written["steps"], [...at, "steps"], damage) } : written;
+  const schema = chooseStepSchema(at[0] === "onCancel" ? CancelStep : Entry, step);
   if (typeof schema === "object" && schema.safeParse(step).success) return step;
   damage.paths.push(at);
   if (typeof written["id"] === "string") damage.names.push(written["id"]);

@@ -1,53 +1,72 @@
 import { z } from "zod";
 import type { DocumentProblem } from "../lib/document/explain-issue.ts";
-import type { Positions } from "../lib/document/positions.ts";
+import { parseYaml } from "../lib/document/parse-yaml.ts";
 import { readDocument } from "../lib/document/read-document.ts";
 import type { Finding } from "../lib/finding.ts";
 import { nearest } from "../lib/nearest.ts";
+import { assemble, type Assembled, type ExtensionFile, type RunbookFile } from "./assembly/assemble.ts";
+import { PART } from "./assembly/marks.ts";
+import type { Source } from "./assembly/origins.ts";
+import { Block, Entry, Extension, Loop, Part, partAsRunbook, Point, Use, WrittenRunbook } from "./assembly/written.ts";
 import {
   AskStep,
   CancelStep,
   CausesStep,
   CheckStep,
   DoStep,
-  ForEachStep,
   IncludeStep,
   ManualStep,
-  Runbook,
   SayStep,
   Shows,
-  Step,
   STEP_KINDS,
   WaitStep,
   type StepKind,
 } from "./schema.ts";
 import { CauseSentence, Command, Sentence, Sentences, Text } from "./text.ts";
 
-export type ParsedRunbook = {
-  readonly file: string;
-  readonly text: string;
-  readonly runbook: Runbook;
-  readonly positions: Positions;
-};
+export type ParsedRunbook = Assembled;
 
-type RunbookParsing =
-  { readonly ok: true; readonly parsed: ParsedRunbook } | { readonly ok: false; readonly findings: readonly Finding[] };
+type Parsing<T> =
+  { readonly ok: true; readonly parsed: T } | { readonly ok: false; readonly findings: readonly Finding[] };
 
 /** Enough for a hundred steps with long texts. The longest shipped runbook has a fifth of this. */
 export const MAX_CHARACTERS = 100_000;
 
-/** Reports all schema errors at once. `file` is only used in findings. Never throws. */
-export function parseRunbook(file: string, text: string): RunbookParsing {
+/** Reads a runbook that stands alone. Reports all schema errors at once, and never throws. */
+export function parseRunbook(file: string, text: string): Parsing<ParsedRunbook> {
+  return parseAs({ file, text }, WrittenRunbook, (written, source) => assemble({ ...source, written }));
+}
+
+/** Reads any file of a runbook folder: a runbook, a part or an extension. Never throws. */
+export function parseFile(file: string, text: string): Parsing<RunbookFile | ExtensionFile> {
+  const id = /[^/\\]*(?=[.]yaml$)/u.exec(file)?.[0] ?? "";
+  if (id.endsWith(PART))
+    return parseAs({ file, text }, Part, (part, source) => ({ ...source, written: partAsRunbook(id, part) }));
+  if (isExtension(file, text))
+    return parseAs({ file, text }, Extension, (extension, source) => ({ ...source, extension }));
+  return parseAs({ file, text }, WrittenRunbook, (written, source) => ({ ...source, written }));
+}
+
+function isExtension(file: string, text: string): boolean {
+  const yaml = /\b(?:extends|add)["']?\s*:/u.test(text) ? parseYaml(file, text, MAX_CHARACTERS) : undefined;
+  if (yaml?.ok !== true || typeof yaml.value !== "object" || yaml.value === null) return false;
+  return "extends" in yaml.value || ("add" in yaml.value && !("steps" in yaml.value));
+}
+
+function parseAs<Value, T>(
+  { file, text }: Omit<Source, "positions">,
+  schema: z.ZodType<Value>,
+  make: (value: Value, source: Source) => T,
+): Parsing<T> {
   const reading = readDocument({
     file,
     text,
-    schema: Runbook,
+    schema,
     choose: chooseSchema,
     maxCharacters: MAX_CHARACTERS,
     firstLook: checkSize,
   });
-  if (!reading.ok) return reading;
-  return { ok: true, parsed: { file, text, runbook: reading.value, positions: reading.positions } };
+  return reading.ok ? { ok: true, parsed: make(reading.value, { file, text, positions: reading.positions }) } : reading;
 }
 
 /** Includes the steps inside loops. */
@@ -115,7 +134,7 @@ const SCHEMAS: Readonly<Record<StepKind, z.ZodObject>> = {
   say: SayStep,
   causes: CausesStep,
   include: IncludeStep,
-  forEach: ForEachStep,
+  forEach: Loop,
 };
 
 const CANCEL_KINDS = ["check", "say"] as const;
@@ -147,7 +166,14 @@ function chooseSentence(union: z.ZodUnion, value: object): z.ZodObject | string 
  */
 export function chooseStepSchema(union: z.ZodUnion, value: unknown): z.ZodObject | string | undefined {
   if (union.options === CancelStep.options) return chooseKind(value, CANCEL_KINDS, 'a step of "onCancel"');
-  return union.options === Step.options ? chooseKind(value, STEP_KINDS, "a step") : undefined;
+  return union.options === Entry.options ? (chooseGroup(value) ?? chooseKind(value, STEP_KINDS, "a step")) : undefined;
+}
+
+function chooseGroup(value: unknown): z.ZodObject | undefined {
+  if (typeof value !== "object" || value === null || STEP_KINDS.some((kind) => kind in value)) return undefined;
+  if ("use" in value) return Use;
+  if ("point" in value) return Point;
+  return "steps" in value && nearKind(value, ["forEach"]) === "" ? Block : undefined;
 }
 
 function chooseKind(value: unknown, allowed: readonly StepKind[], what: string): z.ZodObject | string {

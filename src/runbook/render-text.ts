@@ -1,6 +1,6 @@
 import type { Expression } from "./expression/compile-expression.ts";
 import { evaluateCondition, type ExpressionValues } from "./expression/evaluate.ts";
-import { renderCommand, renderText, unknownWords, type Template } from "./expression/template.ts";
+import { renderCommands, renderText, unknownWords, type Template } from "./expression/template.ts";
 import { joinSentences } from "./text.ts";
 
 export type CompiledSentence = {
@@ -48,7 +48,7 @@ function choose(chain: readonly CompiledSentence[], values: ExpressionValues): r
 
 /** Throws like `renderCommand`, and also if a condition cannot be evaluated. */
 export function writeCommands({ chains }: Chains, values: ExpressionValues): readonly string[] {
-  return chains.flatMap((chain) => choose(chain, values)).map(({ template }) => renderCommand(template, values));
+  return chains.flatMap((chain) => choose(chain, values)).flatMap(({ template }) => renderCommands(template, values));
 }
 
 /** Writes the table as a list, with the likely causes first and in bold. `causes` has their subjects. */

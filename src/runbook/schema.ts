@@ -150,7 +150,7 @@ export const CheckStep = z.strictObject({
   with: With,
   expect: Expression.optional().describe("What should be true of `result`."),
   shows: Shows.optional().describe(
-    "The result in a sentence for people; default: every output. With `expect`, give `yes` and `no`, or `both`: a single text describes the expected outcome.",
+    "The result in a sentence for people; default: the check's own sentence. With `expect`, give `yes` and `no`, or `both`: a single text describes the expected outcome.",
   ),
   otherwise: Otherwise.optional().describe("What happens when the expectation does not hold."),
 });
@@ -160,7 +160,9 @@ export const WaitStep = z.strictObject({
   wait: ActionName.describe("The check to poll."),
   with: With,
   until: Expression.describe("What must become true of `result`."),
-  progress: Text.optional().describe("The result in a sentence, shown while waiting; default: every output."),
+  progress: Text.optional().describe(
+    "The result in a sentence, shown while waiting; default: the check's own sentence.",
+  ),
   every: Interval.prefault("5s").describe("Time between two polls."),
   timeout: Interval.prefault("10m").describe("The step fails after this time."),
 });

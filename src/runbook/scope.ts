@@ -1,12 +1,17 @@
 import type { z } from "zod";
 import type { Danger } from "../lib/danger.ts";
 import { BUILT_IN_NAMES } from "./expression/built-ins.ts";
+import type { ExpressionValues } from "./expression/evaluate.ts";
 import { RESERVED_NAMES, TYPE_NAMES, zodObjectType, type Scope, type ValueType } from "./expression/types.ts";
 import type { ValueSpec } from "./input-value.ts";
 import type { ForEachStep, Runbook, Step } from "./schema.ts";
 import type { OwnStep } from "./steps.ts";
 
-export type CheckDeclaration = { readonly input: z.ZodObject; readonly output: z.ZodObject };
+export type CheckDeclaration = {
+  readonly input: z.ZodObject;
+  readonly output: z.ZodObject;
+  readonly sentence?: (result: ExpressionValues, input: ExpressionValues) => string;
+};
 
 type ActionDeclaration = CheckDeclaration & { readonly danger: Exclude<Danger, "observe"> };
 

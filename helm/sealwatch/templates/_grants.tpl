@@ -7,8 +7,8 @@ the result equal to that of `sealwatch policy kubernetes`.
 {{- define "sealwatch.readSteps" -}}
 {{- $found := .found -}}
 {{- range .steps -}}
-  {{- $_ := set $found "uses" (list .check .wait .do (.watch).check | compact | concat $found.uses) -}}
-  {{- $_ := set $found "includes" (list .include | compact | concat $found.includes) -}}
+  {{- $_ := set $found "uses" (list .check .wait .do (.watch).check (.stop).check | compact | concat $found.uses) -}}
+  {{- $_ := set $found "includes" (list .include (and .use (printf "%v.part" .use)) | compact | concat $found.includes) -}}
   {{- include "sealwatch.readSteps" (dict "steps" .steps "found" $found) -}}
 {{- end -}}
 {{- end -}}
@@ -37,8 +37,12 @@ the result equal to that of `sealwatch policy kubernetes`.
   {{- $found := dict "uses" list "includes" list -}}
   {{- include "sealwatch.readSteps" (dict "steps" $runbook.steps "found" $found) -}}
   {{- include "sealwatch.readSteps" (dict "steps" ($runbook.onCancel).steps "found" $found) -}}
+  {{- range $runbook.add }}{{ include "sealwatch.readSteps" (dict "steps" . "found" $found) }}{{ end -}}
+  {{- with get $runbooks (toString $runbook.extends) -}}
+    {{- $found = dict "uses" (concat .uses $found.uses) "includes" (concat .includes $found.includes) -}}
+  {{- end -}}
   {{- $_ := set $runbooks (trimSuffix ".yaml" $file) $found -}}
-  {{- $on = append $on (trimSuffix ".yaml" $file) -}}
+  {{- if not (hasSuffix ".part.yaml" $file) }}{{ $on = append $on (trimSuffix ".yaml" $file) }}{{ end -}}
 {{- end -}}
 {{- $reached := dict -}}
 {{- range $on -}}

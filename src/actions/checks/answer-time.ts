@@ -52,6 +52,12 @@ export const answerTime = defineCheck({
       )
       .describe("One entry for each configured node."),
   }),
+  sentence: (result) =>
+    result.node === ""
+      ? "No active node to measure."
+      : result.fast
+        ? `${result.node} answers a read in ${result.answer_ms} ms.`
+        : `Read on ${result.node}: ${result.outcome} after ${result.answer_ms} ms.`,
   policy: ANSWER_TIME_POLICY,
   read: async (context, { reads }) => {
     const nodes = await Promise.all(context.cluster.nodes.map(async (node) => await timeAnswers(context, node, reads)));

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { sysAudit } from "../../vault/endpoints/audit.ts";
 import { defineCheck } from "../action.ts";
+import { counted, listed, naming } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 
 /** Limits the lists in the output; no real cluster has this many devices. */
@@ -24,6 +25,10 @@ export const auditDevices = defineCheck({
       .describe("The first 20 devices, without their options, which may hold secrets."),
     executable: z.array(z.string()).describe("Paths of the devices whose file `mode` is executable."),
   }),
+  sentence: (result) =>
+    result.count === 0
+      ? "No audit device is enabled."
+      : `${counted(result.count, "audit device")}: ${listed(result.types)}.${naming("Executable file mode", result.executable)}`,
   policy: [{ path: "sys/audit", capabilities: ["read", "sudo"] }],
   read: async (context) => {
     const active = await context.cluster.activeNode(nodeRead(context));

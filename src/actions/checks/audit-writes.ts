@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
+import { listed, naming } from "../sentence.ts";
 import { AUDIT_WRITES_MS, AUDIT_WRITES_POLICY, readAuditWrites } from "../shared/audit.ts";
 import { nodeRead } from "../shared/calls.ts";
 
@@ -19,6 +20,10 @@ export const auditWrites = defineCheck({
       .array(z.string())
       .describe("Paths of the devices whose counter stood still. Both lists are empty if the metrics cannot be read."),
   }),
+  sentence: (result) =>
+    result.writing.length + result.idle.length === 0
+      ? "The metrics do not show which audit devices write."
+      : `Audit devices that write: ${listed(result.writing)}.${naming("Idle", result.idle)}`,
   policy: AUDIT_WRITES_POLICY,
   readWithinMs: AUDIT_WRITES_MS,
   read: async (context) => {

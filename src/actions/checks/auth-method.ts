@@ -33,6 +33,7 @@ export const authMethod = defineCheck({
       .array(z.string())
       .describe("If it does not exist: the auth methods of up to 20 child namespaces, without `token/`."),
   }),
+  sentence: (result) => `The auth method ${result.mount} is ${result.exists ? "enabled" : "not enabled"}.`,
   policy: [...withChildNamespaces([{ path: "sys/auth", capabilities: ["read"] }]), ...NAMESPACES_POLICY],
   read: async (context, { path }) => {
     const active = await context.cluster.activeNode(nodeRead(context));

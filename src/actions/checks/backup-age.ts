@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
+import { inTime } from "../sentence.ts";
 import { requiredService } from "../services.ts";
 
 /** Uses the latest listing of all the cluster's backup destinations. Does not call Vault. */
@@ -18,6 +19,10 @@ export const backupAge = defineCheck({
         "What was ignored, as text: damaged files, files with another suffix, folders, destinations that cannot be listed, jobs that failed or are suspended.",
       ),
   }),
+  sentence: (result) =>
+    result.known
+      ? `The newest backup is ${inTime(result.age_seconds)} old (${result.destination}${result.reported ? ", as reported" : ""}).`
+      : "No backup is known.",
   policy: [],
   read: async ({ cluster, clock, services, signal }) => {
     const backups = requiredService(services.backups, {

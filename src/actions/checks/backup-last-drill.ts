@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { formatDuration } from "../../lib/duration.ts";
 import { defineCheck } from "../action.ts";
+import { ended } from "../sentence.ts";
 import { restoreDrillsOf } from "../shared/restore-drills.ts";
 
 /** Reads the store, which also has the drills of `sealwatch drill restore`, and looks at the place of the next. */
@@ -19,6 +20,10 @@ export const backupLastDrill = defineCheck({
     place: z.string().describe("Where a drill unseals its copy, as text: `in a Pod of namespace drills`."),
     lacks: z.string().describe("Why no drill can run there now, as text; empty if one can."),
   }),
+  sentence: (result) =>
+    result.known
+      ? `The last restore drill ${result.passed ? "passed" : "failed"}: ${ended(result.summary)}`
+      : "No restore drill is known.",
   policy: [],
   read: async (context, { destination }) => {
     const { cluster, clock, signal } = context;

@@ -44,6 +44,10 @@ export const backupLastGood = defineCheck({
       .array(z.string())
       .describe("Destinations and files that could not be read, each with why. They may hold a newer snapshot."),
   }),
+  sentence: (result) =>
+    result.found
+      ? `Intact snapshot: ${result.key} in ${result.destination}, raft index ${result.index}.`
+      : "No intact snapshot was found.",
   policy: [],
   readWithinMs: 3_600_000,
   read: async ({ cluster, services, signal }, { destination, name }) => {

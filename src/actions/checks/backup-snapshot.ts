@@ -25,6 +25,10 @@ export const backupSnapshot = defineCheck({
     sha256: z.string().describe("The checksum of the whole file, in hex; empty if it is not found."),
     index: z.int().describe("The last raft index in the snapshot; 0 if it is not found."),
   }),
+  sentence: (result, { name }) =>
+    result.found
+      ? `${name} is in ${result.place}, raft index ${result.index}.`
+      : `There is no intact ${name} in ${result.place}.`,
   policy: [],
   read: async ({ cluster, services, signal }, { name, destination }) => {
     const snapshots = requiredService(services.snapshots, {

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { ownCapabilities } from "../../vault/endpoints/tokens.ts";
 import { defineCheck, readTextList } from "../action.ts";
+import { listed } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 
 const MOST = 20;
@@ -29,6 +30,10 @@ export const capabilities = defineCheck({
       )
       .describe("One entry for each path that was asked about."),
   }),
+  sentence: (result, { capability }) =>
+    result.permitted
+      ? `The token has ${capability} on every path.`
+      : `The token lacks ${capability} on ${listed(result.missing_paths)}.`,
   policy: [{ path: "sys/capabilities-self", capabilities: ["update"] }],
   read: async (context, { paths: text, capability }) => {
     const paths = readTextList({ check: "vault.capabilities", input: "paths", text, most: MOST });

@@ -36,6 +36,12 @@ export const caughtUp = defineCheck({
       .boolean()
       .describe("Autopilot calls the node healthy, which it still does for about 10 s after the node was sealed."),
   }),
+  sentence: (result, { node }) => {
+    if (!result.raft)
+      return `${node} is ${result.caught_up ? "ready" : "not ready"}; this storage needs no replication.`;
+    if (!result.known) return `Autopilot does not know ${node}.`;
+    return `${node} ${result.caught_up ? "has caught up" : "has not caught up"}.${result.healthy ? "" : " Autopilot reports it unhealthy."}`;
+  },
   policy: [{ path: "sys/storage/raft/autopilot/state", capabilities: ["read"] }],
   read: async (context, { node: name }) => {
     const { cluster } = context;

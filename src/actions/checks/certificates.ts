@@ -4,6 +4,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { ListenerCertificate } from "../../vault/call.ts";
 import { defineCheck } from "../action.ts";
+import { counted, naming } from "../sentence.ts";
 import { lookAtNode, namedBy, type SeenNode } from "../shared/nodes.ts";
 
 const Names = z.array(z.string());
@@ -51,6 +52,8 @@ export const certificates = defineCheck({
     plain_names: Names.describe("Nodes whose configured address begins with `http://`."),
     unseen_names: Names.describe("Other nodes that showed no certificate: stopped, silent or out of reach."),
   }),
+  sentence: (result) =>
+    `Read ${counted(result.nodes.length, "TLS certificate")}.${naming("To renew", result.due_names)}${naming("No TLS", result.plain_names)}${naming("Not checked", result.unseen_names)}`,
   policy: [],
   read: async (context, { days }) => {
     const seen = await Promise.all(

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { MAX_CLOCK_SKEW_SECONDS } from "../../diagnosis/limits.ts";
 import { defineCheck } from "../action.ts";
+import { naming } from "../sentence.ts";
 import { HALF_A_SECOND_MS, readNodeState } from "../shared/nodes.ts";
 
 const Names = z.array(z.string());
@@ -36,6 +37,10 @@ export const clocks = defineCheck({
       .describe("The spread is 30 s or more, so nodes reject each other's new certificates on the cluster port."),
     ours_odd: z.boolean().describe("The median of the nodes' clocks is more than 2 s from sealwatch's own clock."),
   }),
+  sentence: (result) =>
+    result.nodes.length < 2
+      ? "Too few nodes answer to compare clocks."
+      : `Clock skew across ${result.nodes.length} nodes: ${result.spread_seconds} s.${naming("Off", result.odd_names)}`,
   policy: [],
   read: async (context) => {
     const read = await Promise.all(

@@ -4,6 +4,7 @@ import { RECOVERIES, votersThatAre } from "../../diagnosis/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { Product } from "../../vault/cluster.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
+import { counted, naming } from "../sentence.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { describeRefusing, readNodeStates, type NodeReading, type NodeState } from "../shared/nodes.ts";
 import { RAFT_VIEW_POLICY } from "../shared/raft.ts";
@@ -57,6 +58,15 @@ export const clusterNodes = defineCheck({
     balancer: z.string().describe("The name of the only configured address, if it is no node's own; else empty."),
     hidden: z.boolean().describe("The cluster has nodes that cannot be asked, behind the only configured address."),
   }),
+  sentence: (result) =>
+    [
+      `${result.unsealed} of ${counted(result.expected, "node")} unsealed.`,
+      naming("Sealed", result.sealed_nodes),
+      naming("Unreachable", result.unreachable_nodes),
+      naming("Not initialized", result.uninitialized_nodes),
+      naming("Removed", result.removed_nodes),
+      naming("Unknown", result.unknown_nodes),
+    ].join(""),
   policy: RAFT_VIEW_POLICY.map((rule) => ({ ...rule, isOptional: true as const })),
   read: async (context) => {
     const [product, readings] = await Promise.all([readProduct(context), readNodeStates(context)]);

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
+import { listed, naming } from "../sentence.ts";
 import { requiredService } from "../services.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { askWhoLeads, namedBy, type SeenNode } from "../shared/nodes.ts";
@@ -41,6 +42,8 @@ export const clusterPorts = defineCheck({
     ),
     unknown_names: Names.describe("Configured nodes whose cluster address no node reported."),
   }),
+  sentence: (result) =>
+    `Cluster ports that accept connections from sealwatch: ${listed(result.reached_names)}.${naming("No connection", result.unreached_names)}${naming("Address unknown", result.unknown_names)}`,
   policy: MEMBERS_POLICY,
   read: async (context) => {
     const { services, signal, cluster } = context;

@@ -67,6 +67,10 @@ export const clusterProblems = defineCheck({
       .describe("Who sealed the cluster or `node` on purpose, and what to do; empty if no such seal is in force."),
     upgrade: z.string().describe("A sentence that names the upgrade in progress; empty if there is none."),
   }),
+  sentence: (result) =>
+    result.count > 0
+      ? result.says
+      : `No problem found${result.unknown_names.length === 0 ? "" : `; ${result.unknown_names.length} could not be checked`}.`,
   policy: DIAGNOSIS_POLICY,
   read: async ({ cluster, services, signal }, { node, alert = "" }) => {
     const diagnose = requiredService(services.diagnose, {

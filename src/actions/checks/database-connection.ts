@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
+import { naming } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import {
   CONNECTION_INPUT,
@@ -34,6 +35,10 @@ export const databaseConnectionCheck = defineCheck({
     alike: Paths.describe("Those with a user of this name, at an address that differs or is unknown."),
     unread: Paths.describe("The connections or static roles that could not be read, with why."),
   }),
+  sentence: (result, { connection, mount }) =>
+    result.found
+      ? `The connection ${connection} uses ${result.plugin}.${naming("Its user is shared with", result.shared)}`
+      : `There is no connection ${connection} in ${mount}.`,
   policy: SHARING_POLICY,
   readWithinMs: SHARING_WITHIN_MS,
   read: async (context, name) => {

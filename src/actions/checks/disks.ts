@@ -3,6 +3,7 @@ import { formatBytes } from "../../lib/bytes.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { disksForData, sysHostInfo, type HostInfo } from "../../vault/endpoints/server.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
+import { counted, naming } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { readNodeStates, type NodeReading } from "../shared/nodes.ts";
 
@@ -37,6 +38,8 @@ export const disks = defineCheck({
     full_names: z.array(z.string()).describe("Nodes whose disk is `full`, the fullest first."),
     untold_names: z.array(z.string()).describe("Nodes that gave no figure, `failing` ones too."),
   }),
+  sentence: (result) =>
+    `Read the disks of ${result.nodes.length - result.untold_names.length} of ${counted(result.nodes.length, "node")}.${naming("Full", result.full_names)}${naming("Unknown", result.untold_names)}`,
   policy: [{ path: sysHostInfo.path, capabilities: ["read"] }],
   read: async (context, input) => {
     const readings = await readNodeStates(context);

@@ -24,6 +24,12 @@ export const health = defineCheck({
       .describe("The node was removed from raft. Vault 1.19 and newer report this; OpenBao does not."),
     version: z.string().describe("The server's version as it reports it: `1.21.2`, `1.21.2+ent`."),
   }),
+  sentence: (result, { node }) => {
+    if (!result.reachable) return `${node} is unreachable.`;
+    if (result.removed) return `${node} was removed from the cluster.`;
+    if (!result.initialized) return `${node} is not initialized.`;
+    return result.unsealed ? `${node} is unsealed, ${result.standby ? "standby" : "active"}.` : `${node} is sealed.`;
+  },
   policy: [],
   read: async (context, { node: name }) => {
     const { state, health, failure } = await readNodeState(context, context.cluster.node(name));

@@ -3,6 +3,7 @@ import { FailureError } from "../../lib/failure.ts";
 import { sysHostInfo, type HostInfo } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
+import { naming } from "../sentence.ts";
 import { nodeRead, pause } from "../shared/calls.ts";
 import { hostBetween, type Host } from "../shared/host.ts";
 
@@ -60,6 +61,10 @@ export const host = defineCheck({
       ),
     words: Names.describe("The numbers as text, one line per node."),
   }),
+  sentence: (result) =>
+    result.words.length === 0
+      ? "No node reports its host's load."
+      : `${result.words.join("; ")}.${naming("Unknown", result.untold_names)}`,
   policy: [{ path: sysHostInfo.path, capabilities: ["read"] }],
   read: async (context) => {
     const { nodes } = context.cluster;

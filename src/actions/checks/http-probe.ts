@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
+import { ended } from "../sentence.ts";
 import { requiredService } from "../services.ts";
 
 /** Requests a configured URL without any token. Reports only the status code and the time, never the body. */
@@ -16,6 +17,10 @@ export const httpProbe = defineCheck({
     milliseconds: z.int().describe("How long it took until the answer or the failure."),
     failure: z.string().describe("Why it was not reached; empty when it was."),
   }),
+  sentence: (result, { target }) =>
+    result.reached
+      ? `${target} answers with HTTP ${result.status}.`
+      : `${target} is unreachable: ${ended(result.failure)}`,
   policy: [],
   read: async ({ services, signal }, { target }) => {
     const probes = requiredService(services.httpProbes, {

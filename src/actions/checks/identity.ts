@@ -2,6 +2,7 @@ import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
 import type { ClusterIdentity } from "../../vault/cluster.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
+import { counted, naming } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { readNodeStates } from "../shared/nodes.ts";
 
@@ -25,6 +26,10 @@ export const identity = defineCheck({
     said: z.int().describe("How many nodes reported an id. Only unsealed nodes do."),
     stranger_names: z.array(z.string()).describe("Nodes that reported an id other than the known one."),
   }),
+  sentence: (result) =>
+    result.agrees
+      ? `${counted(result.said, "node reports", "nodes report")} the expected cluster ID.`
+      : `The cluster ID is not confirmed.${naming("Another ID on", result.stranger_names)}`,
   policy: [],
   read: async (context) => {
     const [known, readings] = await Promise.all([readKnown(context), readNodeStates(context)]);

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
+import { counted } from "../sentence.ts";
 import { findRevocationList, ListInput } from "../shared/tokens.ts";
 
 const MAX_NAMES = 50;
@@ -17,6 +18,8 @@ export const investigationList = defineCheck({
     requests: z.int().describe("How many requests the listed tokens made in the time that was searched."),
     made_seconds: z.int().describe("How long ago the list was made."),
   }),
+  sentence: (result, { list }) =>
+    result.found ? `The list ${list} has ${counted(result.count, "token")}.` : `There is no list ${list}.`,
   policy: [],
   read: async (context, { list: name }) => {
     const found = await findRevocationList(context, name);

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
+import { counted } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import {
   describeErrors,
@@ -33,6 +34,10 @@ export const irrevocableLeases = defineCheck({
     elsewhere: z.int().describe("How many irrevocable leases the other mounts have."),
     other_mounts: z.array(z.string()).describe("The ten of these with the most, each with its number: `aws/ (3)`."),
   }),
+  sentence: (result) =>
+    result.leases + result.elsewhere === 0
+      ? "No irrevocable leases."
+      : `${counted(result.leases, "irrevocable lease")} on ${result.mount}, ${result.elsewhere} on other mounts.`,
   policy: IRREVOCABLE_POLICY,
   read: async (context, { mount: wanted }) => {
     const active = await context.cluster.activeNode(nodeRead(context));

@@ -3,6 +3,7 @@ import type { KeyReport } from "../../kms/report.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 import { KEY_CONDITIONS, OWN_VIEW } from "../../lib/key-condition.ts";
 import { defineCheck } from "../action.ts";
+import { ended } from "../sentence.ts";
 
 /** Asks the key services now. Does not call the cluster, so it also answers when every node is sealed or gone. */
 export const kmsKeys = defineCheck({
@@ -28,6 +29,8 @@ export const kmsKeys = defineCheck({
       .string()
       .describe("The provider's command that enables that key or cancels its deletion; empty if there is none."),
   }),
+  sentence: (result) =>
+    result.configured ? ended(result.says) : "Not checked: no KMS key is configured under `kmsKeys`.",
   policy: [],
   // Longer than the key services get, so that one that hangs is `unreachable` and does not fail the step.
   readWithinMs: 30_000,

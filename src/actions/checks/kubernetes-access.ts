@@ -2,6 +2,7 @@ import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
+import { ended } from "../sentence.ts";
 
 /** An emergency must not wait for an API server that is away. */
 const ANSWER_MS = 4000;
@@ -19,6 +20,7 @@ export const kubernetesAccess = defineCheck({
     stateful_set: z.string().describe("The StatefulSet's name; empty if none is configured."),
     summary: z.string().describe("All of that as a sentence without an end, with the reason if it cannot read."),
   }),
+  sentence: (result) => ended(result.summary),
   policy: [],
   kubernetes: [PERMISSIONS.getStatefulSet],
   read: async ({ cluster, services, signal }) => {

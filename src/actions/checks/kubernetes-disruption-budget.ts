@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
+import { ended } from "../sentence.ts";
 import { judgeEviction } from "../shared/kubernetes/budgets.ts";
 import { KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
 
@@ -13,6 +14,8 @@ export const kubernetesDisruptionBudget = defineCheck({
     names: z.array(z.string()).describe("The budgets that cover the pod."),
     why: z.string().describe("The reason, as part of a sentence."),
   }),
+  sentence: (result, { node }) =>
+    `The pod of ${node} ${result.allows ? "can" : "cannot"} be evicted: ${ended(result.why)}`,
   policy: [],
   kubernetes: [PERMISSIONS.getPod, PERMISSIONS.listBudgets],
   ...KUBERNETES_LIMITS,

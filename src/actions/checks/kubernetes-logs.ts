@@ -2,6 +2,7 @@ import { z } from "zod";
 import { parseDuration } from "../../lib/duration.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
+import { counted } from "../sentence.ts";
 import { redactLines, shorten, Since } from "../shared/kubernetes/foreign-text.ts";
 import { KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
 
@@ -25,6 +26,13 @@ export const kubernetesLogs = defineCheck({
     lines: z.array(z.string()).describe("The last of them, with secrets redacted, and cut at 400 characters."),
     cut: z.boolean().describe("The log of that time is longer than what was read, so `count` may be too low."),
   }),
+  sentence: (result, { node }) =>
+    result.found
+      ? [
+          `${result.cut ? "At least " : ""}${counted(result.count, "matching line")} in the log of ${node}.`,
+          ...result.lines,
+        ].join("\n")
+      : `Kubernetes has no such log of ${node}.`,
   policy: [],
   kubernetes: [PERMISSIONS.getPod, PERMISSIONS.getLog],
   ...KUBERNETES_LIMITS,

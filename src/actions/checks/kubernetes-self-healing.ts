@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { Manager } from "../../kubernetes/workload.ts";
 import { PERMISSIONS, type SelfHealer } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
+import { listed, naming } from "../sentence.ts";
 import { healerName, READ_HEALERS, readHealers } from "../shared/kubernetes/self-healing.ts";
 import { KUBERNETES_LIMITS, workloadOf } from "../shared/kubernetes/workload.ts";
 
@@ -25,6 +26,8 @@ export const kubernetesSelfHealing = defineCheck({
       "What seems to manage the StatefulSet and is not under `selfHealing`: `Argo CD`, `Flux`, `an operator`.",
     ),
   }),
+  sentence: (result) =>
+    `Configured controllers that would revert the StatefulSet: ${listed(result.active)}.${naming("Stopped", result.stopped)}${naming("Seen, but not configured", result.unconfigured)}`,
   policy: [],
   kubernetes: [PERMISSIONS.getStatefulSet, READ_HEALERS],
   ...KUBERNETES_LIMITS,

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
+import { ended } from "../sentence.ts";
 import type { Host } from "../shared/host.ts";
 import { SLOW, whole } from "../shared/latency/causes.ts";
 import { describeStorage, diagnose, type Diagnosis } from "../shared/latency/diagnosis.ts";
@@ -116,6 +117,7 @@ export const latency = defineCheck({
     fullest_disk_percent: z.number().describe("How full that file system is, 0 to 100; -1 if it is not reported."),
     numbers: z.string().describe("The main numbers as one line of text."),
   }),
+  sentence: (result) => `Latency on ${result.node}: ${ended(result.reason)}`,
   policy: [
     { path: "auth/token/lookup-self", capabilities: ["read"] },
     { path: "sys/host-info", capabilities: ["read"] },

@@ -29,6 +29,14 @@ export const leader = defineCheck({
     answered: z.int().describe("How many nodes said who leads; sealed nodes cannot."),
     stranger_names: z.array(z.string()).describe("Nodes that report another cluster's id. Their answers are ignored."),
   }),
+  sentence: (result) => {
+    if (result.known) return `${result.node} is the active node.`;
+    return result.answered === 0
+      ? "No node reports a leader."
+      : result.address === ""
+        ? "No leader."
+        : `No active node answers; standbys name ${result.address}.`;
+  },
   policy: [],
   read: async (context) => {
     const reports = await askWhoLeads(context);

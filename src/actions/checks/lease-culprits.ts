@@ -65,6 +65,8 @@ export const leaseCulprits = defineCheck({
       .boolean()
       .describe("`prefix` lies below a mount and holds at least a tenth of all leases. If not, do not propose it."),
   }),
+  sentence: (result) =>
+    `${result.prefix === "" ? "No lease found." : `Most leases: ${result.prefix} (${result.more ? "at least " : ""}${result.leases}).`}${result.complete ? "" : " The search is incomplete."}`,
   policy: LEASE_SEARCH_POLICY,
   read: async (context) => {
     const search = await searchQuickly(context);

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { LIST_LEASES_POLICY } from "../../diagnosis/leases/list-leases.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
+import { ended } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import {
   canonicalPrefix,
@@ -60,6 +61,10 @@ export const leasePrefix = defineCheck({
       .int()
       .describe("The longest remaining TTL of the samples; 0 if there are none or they never expire."),
   }),
+  sentence: (result) =>
+    result.allowed
+      ? `${result.prefix} has ${result.count}.`
+      : `${result.prefix} cannot be revoked: ${ended(result.why)}`,
   policy: [...SCOPE_POLICY, ...LIST_LEASES_POLICY, ...LEASE_LOOKUP_POLICY],
   read: async (context, { prefix: given }) => {
     const active = await context.cluster.activeNode(nodeRead(context));

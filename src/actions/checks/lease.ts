@@ -19,6 +19,10 @@ export const lease = defineCheck({
     expires: z.string().describe("When it ends, in RFC 3339; empty if it never expires."),
     issued: z.string().describe("When it was made, in RFC 3339."),
   }),
+  sentence: (result) =>
+    result.exists
+      ? `The lease exists, ${result.expires === "" ? "and never expires" : `with expiry at ${result.expires}`}.`
+      : "The lease does not exist.",
   policy: [{ path: "sys/leases/lookup", capabilities: ["update"] }],
   read: async (context, { lease_id: id }) => {
     const active = await context.cluster.activeNode(nodeRead(context));

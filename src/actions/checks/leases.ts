@@ -3,6 +3,7 @@ import { LIST_LEASES_POLICY, type LeasePlace } from "../../diagnosis/leases/list
 import { NAMESPACES_POLICY } from "../../vault/endpoints/namespaces.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
+import { counted } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { listLeases, type LeaseList } from "../shared/leases.ts";
 import { enterNamespace } from "../shared/namespaces.ts";
@@ -31,6 +32,8 @@ export const leases = defineCheck({
     prefix_names: z.array(z.string()).describe("The first 10 of these prefixes, as whole paths."),
     more: z.boolean().describe("The list was cut off at 5 MB, which is about 50 000 leases."),
   }),
+  sentence: (result, { prefix }) =>
+    `${result.more ? "At least " : ""}${counted(result.leases, "lease")} and ${counted(result.prefixes, "prefix", "prefixes")} directly below ${prefix}.`,
   policy: [...LIST_LEASES_POLICY, ...NAMESPACES_POLICY],
   read: async (context, { prefix }) => {
     const active = await context.cluster.activeNode(nodeRead(context));

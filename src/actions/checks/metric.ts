@@ -31,6 +31,12 @@ export const metric = defineCheck({
     sum: z.number().describe("The finite samples added up; 0 if there are none."),
     max: z.number().describe("The highest finite sample; 0 if there are none."),
   }),
+  sentence: (result, { name }) => {
+    if (!result.found) return `${name} has no value.`;
+    return result.samples === 1
+      ? `${name} is ${result.value}.`
+      : `${name}: ${result.samples} samples, sum ${result.sum}, max ${result.max}.`;
+  },
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   read: async (context, { name, labels: text }) => {
     const labels = parseLabels(text);

@@ -39,6 +39,10 @@ export const newMember = defineCheck({
     ready: z.boolean().describe("It is a voter, healthy and caught up."),
     members: z.int().describe("How many members are new."),
   }),
+  sentence: (result) =>
+    result.joined
+      ? `${result.name} has joined: ${result.voter ? "voter" : "non-voter"}, ${result.healthy ? "healthy" : "unhealthy"}, ${result.caught_up ? "caught up" : "not caught up"}.`
+      : "No new node has joined.",
   policy: RAFT_VIEW_POLICY,
   read: async (context, { known: text }) => {
     const known = readTextList({ check: "vault.new-member", input: "known", text, most: MOST });

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
+import { counted, naming } from "../sentence.ts";
 import { unlessFailed } from "../shared/calls.ts";
 import { workloadOf } from "../shared/kubernetes/workload.ts";
 
@@ -44,6 +45,8 @@ export const openNodes = defineCheck({
         "With `scaled_to_zero`: Kubernetes did not show the StatefulSet within 1.5 s, so `scaled_up` is unknown.",
       ),
   }),
+  sentence: (result) =>
+    `${result.shut} of ${counted(result.expected, "node")} sealed or not initialized.${naming("Unsealed", result.open_nodes)}${naming("Unreachable", result.silent_nodes)}${result.scaled_up ? " The StatefulSet is scaled up." : ""}`,
   policy: [],
   kubernetes: [PERMISSIONS.getStatefulSet],
   read: async (context, { scaled_to_zero: isScaledToZero }) => {

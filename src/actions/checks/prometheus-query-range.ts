@@ -62,6 +62,10 @@ export const prometheusQueryRange = defineCheck({
       )
       .describe("The first 10 series that have a value."),
   }),
+  sentence: (result) =>
+    result.found
+      ? `${result.chart} Last ${result.last}, min ${result.min}, max ${result.max}.`
+      : "The query has no data in this window.",
   policy: [],
   read: async (context, { query, window, unit }) => {
     const range = rangeUntil(context.clock.now(), parseDuration(window) ?? MIN_STEP_MS);

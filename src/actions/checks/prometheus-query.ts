@@ -19,6 +19,12 @@ export const prometheusQuery = defineCheck({
     max: z.number().describe("The highest finite value; 0 if there is none."),
     min: z.number().describe("The lowest finite value; 0 if there is none."),
   }),
+  sentence: (result) => {
+    if (!result.found) return "The query has no data.";
+    return result.count === 1
+      ? `The query gives ${result.value}.`
+      : `The query gives ${result.count} series, from ${result.min} to ${result.max}.`;
+  },
   policy: [],
   read: async ({ services, signal }, { query: promql }) => {
     const prometheus = requiredService(services.prometheus, {

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { rateLimitQuota, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import { defineCheck } from "../action.ts";
+import { counted, inTime } from "../sentence.ts";
 import { ifThere, nodeRead } from "../shared/calls.ts";
 import { QuotaName } from "../shared/quotas.ts";
 
@@ -14,6 +15,10 @@ export const quota = defineCheck({
     interval_seconds: z.number().describe("The time for which `rate` counts."),
     path: z.string().describe("The namespace, mount or path that it limits; empty: the whole server."),
   }),
+  sentence: (result, { name }) =>
+    result.exists
+      ? `The rate limit quota ${name} allows ${counted(result.rate, "request")} per ${inTime(result.interval_seconds)} on ${result.path || "all paths"}.`
+      : `There is no rate limit quota ${name}.`,
   policy: [{ path: "sys/quotas/rate-limit/*", capabilities: ["read"] }],
   read: async (context, { name }) => {
     const active = await context.cluster.activeNode(nodeRead(context));

@@ -3,6 +3,7 @@ import type { Seat } from "../../diagnosis/topology.ts";
 import { afterRemoval } from "../../diagnosis/topology.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck } from "../action.ts";
+import { counted, naming } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { RAFT_VIEW_POLICY, readRaftView, unconfiguredMembers, type RaftMember, type RaftView } from "../shared/raft.ts";
 
@@ -64,6 +65,8 @@ export const raftPeers = defineCheck({
     quorum_after_removal: z.int().describe("What `quorum` would be without `node`."),
     healthy_after_removal: z.int().describe("What `healthy_voters` would be without `node`."),
   }),
+  sentence: (result) =>
+    `${result.healthy_voters} of ${counted(result.voters, result.raft ? "voter" : "node")} healthy, ${result.quorum} needed.${naming("Not healthy", result.unhealthy_names)}${naming("Not a member", result.missing_names)}`,
   policy: RAFT_VIEW_POLICY,
   read: async (context, { node: name }) => {
     const node = name === undefined ? undefined : context.cluster.node(name);

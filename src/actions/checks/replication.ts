@@ -2,6 +2,7 @@ import { z } from "zod";
 import { formatIsoTime, parseIsoTime } from "../../lib/iso-time.ts";
 import { replicationStatus, type Replication } from "../../vault/endpoints/enterprise.ts";
 import { defineCheck } from "../action.ts";
+import { naming } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 
 /** The answers are read as HashiCorp documents them: no test has asked a real Vault Enterprise. Needs no token. */
@@ -29,6 +30,12 @@ export const replication = defineCheck({
     lag_known: z.boolean().describe("It is connected, and the other side's lag is reported, as newer versions do."),
     lag_seconds: z.int().describe("The age of the primary's newest data at the slowest secondary; 0 if unknown."),
   }),
+  sentence: (result) => {
+    if (!result.enterprise) return "Replication does not apply: this is not Vault Enterprise.";
+    return result.mode === "disabled"
+      ? "Replication is disabled."
+      : `Replication ${result.mode}: ${result.healthy ? "healthy" : "not healthy"}.${naming("Disconnected", result.missing_names)}`;
+  },
   policy: [],
   read: async (context, { kind }) => {
     const active = await context.cluster.activeNode(nodeRead(context));

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { claimOf, type Word } from "../../diagnosis/picture.ts";
 import { compareVersions, parseVersion } from "../../lib/version.ts";
 import { defineCheck } from "../action.ts";
+import { ended } from "../sentence.ts";
 import { lookAtNode } from "../shared/nodes.ts";
 
 const Wanted = z.strictObject({
@@ -33,6 +34,8 @@ export const restoreTarget = defineCheck({
       .describe("Why its product, version or seal cannot take the snapshot; empty if none is in the way."),
     expected_nodes: z.int().describe("How many nodes the whole cluster should have, even while discovery finds fewer."),
   }),
+  sentence: (result, { node }) =>
+    `${node} is ${result.state === "silent" ? "unreachable" : result.state}.${result.unfit === "" ? "" : ` It cannot take the snapshot: ${ended(result.unfit)}`}`,
   policy: [],
   read: async (context, wanted) => {
     const node = context.cluster.node(wanted.node);

@@ -30,6 +30,12 @@ export const rootGeneration = defineCheck({
     closed: z.boolean().describe("Every node refuses key holders who have no token."),
     unclosed_names: z.array(z.string()).describe("Nodes that accept them, or did not answer."),
   }),
+  sentence: (result) => {
+    if (!result.seen) return "sealwatch may not read the status of root token generation.";
+    return result.started
+      ? `Root token generation: ${result.progress}/${result.required} key shares.`
+      : "No root token is being generated.";
+  },
   policy: ceremonyPolicy(["root-token"]),
   read: async (context) => {
     const { cluster } = context;

@@ -53,6 +53,10 @@ export const runLatest = defineCheck({
       ),
     ago: z.string().describe('`age_seconds` as text: "2h 5m".'),
   }),
+  sentence: (result) =>
+    result.found
+      ? `Run ${result.run_id} by ${result.started_by}, ${result.ago} ago: ${result.open ? "still open" : result.outcome}.`
+      : "sealwatch has no record of such a run.",
   policy: [],
   read: async (context, { runbook, called, state }) => {
     const run = await findLatest(context, runbook, (past) => isIn(past, state) && calledAt(past, called) !== undefined);

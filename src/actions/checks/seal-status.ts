@@ -39,6 +39,12 @@ export const sealStatus = defineCheck({
     migration: z.boolean().describe("A migration to another seal is pending."),
     version: z.string().describe("The server's version as it reports it: `1.21.2`, `1.21.2+ent`."),
   }),
+  sentence: (result, { node }) => {
+    if (!result.initialized) return `${node} is not initialized.`;
+    if (!result.sealed) return `${node} is unsealed.`;
+    if (result.auto_unseal && !result.migration) return `${node} is sealed, and uses auto-unseal.`;
+    return `${node} is sealed${result.migration ? ", with a seal migration pending" : ""}. Unseal progress ${result.progress}/${result.threshold}.`;
+  },
   policy: [],
   read: async (context, { node: name }) => {
     const node = context.cluster.node(name);

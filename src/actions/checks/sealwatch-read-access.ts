@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { formatDuration } from "../../lib/duration.ts";
 import { defineCheck } from "../action.ts";
+import { ended, naming } from "../sentence.ts";
 import { requiredService, type ReadAccess } from "../services.ts";
 import { nodeRead } from "../shared/calls.ts";
 
@@ -36,6 +37,8 @@ export const readAccess = defineCheck({
     renewable: z.boolean().describe("The token can be renewed."),
   }),
   // It asks only what the `default` policy allows, and reports a token that lacks even that.
+  sentence: (result) =>
+    `sealwatch's read token is ${result.state}${result.why === "" ? "." : `: ${ended(result.why)}`}${naming("Its policy lacks", result.lacks)}`,
   policy: [],
   read: async (context) => {
     const { cluster, services } = context;

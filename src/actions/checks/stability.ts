@@ -3,6 +3,7 @@ import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
 import { disputeFailure } from "../../lib/cluster-id.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
+import { counted, inTime } from "../sentence.ts";
 import { pause } from "../shared/calls.ts";
 import { askWhoLeads, isForeign, leadersOf, namedBy, type SeenNode } from "../shared/nodes.ts";
 
@@ -46,6 +47,12 @@ export const stability = defineCheck({
     behind_names: Names.describe("Nodes that are more than 100 entries behind `newest_index`."),
     words: Names.describe("What each node reported at the last look, one line of text per node."),
   }),
+  sentence: (result) => {
+    const since = result.leads_seconds > 0 ? `, for ${inTime(result.leads_seconds)} now` : "";
+    const changed =
+      result.changes > 0 ? ` Leadership changed ${counted(result.changes, "time")} during the check.` : "";
+    return `${result.known ? `${result.leader} is the active node${since}.` : "No active node answers."}${changed}`;
+  },
   policy: [],
   read: async (context) => {
     const looks = [await look(context)];

@@ -10,6 +10,7 @@ import { mergePolicy } from "../../lib/vault-policy.ts";
 import { forwardedCall } from "../../vault/endpoints/health.ts";
 import type { ActionContext } from "../action.ts";
 import { defineCheck } from "../action.ts";
+import { listed, naming } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { askWhoLeads, describeRefusing, inWords, readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { inSentences, objectionsTo } from "../shared/preconditions.ts";
@@ -44,6 +45,8 @@ export const survivors = defineCheck({
       .string()
       .describe("What `raft/peers.json` must say on every survivor. A blank, `<…>`, makes it invalid JSON on purpose."),
   }),
+  sentence: (result) =>
+    `Reachable with data: ${listed(result.survivor_names)}.${naming("Unavailable", result.lost_names)}${naming("Highest raft index on", result.newest_names)}`,
   policy: mergePolicy([...MEMBERS_POLICY, ...DIAGNOSIS_POLICY]),
   read: async (context) => {
     const { cluster, clock, services, signal } = context;

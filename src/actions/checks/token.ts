@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { tokenByAccessor, type FoundToken } from "../../vault/endpoints/tokens.ts";
 import { defineCheck } from "../action.ts";
+import { listed } from "../sentence.ts";
 import { ifThere, nodeRead } from "../shared/calls.ts";
 
 const MAX_POLICIES = 20;
@@ -23,6 +24,10 @@ export const token = defineCheck({
     expires: z.string().describe("When it ends, in RFC 3339; empty if it never expires."),
     orphan: z.boolean().describe("It has no parent, so it does not end with another token."),
   }),
+  sentence: (result) =>
+    result.exists
+      ? `The token of ${result.display_name} is valid. Policies: ${listed(result.policies)}.`
+      : "No token has this accessor.",
   policy: [{ path: "auth/token/lookup-accessor", capabilities: ["update"] }],
   read: async (context, { accessor }) => {
     const active = await context.cluster.activeNode(nodeRead(context));

@@ -7,6 +7,7 @@ import { LIST_NODES } from "../../lib/out-of-reach.ts";
 import { compareVersions, parseVersion, type Version } from "../../lib/version.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
+import { listed } from "../sentence.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { readActiveIfLed } from "../shared/preconditions.ts";
@@ -71,6 +72,8 @@ export const upgradeOrder = defineCheck({
       ),
     at_seconds: z.int().describe("When this was read: Unix time in seconds."),
   }),
+  sentence: (result, { target }) =>
+    `At ${target}: ${listed(result.done_names)}. ${result.settled ? "All nodes are healthy." : `Not ready: ${result.waits_for}.`}`,
   policy: RAFT_VIEW_POLICY,
   read: async (context, { target: text, node }) => {
     const target = parseVersion(text);

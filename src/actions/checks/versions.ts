@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { compareVersions, parseVersion, type Version } from "../../lib/version.ts";
 import { defineCheck } from "../action.ts";
+import { listed, naming } from "../sentence.ts";
 import { readNodeStates } from "../shared/nodes.ts";
 
 const Names = z.array(z.string());
@@ -41,6 +42,8 @@ export const versions = defineCheck({
       .describe("The target is older than some node's version, and must not be installed there."),
     target_names: Names.describe("Nodes that have the target's version already."),
   }),
+  sentence: (result) =>
+    `Versions: ${listed(result.nodes.map(({ name, version }) => `${name} ${version}`))}.${naming("Unknown", result.unknown_names)}`,
   policy: [],
   read: async (context, { target: text }) => {
     const readings = await readNodeStates(context);

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { DANGERS, gateDemand } from "../../lib/danger.ts";
 import { formatDuration } from "../../lib/duration.ts";
+import { Block, Point, Use } from "../../runbook/assembly/written.ts";
 import { MAX_LENGTH, MAX_LOOP_DEPTH as MAX_METHOD_DEPTH } from "../../runbook/expression/compile-expression.ts";
 import { LIMITS } from "../../runbook/expression/environment.ts";
 import { MAX_EXPANDED } from "../../runbook/expression/expand-names.ts";
@@ -11,7 +12,7 @@ import { rules } from "../../runbook/lint.ts";
 import { MAX_CHARACTERS, MAX_EXPRESSIONS } from "../../runbook/parse.ts";
 import { MAX_LOOP_DEPTH } from "../../runbook/rules/control-flow.ts";
 import { MAX_INCLUDE_DEPTH, MAX_STEPS } from "../../runbook/rules/includes.ts";
-import { Answer, Input, Runbook, Step, STEP_KINDS, type StepKind } from "../../runbook/schema.ts";
+import { ForEachStep, Answer, Input, Runbook, Step, STEP_KINDS, type StepKind } from "../../runbook/schema.ts";
 import { CauseSentence, Command, MAX_SENTENCES, Sentence } from "../../runbook/text.ts";
 import { MAX_ITEMS, MAX_STEPS as MAX_RUN_STEPS } from "../../runs/engine/advance.ts";
 import { expressionSections } from "./expression-sections.ts";
@@ -38,6 +39,8 @@ ${keyTable(Runbook.shape)}
 ${valueSection()}
 
 ${stepSections()}
+
+${assemblySection()}
 
 ${gateSection()}
 
@@ -131,6 +134,28 @@ Every step has these keys:
 ${keysOf("check", true)}
 
 ${STEP_KINDS.map((kind) => `### \`${kind}\`\n\n${keysOf(kind, false)}`).join("\n\n")}`;
+}
+
+function assemblySection(): string {
+  return `## Blocks, parts and points
+
+Besides steps, \`steps\` may hold these three. They give no result, and do not show in the names of steps.
+
+A block. A \`forEach\` takes the same \`stop\`:
+
+${keyTable({ ...Block.shape, steps: ForEachStep.shape.steps.describe("What is done, in order.") })}
+
+The use of a part:
+
+${keyTable(Use.shape)}
+
+A point:
+
+${keyTable(Point.shape)}
+
+A part's file has \`steps\`, and may have \`inputs\` and \`names\`. A file that adds steps to a runbook has \`extends\` and
+\`add\`. Their mistakes are reported as \`unknown-part\`, \`broken-part\`, \`part-inputs\`, \`unknown-point\`,
+\`misplaced-point\` and \`block-condition\`.`;
 }
 
 function gateSection(): string {

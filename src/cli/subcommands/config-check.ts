@@ -52,6 +52,9 @@ function replacements({ runbooks, broken }: LoadedCatalog): readonly string[] {
     ...[...runbooks.values()].flatMap(({ file, replaces }) =>
       replaces === undefined ? [] : `${file}: replaces ${replaces}`,
     ),
+    ...[...runbooks.values()].flatMap(({ file, extends: base }) =>
+      base === undefined ? [] : `${file}: extends ${base}`,
+    ),
     ...broken.flatMap(({ file, replaces }) =>
       replaces === undefined ? [] : `${file}: is broken, and ${replaces} is not used in its place`,
     ),

@@ -35,7 +35,7 @@ import { manifestFiles } from "./slack-manifest.ts";
 export async function generatedFiles(): Promise<ReadonlyMap<string, string>> {
   const collectors = createCollectors({ backups: [] });
   const byDefault = createCollectors({ backups: [], enabled: DEFAULT_COLLECTORS });
-  const { runbooks } = await loadCatalog({ directory: builtinRunbooks, declarations });
+  const { runbooks, parts = [] } = await loadCatalog({ directory: builtinRunbooks, declarations });
   const sources = { runbooks: [...runbooks.values()].map(({ runbook }) => runbook), checks, actions };
   const takesNode = (id: string): boolean => runbooks.get(id)?.runbook.inputs["node"]?.type === "node";
   const alertmanager = withInhibitions(await readAlerts("alertmanager.example.yaml"), PROBLEMS);
@@ -58,7 +58,10 @@ export async function generatedFiles(): Promise<ReadonlyMap<string, string>> {
     ...mintingFiles(),
     ...manifestFiles(),
     ...dashboardFiles(),
-    ...(await chartFiles(sources.runbooks, alertmanager)),
+    ...(await chartFiles(
+      [...runbooks, ...parts].map(([, { runbook }]) => runbook),
+      alertmanager,
+    )),
     ...(await rulesByHand()),
   ];
   return new Map(files.map(([path, text]) => [path, path.endsWith(".md") ? wrapProse(text) : text]));

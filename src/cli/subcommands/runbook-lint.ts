@@ -6,6 +6,7 @@ import type { Call } from "../../config/sections/calls.ts";
 import { unreadableFile } from "../../lib/document/read-document.ts";
 import type { Finding } from "../../lib/finding.ts";
 import { builtinRunbooks, packageVersion } from "../../lib/package/files.ts";
+import { ownText } from "../../runbook/catalog/lint-files.ts";
 import { loadCatalog, type LoadedCatalog } from "../../runbook/catalog/load.ts";
 import { rules } from "../../runbook/lint.ts";
 import { conditionsInText, hintsFor } from "../../runbook/upgrade/texts.ts";
@@ -29,7 +30,9 @@ export async function runbookLint(
   const loaded = await Promise.all(places.map(async (place) => await load(place, includable, declarations)));
   const findings = loaded.flatMap((catalog) => catalog.findings);
   const good = loaded.reduce((sum, catalog) => sum + catalog.runbooks.size, 0);
-  const hints = loaded.flatMap(({ runbooks }) => [...runbooks.values()].flatMap(hintsFor));
+  const hints = loaded
+    .flatMap(({ runbooks }) => [...runbooks.values()])
+    .flatMap((entry) => (entry.extends === undefined ? hintsFor({ ...entry, text: ownText(entry.text) }) : []));
   const all = [...hints, ...findings];
   if (format === "sarif") io.out(sarifLog(all, { version: packageVersion(), rules: [...rules, conditionsInText] }));
   else reportFindings(io, all, format === "json");
@@ -42,9 +45,10 @@ export async function runbookLint(
 async function replacements(loaded: readonly Pick<LoadedCatalog, "runbooks">[]): Promise<readonly string[]> {
   const used = new Map((await readdir(builtinRunbooks)).map((name) => [name, join(builtinRunbooks, name)]));
   const lines: string[] = [];
-  for (const { file } of loaded.flatMap(({ runbooks }) => [...runbooks.values()])) {
+  for (const { file, extends: base } of loaded.flatMap(({ runbooks }) => [...runbooks.values()])) {
     const earlier = used.get(basename(file));
-    if (earlier !== undefined && resolve(earlier) !== resolve(file)) lines.push(`${file}: replaces ${earlier}`);
+    if (base !== undefined) lines.push(`${file}: extends ${base}`);
+    else if (earlier !== undefined && resolve(earlier) !== resolve(file)) lines.push(`${file}: replaces ${earlier}`);
     used.set(basename(file), file);
   }
   return lines;
@@ -75,7 +79,8 @@ async function load(
   declarations: Registry,
 ): Promise<Pick<LoadedCatalog, "runbooks" | "findings">> {
   const source = { directory, includable, declarations, ...(only !== undefined && { only }) };
-  const { runbooks, findings } = await loadCatalog(source);
+  const { runbooks: whole, parts = [], findings } = await loadCatalog(source);
+  const runbooks = new Map([...whole, ...parts]);
   const strange = await Promise.all((only ?? []).filter((name) => !/\.ya?ml$/u.test(name)).map(noRunbook(directory)));
   const all = [...findings, ...strange];
   if (runbooks.size + all.length > 0) return { runbooks, findings: all };

@@ -8,7 +8,7 @@ import { readText } from "../../lib/files/read-text.ts";
 import { replaceText } from "../../lib/files/replace-text.ts";
 import type { Finding } from "../../lib/finding.ts";
 import { loadCatalog } from "../../runbook/catalog/load.ts";
-import { MAX_CHARACTERS, parseRunbook } from "../../runbook/parse.ts";
+import { MAX_CHARACTERS, parseFile } from "../../runbook/parse.ts";
 import { upgradeRunbook } from "../../runbook/upgrade/upgrade.ts";
 import { EXIT, reportFindings, type Io } from "../io.ts";
 
@@ -75,7 +75,7 @@ async function readRunbook(file: string): Promise<Reading> {
     }
     const bytes = await readFile(file);
     const text = decodeYaml(bytes);
-    const parsing = parseRunbook(file, text);
+    const parsing = parseFile(file, text);
     return parsing.ok ? { bytes, text } : parsing;
   } catch (error) {
     return { findings: [unreadableFile(file, error)] };
@@ -84,7 +84,7 @@ async function readRunbook(file: string): Promise<Reading> {
 
 /** The result must parse, and it must pass lint if the original does. */
 async function newFindings(file: string, before: string, after: string): Promise<readonly Finding[]> {
-  const parsing = parseRunbook(file, after);
+  const parsing = parseFile(file, after);
   if (!parsing.ok) return parsing.findings;
   const findings = await lint(file, after);
   return findings.length === 0 || (await lint(file, before)).length > 0 ? [] : findings;

@@ -5,6 +5,7 @@ import { Backup } from "./backup/backup.ts";
 import { RestoreDrill } from "./backup/restore-drill.ts";
 import { KmsKey } from "./kms-key.ts";
 import { Kubernetes } from "./kubernetes.ts";
+import { KeyHolders, ServerCommands } from "./site.ts";
 import { KubernetesName, LowerCaseName, NodeAddress, SecretSource, Tls } from "./values.ts";
 
 const port = z.int().min(1).max(65_535).default(8200).describe("Port of the API.");
@@ -137,6 +138,12 @@ export const Cluster = z.strictObject({
   ),
   operator: Operator.optional().describe(
     "Mints a token for each approved call, instead of using one that can always act.",
+  ),
+  commands: ServerCommands.optional().describe(
+    "What runbooks tell people to type, off Kubernetes. sealwatch never runs these.",
+  ),
+  keyHolders: KeyHolders.optional().describe(
+    "Who holds key shares or recovery keys: names, or a group and how to reach it.",
   ),
   backups: z.array(Backup).default([]),
   restoreDrill: RestoreDrill.optional().describe(

@@ -93,6 +93,7 @@ export function createInstance({ stage, rehearsed, number }: InstanceOptions): I
     catalog: () => new Map([[entry.runbook.id, entry]]),
     compile,
     ids: { next: (kind) => `${kind}-${++ids}` },
+    site: () => setting,
     breakGlass: () => test.breakGlass,
   });
   return { service, busy: life.busy, hanging: life.hanging, died: life.died, end: life.end };

@@ -2,12 +2,16 @@ import { EvaluationError, type Environment } from "@marcbachmann/cel-js";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration, parseDuration } from "../../lib/duration.ts";
 import { formatIsoTime, parseIsoTime } from "../../lib/iso-time.ts";
+import { commandLines, type Site } from "../../lib/site.ts";
+import { COMMANDS, declareCommands } from "./server-commands.ts";
 
 /** The names that every expression may read, all of them text. A runbook's own names and loop items hide them. */
 export const BUILT_IN_NAMES = {
-  product: "`vault` or `openbao`; `unknown` if no node answered at the start, until `vault.cluster-nodes` finds one.",
+  product:
+    "`vault` or `openbao`; `unknown` if no node answered at the start, until `vault.cluster-nodes` or `backup.last-good` tells.",
   program: "The command line program of the product: `bao` for OpenBao, or else `vault`.",
   service: "The usual name of the product's service and package: `openbao` for OpenBao, or else `vault`.",
+  key_holders: "The cluster's `keyHolders` from the configuration, joined by commas; empty if it names none.",
   today: "The day on which the run began, in UTC: `2026-12-26`. It stays the same when the run passes midnight.",
   now: "The present time in UTC: `2026-12-26T03:05:00Z`. Times of this form can be compared with `<` and `>`.",
 } as const;
@@ -31,32 +35,50 @@ export const BUILT_IN_FUNCTIONS = {
     summary: "A time in UTC. `YYYY`, `MM`, `DD`, `HH`, `mm` and `ss` are replaced, and all else stays.",
   },
   formatDuration: { usage: "formatDuration(seconds)", summary: "Seconds for people to read: `2h 5m`." },
+  startCommand: {
+    usage: "startCommand(node), startCommand(nodes)",
+    summary: "The cluster's `commands.start`, or the product's default. Give `\"\"` if the node is not known.",
+  },
+  stopCommand: { usage: "stopCommand(node)", summary: "Likewise `commands.stop`." },
+  restartCommand: { usage: "restartCommand(node)", summary: "Likewise `commands.restart`." },
+  installCommand: { usage: "installCommand(node, version)", summary: "Likewise `commands.install`." },
 } as const;
 
 /** Expressions have no clock. The compiler passes this variable as the first argument of the functions that need one. */
 export const CLOCK = "now__";
 export const CLOCK_FUNCTIONS: ReadonlySet<string> = new Set(["age", "ago"]);
 
-export type RunFacts = { readonly product: string | undefined; readonly startedAt: Timestamp; readonly now: Timestamp };
+export type RunFacts = {
+  readonly product: string | undefined;
+  readonly site?: Site | undefined;
+  readonly startedAt: Timestamp;
+  readonly now: Timestamp;
+};
 
-export function builtInValues({ product = "unknown", startedAt, now }: RunFacts): Readonly<Record<string, string>> {
+export function builtInValues({
+  product = "unknown",
+  site,
+  startedAt,
+  now,
+}: RunFacts): Readonly<Record<string, string>> {
   const values: Record<keyof typeof BUILT_IN_NAMES, string> = {
     product,
     program: product === "openbao" ? "bao" : "vault",
     service: product === "openbao" ? "openbao" : "vault",
+    key_holders: site?.keyHolders?.join(", ") ?? "",
     today: writeTime(startedAt).slice(0, "YYYY-MM-DD".length),
     now: writeTime(now),
   };
-  return { ...values, [CLOCK]: values.now };
+  return { ...values, [CLOCK]: values.now, [COMMANDS]: JSON.stringify(commandLines(product, site)) };
 }
 
 /** May also be true of a runbook that only has such a word in its prose. */
 export function mayReadProduct(runbooks: unknown): boolean {
-  return /(?<![\w.])(?:product|program|service)\b/u.test(JSON.stringify(runbooks).replaceAll("\\n", " "));
+  return /(?<![\w.])(?:product|program|service|[a-z]+Command)\b/u.test(JSON.stringify(runbooks).replaceAll("\\n", " "));
 }
 
 export function declareBuiltIns(environment: Environment): Environment {
-  return environment
+  return declareCommands(environment)
     .registerVariable(CLOCK, "string")
     .registerFunction("count(int, string): string", count)
     .registerFunction("count(int, string, string): string", count)

@@ -5,6 +5,7 @@ import { redact } from "../../lib/secret.ts";
 import { CLOCK } from "./built-ins.ts";
 import type { Expected, Expression } from "./compile-expression.ts";
 import { fromCel, rootPath, toCel, ValueMismatch, type Extent } from "./environment.ts";
+import { COMMANDS } from "./server-commands.ts";
 import { estimateCost, MAX_COST, MAX_TEXT, readChain, stepReferences } from "./syntax-tree.ts";
 
 export type ExpressionValues = { readonly [name: string]: Json };
@@ -45,7 +46,7 @@ export function evaluateCondition(expression: Expression, values: ExpressionValu
 
 function prepare({ scope, cel, cost }: Expression, values: ExpressionValues): Record<string, unknown> {
   const extent: Extent = { longestList: 0, textLength: 0 };
-  const prepared: Record<string, unknown> = { [CLOCK]: values[CLOCK] };
+  const prepared: Record<string, unknown> = { [CLOCK]: values[CLOCK], [COMMANDS]: values[COMMANDS] };
   for (const [name, type] of Object.entries(scope)) {
     const value = toCel(Object.hasOwn(values, name) ? values[name] : undefined, type, rootPath(name), { cel, extent });
     if (value !== undefined) prepared[name] = value;

@@ -1,5 +1,6 @@
 import type { ASTNode } from "@marcbachmann/cel-js";
 import { CLOCK, CLOCK_FUNCTIONS } from "./built-ins.ts";
+import { COMMAND_FUNCTIONS, COMMANDS } from "./server-commands.ts";
 import { parseTree, readChain, references, visitTree, type Visit } from "./syntax-tree.ts";
 
 /** A runbook's `names`: each stands for its expression, wherever it is used. */
@@ -24,7 +25,7 @@ const TOO_LARGE = "with the names that it uses it is too large; split it over se
 
 type Edit = { readonly start: number; readonly end: number; readonly text: string; readonly name?: string };
 
-/** Also passes the clock to the functions that need it. A text that does not parse is returned as it is. */
+/** Also passes the clock and the commands to their functions. A text that does not parse is returned as it is. */
 export function expandNames(text: string, names: Names, within: readonly string[] = []): Expansion {
   const edits: Edit[] = [];
   let length = text.length;
@@ -48,14 +49,14 @@ export function expandNames(text: string, names: Names, within: readonly string[
 /** Parsing costs as much as compiling, so it is skipped for a text without any such word. */
 function candidatesIn(text: string, names: Names): readonly Visit[] {
   const words = text.match(/(?<![\w.])[a-z]\w*/gu) ?? [];
-  const tree = words.some((word) => Object.hasOwn(names, word) || CLOCK_FUNCTIONS.has(word)) && parseTree(text);
+  const tree = words.some((word) => Object.hasOwn(names, word) || hiddenOf(word) !== undefined) && parseTree(text);
   return tree === false || tree === undefined ? [] : visitTree(tree);
 }
 
 type Refusal = { readonly name: string; readonly message: string };
 
 function editAt({ node, bound }: Visit, names: Names, within: readonly string[]): Edit | Refusal | undefined {
-  if (node.op === "call") return clockArgument(node);
+  if (node.op === "call") return hiddenArgument(node);
   if (node.op !== "id" || bound.has(node.args) || !Object.hasOwn(names, node.args)) return undefined;
   const name = node.args;
   if (within.includes(name)) return { name, message: `it stands for itself: ${[...within, name].join(" → ")}` };
@@ -76,11 +77,16 @@ function whyUnparsed(written: string): string {
   return written.includes("${") ? "write its expression without ${…}" : "it is no valid expression";
 }
 
-function clockArgument(node: Extract<ASTNode, { op: "call" }>): Edit | undefined {
+function hiddenOf(called: string): string | undefined {
+  if (COMMAND_FUNCTIONS.has(called)) return COMMANDS;
+  return CLOCK_FUNCTIONS.has(called) ? CLOCK : undefined;
+}
+
+function hiddenArgument(node: Extract<ASTNode, { op: "call" }>): Edit | undefined {
   const [name, [first]] = node.args;
-  if (!CLOCK_FUNCTIONS.has(name) || first === undefined) return undefined;
+  if (hiddenOf(name) === undefined || first === undefined) return undefined;
   const start = node.input.indexOf("(", node.start) + 1;
-  return { start, end: start, text: `${CLOCK}, ` };
+  return { start, end: start, text: `${hiddenOf(name)}, ` };
 }
 
 function applyEdits(source: string, edits: readonly Edit[]): Expansion {

@@ -4,6 +4,7 @@ import type { Json } from "../../lib/json.ts";
 import { compileExpression, type Expression, type ExpressionProblem } from "./compile-expression.ts";
 import { evaluate, NotKnownYet, type ExpressionValues } from "./evaluate.ts";
 import type { Names } from "./expand-names.ts";
+import { isCommandCall } from "./server-commands.ts";
 import { splitTemplate } from "./split-template.ts";
 import { sourceOf, visitTree } from "./syntax-tree.ts";
 import type { Scope } from "./types.ts";
@@ -95,9 +96,16 @@ export function renderCommand(template: Template, values: ExpressionValues): str
   return template.parts.map((part) => (typeof part === "string" ? part : argumentOf(part, values))).join("");
 }
 
+/** A command of the configuration may have several lines, and each is a command to copy. */
+export function renderCommands(template: Template, values: ExpressionValues): readonly string[] {
+  const text = renderCommand(template, values);
+  return template.parts.every((part) => typeof part === "object") ? text.split("\n") : [text];
+}
+
 function argumentOf(expression: Expression, values: ExpressionValues): string {
   try {
-    return quote(writeJson(evaluate(expression, values)), expression.source);
+    const text = writeJson(evaluate(expression, values));
+    return isCommandCall(treeOf(expression)) ? text : quote(text, expression.source);
   } catch (error) {
     if (error instanceof NotKnownYet) return `(${error.known})`;
     throw error;

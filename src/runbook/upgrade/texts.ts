@@ -69,7 +69,11 @@ export const conditionsInText = {
 } as const;
 
 /** Advice about a valid runbook. Unlike the findings of lint's rules, it keeps nothing from loading. */
-export function hintsFor({ file, text, runbook }: Omit<ParsedRunbook, "positions">): readonly Finding[] {
+export function hintsFor({
+  file,
+  text,
+  runbook,
+}: Pick<ParsedRunbook, "file" | "text" | "runbook">): readonly Finding[] {
   return (mayNeedHint(runbook) ? textsWithConditions(text) : [])
     .filter(({ conditions }) => conditions > 1)
     .map(({ line, column, conditions }) => ({

@@ -14,6 +14,7 @@ import { createReplay } from "./evolve.ts";
 import { finishEarly, givenBy } from "./finish.ts";
 import { showValue, stepProgram, type Program, type ScopeValues, type StepProgram } from "./program.ts";
 import type { OpenRun, ResolvedCall, Run, StepRecord, Values } from "./run.ts";
+import { staleStop } from "./stops.ts";
 
 /**
  * Moves the run on until a step has to wait: ends finished blocks, begins due steps, and ends the run after the last.
@@ -32,6 +33,8 @@ export function advance(run: OpenRun, at: Timestamp, program: Program): readonly
 }
 
 function goOnce(run: OpenRun, at: Timestamp, program: Program): readonly RunEvent[] {
+  const stop = staleStop(run);
+  if (stop !== undefined) return begin(run, stop, at, program);
   const block = endedBlock(run);
   if (block !== undefined) return [endOfBlock(run, block, at, program)];
   const next = run.steps.find((step) => step.status === "pending" && isDue(run, step));

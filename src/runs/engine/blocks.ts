@@ -67,13 +67,17 @@ export function namesAt(run: Blocks, path: string): Names {
 
 /** Like `scopeAt`, with the built-in names. */
 export function valuesAt(run: OpenRun, path: string, now: Timestamp): ScopeValues {
-  return { ...scopeAt(run, path), builtIn: builtInValues({ product: run.product, startedAt: run.startedAt, now }) };
+  return {
+    ...scopeAt(run, path),
+    builtIn: builtInValues({ product: run.product, site: run.site, startedAt: run.startedAt, now }),
+  };
 }
 
-/** If no node answered when the run began, a later look at the nodes tells the product. */
+/** If no node answered when the run began, a later look at the nodes or at a snapshot tells the product. */
 export function productIn({ product }: Values, run: OpenRun, step: string): Pick<OpenRun, "product"> {
   const isTold = (product === "vault" || product === "openbao") && (run.product ?? "unknown") === "unknown";
-  return isTold && calledBy(stepOf(run, step))?.name === "vault.cluster-nodes" ? { product } : {};
+  const called = isTold ? calledBy(stepOf(run, step))?.name : undefined;
+  return isTold && (called === "vault.cluster-nodes" || called === "backup.last-good") ? { product } : {};
 }
 
 export function countInside(

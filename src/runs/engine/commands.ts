@@ -1,5 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
+import type { Site } from "../../lib/site.ts";
 import type { Actor, Person, Role } from "../../people/access/person.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { LockHolder, Origin, Plan, PreconditionValue, Printed, Values } from "./run.ts";
@@ -20,6 +21,7 @@ type StartCommand = {
   readonly drill: boolean;
   readonly cluster: string;
   readonly product?: string;
+  readonly site?: Site;
   readonly inputs: Values;
   readonly by: Actor;
   readonly origin: Origin;
@@ -74,6 +76,7 @@ type RunnerCommand =
       readonly step: string;
       readonly holder: string;
       readonly outcome: Outcome<PreconditionReading>;
+      readonly stops?: readonly StopReading[];
     }
   | { readonly type: "record-lock"; readonly step: string; readonly outcome: Outcome<LockHolder> }
   | {
@@ -104,6 +107,9 @@ type RunnerCommand =
   | { readonly type: "tick" };
 
 export type Outcome<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly failure: Failure };
+
+/** What the check of a stop condition read. */
+export type StopReading = { readonly step: string; readonly outcome: Outcome<Values> };
 
 /** What is read before a gate opens, and again after it is approved. */
 export type PreconditionReading = {

@@ -8,6 +8,7 @@ import { expireGate, recordPreconditions } from "./decide-gate.ts";
 import { noteAlert, reopen } from "./decide-hold.ts";
 import { breakLock, recordLock } from "./decide-lock.ts";
 import { abort, addNote, answer, assign, attach, confirmManual, markDone, retry, skip } from "./decide-people.ts";
+import { decideStop } from "./decide-stop.ts";
 import { approve, reject } from "./decide-vote.ts";
 import { followedBy, happened, lacksRole, nothing, withAccounts, refuse, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
@@ -24,6 +25,8 @@ export function decide(command: RunCommand, run: Run, program: Program): Decisio
   if (run.status === "none") return refuse("no-such-run", "there is no such run");
   if (run.status === "finished")
     return "by" in command ? refuse("ended", `this run has ended (${run.result}): ${run.text}`) : nothing;
+  const stopped = decideStop(command, run, program);
+  if (stopped !== undefined) return stopped;
   switch (command.type) {
     case "record-check":
       return recordCheck(command, run, program);

@@ -2,7 +2,8 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Person } from "../../people/access/person.ts";
 import { peopleToRecheck } from "./decide-vote.ts";
-import type { Attempt, OpenRun, Plan, ResolvedCall } from "./run.ts";
+import type { Attempt, OpenRun, Plan, ResolvedCall, StopWatch } from "./run.ts";
+import { watchedStops } from "./stops.ts";
 import { nextExpiry } from "./vote-expiry.ts";
 
 /** How often a waiting run retries the cluster's lock. */
@@ -13,14 +14,30 @@ export type Effect = { readonly key: string; readonly step: string } & (
   | { readonly type: "read"; readonly call: ResolvedCall }
   | { readonly type: "poll"; readonly call: ResolvedCall; readonly everyMs: number }
   | { readonly type: "lock"; readonly everyMs: number }
-  | { readonly type: "preconditions"; readonly call: ResolvedCall; readonly people?: readonly Person[] }
+  | {
+      readonly type: "preconditions";
+      readonly call: ResolvedCall;
+      readonly people?: readonly Person[];
+      readonly stops?: readonly StopWatch[];
+    }
   | { readonly type: "perform"; readonly plan: Plan; readonly attempt: Attempt; readonly withinMs: number }
   | { readonly type: "probe"; readonly plan: Plan; readonly attempt: Attempt; readonly isAnswered?: true }
 );
 
+/** Stop conditions are polled beside the step's own work, and read once more with an approved call's preconditions. */
+export function effects(run: OpenRun): readonly Effect[] {
+  const [own, stops] = [stepEffects(run), watchedStops(run)];
+  if (stops.length === 0) return own;
+  if (run.phase.name === "rechecking") return own.map((effect) => ({ ...effect, stops }));
+  const polls = stops.map(({ step, call, everyMs, askedAt }): Effect => {
+    return { type: "poll", key: `${run.id}/${step}/${askedAt}/stop`, step, call, everyMs };
+  });
+  return [...own, ...polls];
+}
+
 /** At most one effect, because a run does one step at a time. */
 // oxlint-disable-next-line complexity -- one case a phase
-export function effects(run: OpenRun): readonly Effect[] {
+function stepEffects(run: OpenRun): readonly Effect[] {
   const { phase } = run;
   if (phase.name === "between") return [];
   const attempts = run.steps.find(({ id }) => id === phase.step)?.attempts ?? 0;

@@ -1,6 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
+import type { Site } from "../../lib/site.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Answer, Runbook } from "../../runbook/schema.ts";
 import type {
@@ -36,6 +37,7 @@ export type RunEvent = { readonly at: Timestamp } & (
       readonly dryRun?: boolean;
       readonly drill?: boolean;
       readonly product?: string;
+      readonly site?: Site;
     }
   | { readonly type: "StepStarted"; readonly step: string; readonly title: string }
   | { readonly type: "CheckRequested"; readonly step: string; readonly call: ResolvedCall }

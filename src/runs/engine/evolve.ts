@@ -10,6 +10,7 @@ import { countingVotes } from "./gate-terms.ts";
 import { planHash } from "./plan.ts";
 import { pendingTitle, type ScopeValues } from "./program.ts";
 import type { Attempt, Block, FinishedRun, Gate, GateRecord, Note, OpenRun, Phase, Run, StepRecord } from "./run.ts";
+import { withStops } from "./stops.ts";
 import { afterVotesExpired } from "./vote-expiry.ts";
 
 type Started = Extract<RunEvent, { type: "RunStarted" }>;
@@ -60,7 +61,7 @@ function ownRecord<T>(record: Readonly<Record<string, T>>, own: Own): Record<str
 function apply(run: Run, event: RunEvent, own: Own): Run {
   if (event.type === "RunStarted") return run.status === "none" ? begin(event) : run;
   if (run.status !== "open") return run;
-  return applyToOpen(run, event, own);
+  return applyToOpen(withStops(run, event), event, own);
 }
 
 function begin(event: Started): OpenRun {
@@ -74,6 +75,7 @@ function begin(event: Started): OpenRun {
     included: event.included ?? {},
     cluster: event.cluster,
     ...(event.product !== undefined && { product: event.product }),
+    ...(event.site !== undefined && { site: event.site }),
     inputs: event.inputs,
     startedBy: event.by,
     startedAt: event.at,

@@ -1,4 +1,5 @@
 import type { Danger } from "../../lib/danger.ts";
+import { marksOf } from "../../runbook/assembly/marks.ts";
 import { chainOf, type Chain, type Vocabulary } from "../../runbook/expression/in-words.ts";
 import { references } from "../../runbook/expression/syntax-tree.ts";
 import type { Runbook, Step } from "../../runbook/schema.ts";
@@ -96,6 +97,13 @@ export function meaningsIn(step: Step, place: Place, { checks, actions }: Summar
       return meaning === undefined ? [] : [`- ${value(path)} means: ${meaning}`];
     });
   return [...new Set(meanings)];
+}
+
+/** Says for which steps the check of a `stop` holds. */
+export function stopWords(step: Step, { visible }: Place): readonly string[] {
+  const { stops } = marksOf(step);
+  const last = visible.find((each) => each.step.id === stops?.steps.at(-1));
+  return last === undefined ? [] : [`It is repeated until step ${last.number} has ended, also while a step waits.`];
 }
 
 function conditionsOf(step: Step): readonly string[] {

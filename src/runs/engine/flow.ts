@@ -15,7 +15,15 @@ import { CANCEL, type RunbookWithIncludes } from "../../runbook/steps.ts";
 import { sentencesOf, type Choice } from "../../runbook/text.ts";
 import { wantsLock } from "./advance.ts";
 import { gateTerms, type GateTerms } from "./gate-terms.ts";
-import { meaningsIn, numbered, vocabularyAt, type NumberedStep, type Place, type Summaries } from "./flow-words.ts";
+import {
+  stopWords,
+  meaningsIn,
+  numbered,
+  vocabularyAt,
+  type NumberedStep,
+  type Place,
+  type Summaries,
+} from "./flow-words.ts";
 import { answerWords } from "./view.ts";
 
 /** A runbook as a person would tell it, before any run. Its strings have the formatting of a runbook's texts. */
@@ -224,7 +232,7 @@ function tellCheck(step: CheckStep, context: Context): Told {
     ...showsOf(shows, `If ${condition(expect, context)}, shows`, context),
     ...text(`${ifNot} says`, otherwise?.say, context),
   ];
-  const told = { does: [reads], call, texts };
+  const told = { does: [reads, ...stopWords(step, context)], call, texts };
   if (otherwise?.finish !== undefined) return { ...told, end: endOf(otherwise.finish, ifNot, context) };
   return {
     ...told,

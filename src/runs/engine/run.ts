@@ -2,6 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import type { Danger } from "../../lib/danger.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
+import type { Site } from "../../lib/site.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Answer, Runbook, StepKind } from "../../runbook/schema.ts";
 
@@ -217,6 +218,7 @@ type Begun = {
   readonly cluster: string;
   /** `vault` or `openbao`, once a node has told it. */
   readonly product?: string;
+  readonly site?: Site;
   readonly inputs: Values;
   readonly startedBy: Person;
   readonly startedAt: Timestamp;
@@ -246,10 +248,19 @@ type Begun = {
   readonly reopened: boolean;
   /** The blocks that have begun, by path. */
   readonly blocks: { readonly [path: string]: Block };
+  readonly stops?: readonly StopWatch[];
   /** Whether the run holds the cluster's lock. */
   readonly locked: boolean;
   readonly cancelling: Cancelling | undefined;
   readonly evidence: readonly Evidence[];
+};
+
+/** The `stop` of a block or loop that the run has reached. `step` is its check, and `covers` has paths of steps. */
+export type StopWatch = ManualWatch & {
+  readonly step: string;
+  readonly covers: readonly string[];
+  readonly askedAt: Timestamp;
+  readonly isStale: boolean;
 };
 
 /** The list of a `forEach`, or the inputs of an `include`. */

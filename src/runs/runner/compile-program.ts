@@ -30,7 +30,10 @@ export function compileProgram(
       message: `cannot carry out runbook ${runbook.id}: ${compilation.problems.map(({ message }) => message).join("; ")}`,
     });
   }
-  const steps = [...compilation.compiled.steps].map(([path, step]): [string, StepProgram] => [path, programOf(step)]);
+  const steps = [...compilation.compiled.steps].map(([path, step]): [string, StepProgram] => [
+    path,
+    withSentence(programOf(step), step, declarations),
+  ]);
   return { steps: new Map(steps), actions };
 }
 
@@ -51,6 +54,18 @@ function programOf(step: CompiledStep): StepProgram {
     ...(step.kind === "causes" && { causes: (scope) => writeCauses(step, valuesOf(scope)).causes }),
     ...(step.kind === "include" && { gives: (scope) => givenValues(step.gives ?? {}, valuesOf(scope)) }),
   };
+}
+
+/** A step without a text of its own shows its check's sentence. */
+function withSentence(program: StepProgram, step: CompiledStep, { checks }: Declarations): StepProgram {
+  const call = step.kind === "manual" ? step.watch?.call : "call" in step ? step.call : undefined;
+  const sentence = checks.get(call ?? "")?.sentence;
+  if (program.shows !== undefined || sentence === undefined) return program;
+  const shows = (scope: ScopeValues): string => sentence(scope.result ?? {}, (program.watch ?? program).input(scope));
+  const expect = step.kind === "check" && step.otherwise === undefined ? step.expect : undefined;
+  // Nothing else explains the failure then, and the sentence may be about other outputs.
+  const showsNo = expect && ((scope: ScopeValues) => showValues(readBy(expect, scope.result ?? {})));
+  return { ...program, shows, showsNo };
 }
 
 function givenValues(gives: Readonly<Record<string, Expression>>, values: ExpressionValues): Values {

@@ -356,7 +356,9 @@ function timeLimit(effect: Effect, checks: Checks, actions: Actions): number {
   if (effect.type === "perform") return effect.withinMs;
   if (effect.type === "lock") return READ_TIMEOUT_MS;
   if (effect.type === "probe") return actions.get(effect.plan.call.name)?.probeTimeoutMs ?? READ_TIMEOUT_MS;
-  return (effect.type === "preconditions" ? actions : checks).get(effect.call.name)?.readWithinMs ?? READ_TIMEOUT_MS;
+  if (effect.type !== "preconditions") return checks.get(effect.call.name)?.readWithinMs ?? READ_TIMEOUT_MS;
+  const readers = [actions.get(effect.call.name), ...(effect.stops ?? []).map(({ call }) => checks.get(call.name))];
+  return Math.max(...readers.map((reader) => reader?.readWithinMs ?? READ_TIMEOUT_MS));
 }
 
 /** The pause before an effect that is still wanted is executed again. */

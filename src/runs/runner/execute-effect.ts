@@ -42,8 +42,18 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
         at: clock.now(),
       };
     case "preconditions": {
-      const outcome = await outcomeOf(() => readPreconditions(effect, deps));
-      return { type: "record-preconditions", step: effect.step, holder: deps.holder, outcome, at: clock.now() };
+      const [outcome, stops] = await Promise.all([
+        outcomeOf(() => readPreconditions(effect, deps)),
+        readStops(effect.stops, deps),
+      ]);
+      return {
+        type: "record-preconditions",
+        step: effect.step,
+        holder: deps.holder,
+        outcome,
+        ...stops,
+        at: clock.now(),
+      };
     }
     case "lock": {
       const { id, cluster } = deps.run;
@@ -66,6 +76,14 @@ async function read(call: ResolvedCall, deps: EffectDeps): ReturnType<Check["rea
   const check = deps.checks.get(call.name);
   if (check === undefined) throw unknownName("check", call.name);
   return await check.read(deps.context, call.with);
+}
+
+async function readStops(
+  stops: OpenRun["stops"],
+  deps: EffectDeps,
+): Promise<Pick<Command<"record-preconditions">, "stops">> {
+  const readings = stops?.map(async ({ step, call }) => ({ step, outcome: await outcomeOf(() => read(call, deps)) }));
+  return readings === undefined ? {} : { stops: await Promise.all(readings) };
 }
 
 async function readPreconditions({ call, people }: Extract<Effect, { type: "preconditions" }>, deps: EffectDeps) {

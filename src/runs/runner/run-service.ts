@@ -4,6 +4,7 @@ import { createKeyedMutex } from "../../lib/keyed-mutex.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import { findSecret } from "../../lib/secret.ts";
+import { siteOf, type Site } from "../../lib/site.ts";
 import type { Role } from "../../people/access/person.ts";
 import { whyMissing, type RunbookFiles } from "../../runbook/broken-runbook.ts";
 import { mayReadProduct } from "../../runbook/expression/built-ins.ts";
@@ -40,6 +41,8 @@ type RunServiceDeps = Omit<DriverDeps, "timeline" | "mutex" | "changed"> & {
   /** The role that may currently use break-glass. By default, and if it returns undefined, break-glass is off. */
   readonly breakGlass?: () => Role | undefined;
   readonly observer?: RunObserver;
+  /** A run keeps what this says of its cluster at the start. */
+  readonly site?: (cluster: string) => Site | undefined;
 };
 
 /** `begin` resumes the open runs; `stop` leaves them for the next instance. */
@@ -117,6 +120,7 @@ async function start(request: StartRequest, deps: RunServiceDeps, dispatch: Disp
   const resolved = resolveInputs(found.runbook, request.inputs, deps.clusters);
   if (!resolved.ok) return { ...resolved, code: "inputs" };
   const product = mayReadProduct([found.runbook, found.included]) && (await productOf(resolved.cluster, deps));
+  const site = siteOf(deps.site?.(resolved.cluster));
   const runId = request.runId ?? deps.ids.next("run");
   return await dispatch(runId, {
     type: "start",
@@ -129,6 +133,7 @@ async function start(request: StartRequest, deps: RunServiceDeps, dispatch: Disp
     drill: request.drill ?? false,
     cluster: resolved.cluster,
     ...(typeof product === "string" && { product }),
+    ...(site && { site }),
     inputs: resolved.inputs,
     by: request.by,
     origin: request.origin,

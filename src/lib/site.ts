@@ -1,0 +1,55 @@
+export const SERVER_COMMANDS = ["start", "stop", "restart", "install"] as const;
+export type ServerCommand = (typeof SERVER_COMMANDS)[number];
+
+/** What a team has configured about the work by hand on one cluster. */
+export type Site = {
+  readonly commands?: { readonly [name in ServerCommand]?: readonly string[] | undefined } | undefined;
+  readonly keyHolders?: readonly string[] | undefined;
+};
+
+/** Undefined if nothing is configured. */
+export function siteOf({ commands, keyHolders }: Site = {}): Site | undefined {
+  return commands === undefined && keyHolders === undefined
+    ? undefined
+    : { ...(commands && { commands }), ...(keyHolders && { keyHolders }) };
+}
+
+export type CommandLines = Readonly<Record<ServerCommand, readonly string[]>>;
+
+/** The team's commands, or else those of the product's own packages. */
+export function commandLines(product: string | undefined, { commands = {} }: Site = {}): CommandLines {
+  const service = product === "openbao" ? "openbao" : "vault";
+  // OpenBao does not use mlock.
+  const install =
+    product === "openbao"
+      ? ["install -m 0755 ./bao /usr/bin/"]
+      : ["install -m 0755 ./vault /usr/bin/", "setcap cap_ipc_lock=+ep /usr/bin/vault"];
+  return {
+    start: commands.start ?? [`systemctl start ${service}`],
+    stop: commands.stop ?? [`systemctl stop ${service}`],
+    restart:
+      commands.restart ??
+      (commands.stop && commands.start ? [...commands.stop, ...commands.start] : [`systemctl restart ${service}`]),
+    install: commands.install ?? install,
+  };
+}
+
+/** `{node}`, but not the shell's `${node}`, curl's `%{time}` or a template's `{{node}}`. */
+export const PLACEHOLDER = /(?<![$%{])\{([A-Za-z]+)\}/gu;
+
+/** Means the same to every shell, between any quotes or none. */
+const INERT = /^\w[\w+.:@-]*$/u;
+
+/**
+ * Gives the lines for each node, or once if they name none. SAFETY: a placeholder may stand between quotes or behind
+ * `ssh`, where quoting protects nothing, so any other value than an inert one is left to the reader as `NODE`.
+ */
+export function fillCommand(lines: readonly string[], nodes: readonly string[], version = ""): string {
+  const filled = (nodes.length === 0 ? [""] : nodes).map((node) =>
+    lines.join("\n").replaceAll(PLACEHOLDER, (_whole, name: string) => {
+      const value = name === "node" ? node : version;
+      return INERT.test(value) ? value : name.toUpperCase();
+    }),
+  );
+  return [...new Set(filled)].join("\n");
+}

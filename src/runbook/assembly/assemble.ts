@@ -1,0 +1,205 @@
+import type { DocumentPath } from "../../lib/document/positions.ts";
+import type { Finding } from "../../lib/finding.ts";
+import { nearest, suggestion } from "../../lib/nearest.ts";
+import { CLOCK } from "../expression/built-ins.ts";
+import { expandNames } from "../expression/expand-names.ts";
+import { references } from "../expression/syntax-tree.ts";
+import type { Runbook, Step } from "../schema.ts";
+import { PART, type Marks } from "./marks.ts";
+import {
+  bracketed,
+  findingAt,
+  joinConditions,
+  type Condition,
+  type Origin,
+  type Placed,
+  type Source,
+} from "./origins.ts";
+import { usePart } from "./use-part.ts";
+import {
+  allEntries,
+  type Block,
+  type Entry,
+  type Extension,
+  type Loop,
+  type Point,
+  type Use,
+  type WrittenRunbook,
+} from "./written.ts";
+
+export type RunbookFile = Source & { readonly written: WrittenRunbook };
+export type ExtensionFile = Source & { readonly extension: Extension };
+
+/** `get` gives undefined for a part that is missing or has findings. */
+export type Parts = { readonly names: readonly string[]; readonly get: (name: string) => Runbook | undefined };
+
+/** A runbook of plain steps. Do NOT use it if there are `mistakes`. */
+export type Assembled = Source & {
+  readonly runbook: Runbook;
+  readonly placed: readonly Placed[];
+  readonly mistakes: readonly Finding[];
+};
+
+type Assembly = {
+  readonly written: WrittenRunbook;
+  readonly parts: Parts;
+  readonly extensions: readonly ExtensionFile[];
+  readonly points: Set<string>;
+  readonly mistakes: Finding[];
+  /** How many steps have come from parts. */
+  readonly used: { count: number };
+};
+
+type Context = Assembly & Origin & { readonly conditions: readonly Condition[]; readonly marks: Marks };
+
+const NO_PARTS: Parts = { names: [], get: () => undefined };
+
+/**
+ * Puts the steps of blocks, parts and extensions in their places. None of these shows in the path of a step, so a step
+ * that moves into one keeps its name for people, tests and stored runs. Never throws.
+ */
+export function assemble(
+  { written, ...source }: RunbookFile,
+  parts: Parts = NO_PARTS,
+  extensions: readonly ExtensionFile[] = [],
+): Assembled {
+  const assembly: Assembly = { written, parts, extensions, points: new Set(), mistakes: [], used: { count: 0 } };
+  const placed = placeAll(written.steps, { ...assembly, source, at: ["steps"], conditions: [], marks: {} });
+  const mistakes = [...assembly.mistakes, ...unknownPoints(assembly), ...clashes(placed)];
+  return {
+    ...source,
+    runbook: { ...written, steps: placed.map(({ step }) => step) as Runbook["steps"] },
+    placed,
+    mistakes,
+  };
+}
+
+function refuse(context: Context, rule: string, path: DocumentPath, message: string): readonly never[] {
+  context.mistakes.push(findingAt(context, rule, { path, message }));
+  return [];
+}
+
+function placeAll(entries: readonly Entry[], around: Context): readonly Placed[] {
+  return entries.flatMap((entry, index) => {
+    const at = [...around.at, index];
+    const own = entry.when === undefined ? [] : [{ source: around.source, at: [...at, "when"], text: entry.when }];
+    const context = { ...around, at, conditions: [...around.conditions, ...own] };
+    if ("forEach" in entry) return [placeLoop(entry, context)];
+    if (!("steps" in entry || "use" in entry || "point" in entry)) return [place(entry, context)];
+    refuseClock(entry.when, context);
+    if ("steps" in entry) return placeBlock(entry, context);
+    return "use" in entry ? placePart(entry, context) : placePoint(entry, context);
+  });
+}
+
+function place(step: Step & Marks, { source, at, conditions, marks }: Context): Placed {
+  const when = joinConditions(conditions);
+  return { source, at, conditions, inner: [], step: { ...step, ...marks, ...(when !== undefined && { when }) } };
+}
+
+/** Each step asks the condition again, so one that reads the clock could end a block halfway. */
+function refuseClock(when: string | undefined, context: Context): void {
+  const read = references(expandNames(when ?? "", context.written.names ?? {}).text);
+  if (!read.some(({ path: [root] }) => root === "now" || root === CLOCK)) return;
+  const message = "a condition of several steps cannot read the clock; use an age that a check has read";
+  refuse(context, "block-condition", ["when"], message);
+}
+
+function placeLoop(loop: Loop, context: Context): Placed {
+  const { stop: _stop, ...step } = loop;
+  const inner = placeBlock(loop, { ...context, conditions: [] });
+  return { ...place({ ...step, steps: inner.map((each) => each.step) }, context), inner };
+}
+
+function placeBlock({ id, stop, steps }: Block, context: Context): readonly Placed[] {
+  const placed = placeAll(steps, { ...context, at: [...context.at, "steps"] });
+  if (stop === undefined) return placed;
+  const { when, say, every, title = "Is it safe to go on?", ...call } = stop;
+  const check: Step & Marks = {
+    ...call,
+    id: `${id}_stop`,
+    title,
+    onFailure: "ask",
+    expect: `!${bracketed(when)}`,
+    otherwise: { finish: "stopped", say },
+    stops: { steps: placed.map(({ step }) => step.id), every },
+  };
+  return [place(check, { ...context, at: [...context.at, "stop"] }), ...placed];
+}
+
+/** Parts multiply, so they are counted before they are copied. The rule too-many-steps has the same limit. */
+const MAX_USED_STEPS = 500;
+
+function placePart(use: Use, context: Context): readonly Placed[] {
+  const { parts, written, source, at, used } = context;
+  const name = use.use;
+  if (!parts.names.includes(name))
+    return refuse(context, "unknown-part", ["use"], `there is no part "${name}"${suggestion(name, parts.names)}`);
+  const part = parts.get(name);
+  if (part === undefined)
+    return refuse(
+      context,
+      "broken-part",
+      ["use"],
+      `${name}${PART}.yaml has findings, or uses itself; correct it first`,
+    );
+  used.count += allEntries(part.steps).length;
+  if (used.count > MAX_USED_STEPS)
+    return refuse(context, "too-many-steps", ["use"], `the parts have more than ${MAX_USED_STEPS} steps`);
+  const cluster = Object.entries(written.inputs).find(([, { type }]) => type === "cluster")?.[0] ?? "cluster";
+  const { steps, problems } = usePart(use, part, cluster);
+  context.mistakes.push(...problems.map((problem) => findingAt(context, "part-inputs", problem)));
+  return steps.map((step) => {
+    const own = step.when === undefined ? [] : [{ source, at, text: step.when }];
+    return place(step, { ...context, conditions: [...context.conditions, ...own] });
+  });
+}
+
+function placePoint({ point }: Point, context: Context): readonly Placed[] {
+  if (context.marks.addedAt !== undefined || context.written.id.endsWith(PART))
+    return refuse(context, "misplaced-point", ["point"], "only a runbook has points, not a part or an extension");
+  if (context.points.has(point))
+    return refuse(context, "misplaced-point", ["point"], `the point "${point}" is there already`);
+  context.points.add(point);
+  return context.extensions.flatMap(({ extension: { add }, ...source }) => {
+    const added = (Object.hasOwn(add, point) ? add[point] : undefined) ?? [];
+    return placeAll(added, { ...context, source, at: ["add", point], marks: { addedAt: point } });
+  });
+}
+
+function unknownPoints({ written: { id }, extensions, points }: Assembly): readonly Finding[] {
+  const known =
+    points.size === 0 ? "it has none, so include it in a runbook of your own" : `it has ${[...points].join(", ")}`;
+  return extensions.flatMap((source) =>
+    Object.keys(source.extension.add)
+      .filter((point) => !points.has(point))
+      .map((point) => {
+        const meant = nearest(point, points);
+        const message = `cannot add steps to ${id}: there is no point "${point}"; ${known}${meant === undefined ? "" : `; did you mean "${meant}"?`}`;
+        return findingAt({ source, at: ["add", point] }, "unknown-point", { path: [], on: "key", message });
+      }),
+  );
+}
+
+/** The rule duplicate-step-id blames the later step, which may be in a file that the author cannot change. */
+function clashes(placed: readonly Placed[]): readonly Finding[] {
+  const all = flatten(placed);
+  return all.flatMap((each, index) => {
+    const { id, part } = each.step;
+    const isTaken = (other: Placed, at: number): boolean =>
+      other.step.id === id && (rankOf(other) - rankOf(each) || at - index) < 0;
+    if (rankOf(each) === 0 || !all.some(isTaken)) return [];
+    const advice = part === undefined ? "choose another" : 'rename the step of the part with "ids" or "prefix"';
+    const message = `another step has the id "${id}" already; ${advice}`;
+    return [findingAt(each, "duplicate-step-id", { path: ["id"], message })];
+  });
+}
+
+/** Of two steps with one id, the one of higher rank must give way. */
+function rankOf({ step: { part, addedAt } }: Placed): number {
+  return (addedAt === undefined ? 0 : 2) + (part === undefined ? 0 : 1);
+}
+
+function flatten(placed: readonly Placed[]): readonly Placed[] {
+  return placed.flatMap((each) => [each, ...flatten(each.inner)]);
+}

@@ -1,0 +1,79 @@
+import type { DocumentPath, Positions } from "../../lib/document/positions.ts";
+import type { Finding } from "../../lib/finding.ts";
+import { redact } from "../../lib/secret.ts";
+import type { RunbookProblem } from "../places.ts";
+import type { Step } from "../schema.ts";
+import type { Marks } from "./marks.ts";
+
+export type Source = { readonly file: string; readonly text: string; readonly positions: Positions };
+
+/** Where something was written. */
+export type Origin = { readonly source: Source; readonly at: DocumentPath };
+
+export type Condition = Origin & { readonly text: string };
+
+/** An assembled step. The origin of a part's step is its `use`. */
+export type Placed = Origin & {
+  readonly step: Step & Marks;
+  /** What its `when` was joined from, the outermost first. */
+  readonly conditions: readonly Condition[];
+  readonly inner: readonly Placed[];
+};
+
+const AND = " && ";
+
+export function joinConditions(conditions: readonly Condition[]): string | undefined {
+  return conditions.length < 2 ? conditions[0]?.text : conditions.map(({ text }) => bracketed(text)).join(AND);
+}
+
+/** A comment would swallow a bracket on its line. */
+export function bracketed(expression: string): string {
+  return `(${expression}${expression.includes("//") ? "\n" : ""})`;
+}
+
+export function findingAt({ source, at }: Origin, rule: string, problem: RunbookProblem): Finding {
+  const { path, on = "value", offset, message } = problem;
+  const place = source.positions.at([...at, ...path], { on, offset });
+  return { file: source.file, ...place, rule, message: redact(message) };
+}
+
+/** A constant input makes some conditions of a part constant, and that is no mistake. */
+const FINE_IN_PARTS: ReadonlySet<string> = new Set(["unreachable-step", "unreachable-sentence"]);
+
+/** Traces a problem of the assembled runbook back to its file. Undefined if it is none of the author's. */
+export function traceBack(
+  around: Origin & Pick<Placed, "inner">,
+  rule: string,
+  problem: RunbookProblem,
+): (Origin & { readonly problem: RunbookProblem }) | undefined {
+  const [key, index, ...path] = problem.path;
+  const placed = key === "steps" && typeof index === "number" ? around.inner[index] : undefined;
+  if (placed === undefined) return { ...around, problem };
+  const { part, stops } = placed.step;
+  const inside = { ...problem, path };
+  if (part !== undefined && FINE_IN_PARTS.has(rule) && path.length > 0) return undefined;
+  const condition = path[0] === "when" ? inCondition(placed, inside) : undefined;
+  if (condition?.at.at(-1) === "when") return condition;
+  if (part !== undefined)
+    return { ...placed, problem: { path: ["use"], message: `in the part "${part}": ${problem.message}` } };
+  return stops === undefined ? traceBack(placed, rule, inside) : { ...placed, problem: inStop(inside) };
+}
+
+function inCondition({ conditions }: Placed, problem: RunbookProblem): ReturnType<typeof traceBack> {
+  let offset = (problem.offset ?? 0) - (conditions.length > 1 ? 1 : 0);
+  for (const condition of conditions) {
+    const place = problem.offset === undefined ? {} : { offset: Math.max(0, offset) };
+    if (offset <= condition.text.length || condition === conditions.at(-1))
+      return { ...condition, problem: { ...problem, ...place, path: [] } };
+    offset -= bracketed(condition.text).length + AND.length;
+  }
+  return undefined;
+}
+
+/** A `stop` becomes a check with `expect: !(when)` and `otherwise.say`. */
+function inStop(problem: RunbookProblem): RunbookProblem {
+  const [key, ...rest] = problem.path;
+  const message = problem.message.replace(/^expect:/u, "when:").replace(/^otherwise /u, "");
+  if (key === "expect") return { path: ["when"], offset: Math.max(0, (problem.offset ?? 0) - "!(".length), message };
+  return key === "otherwise" ? { ...problem, path: rest, message } : problem;
+}

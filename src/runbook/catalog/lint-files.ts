@@ -1,0 +1,111 @@
+import { createHash } from "node:crypto";
+import type { Finding } from "../../lib/finding.ts";
+import { assemble, type Assembled, type Parts } from "../assembly/assemble.ts";
+import { PART } from "../assembly/marks.ts";
+import { includedIn, type Library } from "../library.ts";
+import { lintRest, lintRunbook } from "../lint.ts";
+import type { Runbook } from "../schema.ts";
+import type { Declarations } from "../scope.ts";
+import { entriesOf, partFile, type Files } from "./read-files.ts";
+
+/** A valid runbook with those that it includes. */
+export type Linted = {
+  readonly runbook: Runbook;
+  /** Every runbook that it includes, directly or through others, by its id. */
+  readonly included: Readonly<Record<string, Runbook>>;
+  /** Its file, followed by those of its extensions and parts as further YAML documents. */
+  readonly text: string;
+  /** SHA-256 in hex of the text and of the digests of all included runbooks. */
+  readonly digest: string;
+};
+
+type LintResult =
+  { readonly ok: true; readonly entry: Linted } | { readonly ok: false; readonly findings: readonly Finding[] };
+
+/** Lints a file by its name, and caches the result. */
+export type FileLinter = (name: string) => LintResult;
+
+type Rules = { readonly declarations: Declarations; readonly groups?: readonly string[] };
+
+const NOT_READ: LintResult = { ok: false, findings: [] };
+
+/** `listed` has the names of all runbook files in the folders, including those that were not read. */
+export function createFileLinter(files: Files, rules: Rules, listed: readonly string[]): FileLinter {
+  const ids = listed.map((name) => name.slice(0, -".yaml".length));
+  const parts: Parts = {
+    names: ids.filter((id) => id.endsWith(PART)).map((id) => id.slice(0, -PART.length)),
+    get: (name) => (lint(partFile(name)).ok ? assembled(partFile(name))?.runbook : undefined),
+  };
+  const assembled = cached<Assembled | undefined>(undefined, (name) => {
+    const read = files.get(name);
+    return read?.ok === true ? assemble(read.parsed, parts, read.extensions) : undefined;
+  });
+  const library: Library = {
+    ids: ids.filter((id) => !id.endsWith(PART)),
+    // A file whose id does not match its name cannot be included.
+    get: (id) => [assembled(`${id}.yaml`)?.runbook].find((runbook) => runbook?.id === id),
+    isBroken: (id) => library.get(id) === undefined || !lint(`${id}.yaml`).ok,
+  };
+  const { declarations, groups } = rules;
+  const surroundings = { library, ...(groups && { groups }) };
+  const lint: FileLinter = cached<LintResult>(NOT_READ, (name) => {
+    const read = files.get(name);
+    if (read?.ok === false) {
+      const { source, findings } = read;
+      return { ok: false, findings: source ? lintRest({ ...source, findings }, declarations, surroundings) : findings };
+    }
+    const parsed = assembled(name);
+    if (parsed === undefined) return NOT_READ;
+    const findings = lintRunbook(parsed, declarations, surroundings);
+    if (findings.length > 0) return { ok: false, findings };
+    const included = includedIn(parsed.runbook, library);
+    const text = wholeText(name, files);
+    const digest = digestOf(text, Object.keys(included), (id) => lint(`${id}.yaml`));
+    return { ok: true, entry: { runbook: parsed.runbook, included, text, digest } };
+  });
+  return lint;
+}
+
+/** `meanwhile` ends the recursion if files include or use each other, which the linter reports. */
+function cached<T>(meanwhile: T, compute: (name: string) => T): (name: string) => T {
+  const known = new Map<string, T>();
+  return (name) => {
+    if (!known.has(name)) known.set(name, meanwhile).set(name, compute(name));
+    return known.get(name) ?? meanwhile;
+  };
+}
+
+const NEXT_FILE = "\n--- # file: ";
+
+/** The first file of an entry's `text`. */
+export function ownText(text: string): string {
+  return text.split(NEXT_FILE)[0] ?? text;
+}
+
+function wholeText(first: string, files: Files): string {
+  const names = new Set([first]);
+  let whole = "";
+  for (const name of names) {
+    const read = files.get(name);
+    if (read?.ok !== true) continue;
+    for (const { text } of [read.parsed, ...read.extensions])
+      whole += whole === "" ? text : `${NEXT_FILE}${name}\n${text}`;
+    for (const entry of entriesOf(read)) if ("use" in entry) names.add(partFile(entry.use));
+  }
+  return whole;
+}
+
+/** YAML cannot contain NUL, so no text can imitate another runbook's text followed by its includes. */
+function digestOf(text: string, ids: readonly string[], lint: (id: string) => LintResult): string {
+  const parts = ids.flatMap((id) => {
+    const linted = lint(id);
+    return linted.ok ? [`\0${id}\0${linted.entry.digest}`] : [];
+  });
+  return sha256(text, ...parts);
+}
+
+function sha256(...texts: readonly string[]): string {
+  const hash = createHash("sha256");
+  for (const text of texts) hash.update(text, "utf8");
+  return hash.digest("hex");
+}

@@ -1,0 +1,68 @@
+import type { Timestamp } from "../../lib/clock.ts";
+import { attemptEvaluation } from "./advance.ts";
+import { valuesAt } from "./blocks.ts";
+import type { Command, Outcome, RunCommand, StopReading } from "./commands.ts";
+import { recordPreconditions } from "./decide-gate.ts";
+import { happened, nothing, type Decision } from "./decision.ts";
+import type { RunEvent } from "./events.ts";
+import { showValues, stepProgram, type Program } from "./program.ts";
+import type { OpenRun } from "./run.ts";
+import { watchedStops } from "./stops.ts";
+
+/** A stop condition is often read right after a restart or during an election, so a failed read is repeated this long. */
+const PATIENCE_MS = 30_000;
+
+/** Decides on readings of stop conditions. Undefined if the command takes its usual course. */
+export function decideStop(command: RunCommand, run: OpenRun, program: Program): Decision | undefined {
+  if (command.type === "record-preconditions") return beforeCall(command, run, program);
+  if (command.type !== "record-check" && command.type !== "record-poll") return undefined;
+  const { type, step, outcome, at } = command;
+  const watch = run.stops?.find((each) => each.step === step);
+  if (watch === undefined) return undefined;
+  if (type === "record-check")
+    return !outcome.ok && outcome.failure.retryable && at < watch.askedAt + PATIENCE_MS ? nothing : undefined;
+  const judged = judge(command, run, at, program);
+  return judged.ok ? happened(...judged.value) : nothing;
+}
+
+/** SAFETY: an approved call leaves only if each stop condition was just read as false, or people have skipped it. */
+function beforeCall(command: Command<"record-preconditions">, run: OpenRun, program: Program): Decision | undefined {
+  for (const reading of command.stops ?? []) {
+    const judged = judge(reading, run, command.at, program);
+    if (judged.ok && judged.value.length > 0) return happened(...judged.value);
+    const isWaived = run.steps.some(({ id, status }) => id === reading.step && status === "skipped");
+    if (!judged.ok && !isWaived) return recordPreconditions({ ...command, outcome: judged }, run, program);
+  }
+  return undefined;
+}
+
+/** Gives the events that stop the run, and none while it may go on. */
+function judge(
+  { step, outcome }: StopReading,
+  run: OpenRun,
+  at: Timestamp,
+  program: Program,
+): Outcome<readonly RunEvent[]> {
+  if (!watchedStops(run).some((each) => each.step === step)) return { ok: true, value: [] };
+  if (!outcome.ok) return outcome;
+  return attemptEvaluation((): readonly RunEvent[] => {
+    const compiled = stepProgram(program, step);
+    const result = outcome.value;
+    const scope = { ...valuesAt(run, step, at), result };
+    if (compiled.condition(scope)) return [];
+    const text = compiled.shows?.(scope) ?? showValues(result);
+    return [
+      ...withdraw(run, at),
+      { type: "StepSucceeded", at, step, result, text, by: undefined, unexpected: true },
+      { type: "RunFinished", at, result: "stopped", text: compiled.text(scope), by: undefined },
+    ];
+  });
+}
+
+function withdraw({ phase }: OpenRun, at: Timestamp): readonly RunEvent[] {
+  if (phase.name === "between") return [];
+  const text = phase.name === "manual" ? "Withdrawn. Do not do this now." : "Withdrawn: the run stopped.";
+  const skipped: RunEvent = { type: "StepSkipped", at, step: phase.step, text, by: undefined };
+  if (!("gate" in phase)) return [skipped];
+  return [{ type: "GateVoided", at, gate: phase.gate.id, differences: ["the run's stop condition is met"] }, skipped];
+}
