@@ -7,6 +7,7 @@ import {
   DoStep,
   IncludeStep,
   ManualStep,
+  GoalCheck,
   ManualWatch,
   SayStep,
   WaitStep,
@@ -56,7 +57,7 @@ function describe(zodSchema: z.core.$ZodType, jsonSchema: JsonSchema, names: Cal
   const [title, description] = STEP_TITLES.get(zodSchema) ?? [];
   if (title !== undefined && description !== undefined) Object.assign(jsonSchema, { title, description });
   if (names === undefined) return;
-  if (zodSchema === CheckStep || zodSchema === ManualWatch || zodSchema === Stop)
+  if (zodSchema === CheckStep || zodSchema === ManualWatch || zodSchema === GoalCheck || zodSchema === Stop)
     offer(jsonSchema, "check", names.checks);
   if (zodSchema === WaitStep) offer(jsonSchema, "wait", names.checks);
   if (zodSchema === DoStep) offer(jsonSchema, "do", names.actions);
