@@ -180,7 +180,7 @@ steps:
         or unseal, start the runbook sealed-node or lost-peer.
     commands:
       - when: "!steps.runs.reachable"
-        run: systemctl start ${service}
+        run: ${startCommand(node)}
       - ${program} operator unseal -address=${disk.address}
     watch:
       check: vault.health

@@ -31,6 +31,7 @@ drillEvery: 180d
 inputs:
   cluster: { type: cluster, label: vault_cluster }
 names:
+  own_stop: stopCommand("") != "systemctl stop " + service
   nodes: steps.situation
   leader: steps.leader
   # A node that does not answer may be unsealed.
@@ -370,6 +371,8 @@ steps:
       - sealwatch audit-log search --file AUDIT_LOG --from 24h --accessor HASH_IN_THE_LOG --list leaked
       - ${program} audit list -address=${leader.address}
       - read -rs VALUE && printf %s "$VALUE" | ${program} write -address=${leader.address} sys/audit-hash/DEVICE input=-
+  - point: before-seal
+    when: must_close
   - id: stop_healers
     title: Stop self-healing
     when: k8s.acts && has(steps.healers) && steps.healers.active.size() > 0
@@ -540,9 +543,9 @@ steps:
           `bao operator seal -address=https://NODE:8200`.
     commands:
       - when: "!k8s.configured && restart_seals"
-        run: sudo systemctl restart ${service}
+        run: ${restartCommand(not_sealed)}
       - elseWhen: "!k8s.configured"
-        run: sudo systemctl stop ${service}
+        run: ${stopCommand(not_sealed)}
       - when: "!k8s.configured"
         run: kubectl scale statefulset NAME --replicas=0
       - elseWhen: "!scaled && !shamir && !may_lose_data"
@@ -606,6 +609,8 @@ steps:
     commands:
       - when: k8s.configured
         run: kubectl get pods -n ${k8s.namespace} -o wide
+      - elseWhen: own_stop
+        run: ${stopCommand(steps.closed.silent_nodes)}
       - else: sudo systemctl kill --signal=SIGKILL ${service}; systemctl is-active ${service}
       - when: "!k8s.configured"
         run: kubectl scale statefulset NAME --replicas=0
@@ -626,6 +631,7 @@ steps:
         say: It also asks Kubernetes whether the StatefulSet is scaled up.
 
   # The watch.
+  - point: after-seal
   - id: rounds
     title: Watch for a node that comes back
     forEach: "[1, 2, 3]"
@@ -806,7 +812,9 @@ steps:
           - 3. Then stop what started it, and disable the KMS key if it is still enabled.
           - This step ends by itself when no node answers as unsealed. Then the watch goes on.
         commands:
-          - when: "!k8s.configured"
+          - when: "!k8s.configured && own_stop"
+            run: ${stopCommand(steps.?still.?open_nodes.orValue(steps.guard.open_nodes))}
+          - elseWhen: "!k8s.configured"
             run: sudo systemctl disable --now ${service}
           - when: "!k8s.configured"
             run: kubectl scale statefulset NAME --replicas=0

@@ -120,6 +120,7 @@ steps:
       - when: measured.local
         say: "It is `${measured.node}` alone: the other nodes are fast."
       - else: Nothing says that it is `${measured.node}` alone.
+  - point: before-fix
   - id: audit
     title: An audit device is the cause
     when: cause == "audit"
@@ -268,6 +269,8 @@ steps:
       say: >-
         `${again.fast_follower}` is fast, but has not caught up or is not healthy, so a step-down would make things
         worse. Repair `${again.node}`, or wait until the follower has caught up and start this runbook again.
+  - point: before-step-down
+    when: has(steps.caught_up)
   - id: step_down
     title: Step down
     when: has(steps.caught_up)
@@ -297,6 +300,7 @@ steps:
     otherwise:
       finish: stopped
       say: "It was fast only twice, and is slow again: ${result.cause}, ${result.reason}. Start this runbook again."
+  - point: after-fix
   - id: done
     title: What it was
     say:

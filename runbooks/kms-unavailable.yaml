@@ -518,7 +518,7 @@ steps:
             minute, the key service does not work for *this* node: read its log, and restart no other node.
         commands:
           - when: "!on_kubernetes"
-            run: systemctl restart ${service}
+            run: ${restartCommand(node)}
           - when: on_kubernetes
             run: kubectl delete pod ${pod_name} -n ${in_namespace}
           - else: kubectl delete pod ${node} -n NAMESPACE

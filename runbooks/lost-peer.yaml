@@ -364,7 +364,7 @@ steps:
       - when: claim_by_hand
         run: kubectl delete pvc ${steps.?claims.?data_name.orValue("DATA_CLAIM")} -n ${in_namespace} --wait=false
       - when: "!on_kubernetes"
-        run: systemctl start ${service}
+        run: ${startCommand("")}
       - elseWhen: pod_renewed
         run: kubectl get pod ${pod_name} -n ${in_namespace}
       - elseWhen: pod_stranded

@@ -197,7 +197,7 @@ steps:
         them leads, and this step ends by itself.
       - If it turns out that the data is gone, skip this step and say so. The run then goes on with the survivors alone.
     commands:
-      - systemctl start ${service}
+      - ${startCommand(lost)}
       - journalctl -u ${service} -n 100
     watch:
       check: vault.stability
@@ -219,6 +219,8 @@ steps:
       say: >-
         `${result.node}` leads again: a majority came back by itself. Do not go on with the survivors alone. Find out
         why the nodes were away.
+  - point: before-recovery
+    when: has(steps.still)
   - id: copies
     title: Copy what is left
     when: has(steps.still)
@@ -244,7 +246,7 @@ steps:
       2. Make sure that ${lost} can never start again with old data: two clusters with one identity are worse than none.
       This step ends by itself when no node answers any more.
     commands:
-      - systemctl stop ${service}
+      - ${stopCommand(survivors)}
     watch:
       check: vault.cluster-nodes
       until: result.reachable == 0
@@ -280,7 +282,7 @@ steps:
       - >-
         Tell the users of the cluster: what was committed last may be lost, and what was never confirmed may appear.
     commands:
-      - systemctl start ${service}
+      - ${startCommand(survivors)}
       - ${program} operator unseal -address=NODE_ADDRESS
     watch:
       check: vault.stability
@@ -444,6 +446,8 @@ steps:
       - "If the trouble is its own machine alone, it can hand over to a healthy node: requests fail for some seconds."
       - If the trouble is the network or all machines, handing over does not help. Shall it hand over?
     answer: { type: bool }
+  - point: before-step-down
+    when: has(steps.hand_over) && steps.hand_over.answer
   - id: step_down
     title: Make the leader step down
     when: has(steps.hand_over) && steps.hand_over.answer
@@ -540,6 +544,7 @@ steps:
     shows: >-
       ${result.unsealed} of ${count(result.expected, "node")} unsealed, ${result.sealed} sealed, ${result.unreachable}
       unreachable, ${result.uninitialized} empty.
+  - point: after-recovery
   - id: done
     title: What comes next
     say:

@@ -47,7 +47,6 @@ names:
   then: 'snapshot.time == "" ? "the snapshot" : snapshot.time'
   file: inputs.cluster + "-" + string(snapshot.index) + ".snap"
   old_product: 'snapshot.product == "" ? product : snapshot.product'
-  unit: 'old_product == "openbao" ? "openbao" : "vault"'
   known_id: steps.?pin.?cluster_id.orValue(steps.known.cluster_id)
   old_id: 'known_id == "" ? snapshot.cluster_id : known_id'
   all_nodes: steps.same.expected_nodes
@@ -259,7 +258,7 @@ steps:
       Stop the server on ${nodes.uninitialized_nodes}. On Kubernetes, scale the StatefulSet to 0. An empty node that
       runs would join the throw-away cluster.
     commands:
-      - systemctl stop ${unit}
+      - ${stopCommand(nodes.uninitialized_nodes)}
     watch:
       check: vault.cluster-nodes
       until: result.reachable == 0
@@ -274,7 +273,7 @@ steps:
       - 3. Keep applications away from it, until this runbook says that they may come back.
       - 4. Start it.
     commands:
-      - systemctl start ${unit}
+      - ${startCommand(inputs.node)}
     watch:
       check: vault.restore-target
       with:
@@ -374,7 +373,7 @@ steps:
       - else: It still asks for one key share, as the throw-away cluster did, and calls the right ones invalid.
       - If it was restarted too fast for sealwatch to see, skip this step.
     commands:
-      - systemctl stop ${unit}
+      - ${stopCommand(inputs.node)}
     watch:
       check: vault.restore-target
       with: { node: "${inputs.node}" }
@@ -397,7 +396,7 @@ steps:
         If it is unsealed and does not lead, look in its log for a missing plugin, or an audit device that it cannot
         open.
     commands:
-      - systemctl start ${unit}
+      - ${startCommand(inputs.node)}
       - when: "!unseals_itself"
         run: ${program} operator unseal -address=${address}
     watch:
@@ -489,7 +488,7 @@ steps:
         If it stays sealed and the log of `${inputs.node}` says `tls: unrecognized name`, that node was not restarted
         after the restore. Restart it now.
     commands:
-      - systemctl start ${unit}
+      - ${startCommand("")}
       - when: "!unseals_itself"
         run: ${program} operator unseal -address=NODE_ADDRESS
     watch:

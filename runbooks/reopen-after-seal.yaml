@@ -277,7 +277,7 @@ steps:
           - Recovery keys unseal nothing.
         commands:
           - when: "!k8s.configured"
-            run: sudo systemctl restart ${service}
+            run: ${restartCommand(node)}
           - elseWhen: is_new_pod || !has(steps.seal)
             run: kubectl describe pod -n ${k8s.namespace} ${pod_name}
           - else: kubectl delete pod -n ${k8s.namespace} ${pod_name}
@@ -444,7 +444,7 @@ steps:
               the command line.
         commands:
           - when: "!k8s.configured"
-            run: sudo systemctl restart ${service}
+            run: ${restartCommand(node)}
           - when: "!k8s.configured"
             run: kubectl delete pod POD
           - elseWhen: it_needs_restart && !its_pod_is_new

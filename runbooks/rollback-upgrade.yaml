@@ -293,10 +293,10 @@ steps:
             HashiCorp's Vault refuses it, remove it from raft first (runbook lost-peer).
           - Never do this on the leader, and never on two nodes at once.
         commands:
-          - systemctl stop ${service}
+          - ${stopCommand(standby)}
           - mv RAFT_PATH RAFT_PATH.after-upgrade
-          - install -m 0755 ./${program} /usr/bin/
-          - systemctl start ${service}
+          - ${installCommand(standby, inputs.version)}
+          - ${startCommand(standby)}
         watch:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${standby}" }
@@ -475,7 +475,7 @@ steps:
     commands:
       - when: on_kubernetes
         run: kubectl scale statefulset ${stateful_set} -n ${space} --replicas=0
-      - else: systemctl stop ${service}
+      - else: ${stopCommand("")}
     watch:
       check: vault.cluster-nodes
       until: result.unreachable == result.expected
@@ -504,7 +504,7 @@ steps:
         run: kubectl get statefulset,pvc -n ${space} -o wide
       - else: mv RAFT_PATH RAFT_PATH.after-upgrade
       - when: "!on_kubernetes"
-        run: install -m 0755 ./${program} /usr/bin/
+        run: ${installCommand("", inputs.version)}
   - id: emptied
     title: Are all volumes empty?
     when: acts
@@ -531,7 +531,7 @@ steps:
         run: kubectl get pod ${first_pod} -n ${space}
       - elseWhen: on_kubernetes
         run: kubectl scale statefulset ${stateful_set} -n ${space} --replicas=1
-      - else: systemctl start ${service}
+      - else: ${startCommand(inputs.node)}
     watch:
       check: vault.health
       with: { node: "${inputs.node}" }
@@ -641,7 +641,7 @@ steps:
     commands:
       - when: on_kubernetes
         run: kubectl delete pod ${first_pod} -n ${space}
-      - else: systemctl stop ${service}
+      - else: ${stopCommand(inputs.node)}
     watch:
       check: vault.restore-target
       with: { node: "${inputs.node}" }
@@ -668,7 +668,7 @@ steps:
           the key share: type it into the prompt only.
     commands:
       - when: "!on_kubernetes"
-        run: systemctl restart ${service}
+        run: ${restartCommand(inputs.node)}
       - elseWhen: has(steps.halt_pod) && !has(steps.start_pod)
         run: kubectl scale statefulset ${stateful_set} -n ${space} --replicas=1
       - elseWhen: has(steps.start_pod) || unseals_itself
@@ -760,7 +760,7 @@ steps:
         run: kubectl get pods -n ${space}
       - elseWhen: on_kubernetes
         run: kubectl scale statefulset ${stateful_set} -n ${space} --replicas=${nodes.expected}
-      - else: systemctl start ${service}
+      - else: ${startCommand("")}
       - when: on_kubernetes && !unseals_itself
         run: kubectl exec -it POD -n ${space} -- ${program} operator unseal
     watch:

@@ -261,7 +261,7 @@ steps:
             If it does not answer, read the end of its log: without its key service it does not start. With the old
             configuration it starts again.
         commands:
-          - systemctl restart ${service}
+          - ${restartCommand(standby)}
         watch:
           check: vault.seal-migration
           with: &at_standby { to: "${inputs.to}", node: "${standby}" }
@@ -411,7 +411,7 @@ steps:
           - when: steps.steady.leader == node
             say: It leads, so requests fail until a node leads again.
         commands:
-          - systemctl stop ${service}
+          - ${stopCommand(node)}
         watch:
           check: vault.seal-migration
           with: *at_node
@@ -435,7 +435,7 @@ steps:
             If it does not answer, read the end of its log. `cannot seal migrate` means that it still has the old
             configuration.
         commands:
-          - systemctl start ${service}
+          - ${startCommand(node)}
         watch:
           check: vault.seal-migration
           with: *at_node

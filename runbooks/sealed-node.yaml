@@ -316,6 +316,7 @@ steps:
           say: "Do not unseal it: from 1.19 on Vault refuses the shares, and an older one would serve only old data."
         - else: "Do not unseal it: OpenBao does not tell it that it was removed, and it would serve only old data."
         - Stop it and wipe its raft data before it joins again. Wipe this node's data only.
+  - point: before-unseal
   - id: migration
     title: Finish the seal migration
     when: has(steps.seal) && steps.seal.migration
@@ -381,8 +382,10 @@ steps:
               ${steps.now.threshold} of the ${steps.now.shares} holders of key shares each run the command below,
               against this node's own address.
           - >
-            It asks for the share. Type it into the prompt only: never into Slack, never on the command line. sealwatch
-            knows neither the shares nor who holds them; ask the owner of the cluster.
+            It asks for the share. Type it into the prompt only: never into Slack, never on the command line.
+          - when: key_holders == ""
+            say: |
+              sealwatch knows neither the shares nor who holds them; ask the owner of the cluster.
           - >
             The count below names its attempt. If the attempt changes or the count falls back, the unsealing was reset
             or the node restarted: all holders enter their shares again.
@@ -511,6 +514,7 @@ steps:
             say: Autopilot does not call it healthy yet.
         timeout: 3m
         onFailure: continue
+  - point: after-unseal
   - id: done
     title: What comes next
     say:

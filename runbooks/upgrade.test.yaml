@@ -23,6 +23,7 @@ tests:
         - look
         - versions
         - unfinished
+        - removed
         - ready
         - ceremonies
         - kubernetes
@@ -60,6 +61,7 @@ tests:
         - "rolling[1].calm"
         - "rolling[1].whole"
         - proof
+        - mounts
         - done
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, danger: reversible, outcome: agreed }]
@@ -456,6 +458,39 @@ tests:
       failures: [{ step: "rolling[0].back", reason: timeout }]
       outcome: aborted
       says: ["No node is known to be at 2.7.2.", Nothing is mixed.]
+
+  - name: OpenBao 2.7 lacks the seal and an auth method, and the plugins are not there
+    cluster: { seal: awskms, namespaces: { team: unsealed }, faults: [{ mount: team/ldap }] }
+    people: [{ at: plugins, answer: no }]
+    expect:
+      outcome: stopped
+      says: [Do not upgrade yet., does not start with the awskms seal, needs an external plugin for team/auth/ldap/]
+
+  - name: OpenBao 2.7 lacks an auth method, and skipping the question is no yes
+    cluster: { faults: [{ mount: radius }] }
+    people: [{ at: plugins, skip: no idea }]
+    expect: { outcome: stopped, says: [Do not upgrade yet.] }
+
+  - name: OpenBao 2.7 lacks file storage, which the owner of a single server is told too
+    cluster: { storage: file }
+    expect: { outcome: stopped, says: [OpenBao 2.7 has no file storage] }
+
+  - name: OpenBao 2.7 does not load a mount whose plugin was said to be there
+    cluster: { faults: [{ mount: ldap }] }
+    changes:
+      - when: rehearsed
+        do: [{ upgrade: { vault-0: 2.7.2, vault-1: 2.7.2, vault-2: 2.7.2 } }, { unseal: [vault-0, vault-1, vault-2] }]
+    people:
+      - { at: plugins, answer: yes }
+      - { at: between, answer: 0 }
+      - { at: notes_of_target, confirm: true }
+      - { at: rehearsed, after: 1m, confirm: true }
+      - { at: snapshot, approve: true }
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: stopped
+      says: [auth/ldap/ did not load on 2.7.2]
 
   - name: a single server without raft
     cluster: { storage: file }

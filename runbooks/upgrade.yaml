@@ -123,6 +123,13 @@ steps:
       Already at ${inputs.version}: ${steps.versions.target_names}. An upgrade was begun and not finished. This run goes
       on with the other nodes. Do not leave the versions mixed: a failover from a newer node to an older one is not
       supported.
+  - id: removed
+    title: Does the cluster use what the new version removed?
+    when: "!on_vault"
+    check: vault.removed-features
+    with: { target: "${inputs.version}" }
+    expect: "!result.found && result.unchecked.size() == 0"
+    otherwise: { say: "${result.summary}" }
   - id: ready
     title: May a node be taken away?
     check: vault.upgrade-order
@@ -150,6 +157,20 @@ steps:
             No node may be taken away now: the nodes that are left have different versions
             (${result.remaining_versions}). An earlier upgrade was never finished. First use this runbook to bring them
             to the newest of these versions.
+  - id: needs_plugins
+    when: has(steps.removed) && steps.removed.found
+    steps:
+      - id: plugins
+        title: Are the plugins ready?
+        ask: ${steps.removed.summary} Are these plugins installed on every node, and declared in its configuration?
+        answer: { type: bool }
+      - id: no_plugins
+        title: Install the plugins first
+        when: "!has(steps.plugins) || !steps.plugins.answer"
+        say: >-
+          Do not upgrade yet. ${steps.removed.summary} Install the plugins from
+          https://github.com/openbao/openbao-plugins, then start this runbook again.
+        finish: stopped
   - id: ceremonies
     title: Are key holders at work?
     check: vault.key-ceremonies
@@ -255,6 +276,7 @@ steps:
         say: >-
           3. On Kubernetes: the chart's new values are applied, the StatefulSet's update strategy is `OnDelete`, and no
           pod has been deleted yet.
+  - point: before-upgrade
   - id: snapshot
     title: Take a snapshot
     when: on_raft && !steps.ready.leader_done
@@ -417,6 +439,8 @@ steps:
           - when: result.auto_unseal
             say: Seal `${result.type}`, which unseals by itself.
           - else: Seal `${result.type}`, ${result.threshold} of ${count(result.shares, "key share")}.
+      - point: before-node
+        when: node != ""
       - id: budget
         title: Does the disruption budget allow it?
         when: node != "" && acts
@@ -536,13 +560,11 @@ steps:
         commands:
           - when: on_kubernetes
             run: kubectl delete pod ${pod_name} -n ${space}
-          - else: systemctl stop ${service}
+          - else: ${stopCommand(node)}
           - when: "!on_kubernetes"
-            run: install -m 0755 ./${program} /usr/bin/
+            run: ${installCommand(node, inputs.version)}
           - when: "!on_kubernetes"
-            run: setcap cap_ipc_lock=+ep /usr/bin/${program}
-          - when: "!on_kubernetes"
-            run: systemctl start ${service}
+            run: ${startCommand(node)}
         watch:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${node}" }
@@ -574,7 +596,7 @@ steps:
         commands:
           - when: on_kubernetes
             run: kubectl delete pod ${pod_name} -n ${space}
-          - else: systemctl stop ${service}
+          - else: ${stopCommand(node)}
         watch:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${node}" }
@@ -696,11 +718,9 @@ steps:
           - when: on_kubernetes
             run: kubectl get pod ${pod_name} -n ${space}
           - when: "!on_kubernetes"
-            run: install -m 0755 ./${program} /usr/bin/
+            run: ${installCommand(node, inputs.version)}
           - when: "!on_kubernetes"
-            run: setcap cap_ipc_lock=+ep /usr/bin/${program}
-          - when: "!on_kubernetes"
-            run: systemctl start ${service}
+            run: ${startCommand(node)}
         watch:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${node}" }
@@ -827,6 +847,8 @@ steps:
             - else: No node is known to be at ${inputs.version}.
             - ${result.health}.
         otherwise: *stop_for_lost_nodes
+      - point: after-node
+        when: node != ""
   - id: proof
     title: Do all nodes run the new version?
     check: vault.upgrade-order
@@ -862,6 +884,16 @@ steps:
     title: Give the StatefulSet its strategy back
     when: has(steps.rollout) && steps.rollout.paused
     do: kubernetes.resume-rollout
+  - id: mounts
+    title: Did every mount load?
+    check: vault.mounts
+    expect: result.failed.size() == 0
+    otherwise:
+      finish: stopped
+      say: >-
+        ${result.failed} did not load on ${inputs.version}, so requests there fail. Install and register the plugin on
+        every node; the active node's log names it. Do not disable the mount: that deletes its data.
+  - point: after-upgrade
   - id: done
     title: What comes next
     say:

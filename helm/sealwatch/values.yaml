@@ -57,8 +57,8 @@ secrets: []
 runbooks:
   # -- Offers the runbooks in the image. Yours can include them either way.
   builtin: true
-  # -- Your runbooks, from file name to text. The name of a built-in one replaces it.
-  # @schema { propertyNames: { pattern: "^[a-z][a-z0-9-]*[.]yaml$" }, additionalProperties: { type: string } }
+  # -- Your runbooks and parts, from file name to text. The name of a built-in one replaces or extends it.
+  # @schema { propertyNames: { pattern: "^[a-z][a-z0-9-]*([.]part)?[.]yaml$" }, additionalProperties: { type: string } }
   extra: {}
   # -- Directories with more of your runbooks, on `extraVolumes`. The chart cannot read them: see `rbac.extraSteps`.
   # @schema { items: { type: string, pattern: "^/" } }

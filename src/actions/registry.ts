@@ -70,6 +70,7 @@ import { leasePrefix } from "./checks/lease-prefix.ts";
 import { leases } from "./checks/leases.ts";
 import { leasesCount } from "./checks/leases-count.ts";
 import { metric } from "./checks/metric.ts";
+import { mounts } from "./checks/mounts.ts";
 import { newMember } from "./checks/new-member.ts";
 import { openNodes } from "./checks/open-nodes.ts";
 import { prometheusQuery } from "./checks/prometheus-query.ts";
@@ -77,6 +78,7 @@ import { prometheusQueryRange } from "./checks/prometheus-query-range.ts";
 import { quota } from "./checks/quota.ts";
 import { raftConfiguration } from "./checks/raft-configuration.ts";
 import { raftPeers } from "./checks/raft-peers.ts";
+import { removedFeatures } from "./checks/removed-features.ts";
 import { replication } from "./checks/replication.ts";
 import { restoreTarget } from "./checks/restore-target.ts";
 import { rootGeneration } from "./checks/root-generation.ts";
@@ -139,6 +141,7 @@ const CHECKS = [
   leases,
   leasesCount,
   metric,
+  mounts,
   newMember,
   openNodes,
   prometheusQuery,
@@ -146,6 +149,7 @@ const CHECKS = [
   quota,
   raftConfiguration,
   raftPeers,
+  removedFeatures,
   replication,
   restoreTarget,
   runLatest,

@@ -16,14 +16,16 @@ export function siteOf({ commands, keyHolders }: Site = {}): Site | undefined {
 
 export type CommandLines = Readonly<Record<ServerCommand, readonly string[]>>;
 
-/** The team's commands, or else those of the product's own packages. */
-export function commandLines(product: string | undefined, { commands = {} }: Site = {}): CommandLines {
-  const service = product === "openbao" ? "openbao" : "vault";
+const PACKAGES = {
+  vault: { service: "vault", install: ["install -m 0755 ./vault /usr/bin/", "setcap cap_ipc_lock=+ep /usr/bin/vault"] },
   // OpenBao does not use mlock.
-  const install =
-    product === "openbao"
-      ? ["install -m 0755 ./bao /usr/bin/"]
-      : ["install -m 0755 ./vault /usr/bin/", "setcap cap_ipc_lock=+ep /usr/bin/vault"];
+  openbao: { service: "openbao", install: ["install -m 0755 ./bao /usr/bin/"] },
+  either: { service: "<service>", install: ["install -m 0755 ./<program> /usr/bin/"] },
+} as const;
+
+/** The team's commands, or else those of the product's own packages. `either` is for a runbook's page. */
+export function commandLines(product: keyof typeof PACKAGES, { commands = {} }: Site = {}): CommandLines {
+  const { service, install } = PACKAGES[product];
   return {
     start: commands.start ?? [`systemctl start ${service}`],
     stop: commands.stop ?? [`systemctl stop ${service}`],
@@ -52,4 +54,10 @@ export function fillCommand(lines: readonly string[], nodes: readonly string[], 
     }),
   );
   return [...new Set(filled)].join("\n");
+}
+
+/** Names the key holders under an instruction whose commands ask for their shares, unless it names them itself. */
+export function withKeyHolders(text: string, commands: readonly string[], holders: string): string {
+  const needsShares = commands.some((command) => /\boperator (?:unseal|generate-root|rekey)\b/u.test(command));
+  return needsShares && !text.includes(holders) ? `${text}\nKey holders: ${holders}.` : text;
 }

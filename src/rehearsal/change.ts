@@ -135,6 +135,11 @@ export const Change = z
     kubernetes: KubernetesChange.optional().describe("Changes what the cluster's `kubernetes` has set."),
     drillLacks: z.string().min(1).optional().describe("Why no restore drill can run on the machine from now on."),
     lock: z.enum(["taken", "free"]).optional().describe("Another run takes the cluster's lock, or releases it."),
+    mount: z
+      .string()
+      .min(1)
+      .optional()
+      .describe("Enables the auth method of this type, for instance ldap, or team/ldap in a namespace."),
     unmount: z
       .string()
       .min(1)

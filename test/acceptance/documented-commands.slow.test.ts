@@ -71,7 +71,7 @@ describeWith(NEEDS, "the commands of the manuals", () => {
     if (line.startsWith("useradd "))
       return `mkdir -p root/etc && touch root/etc/{passwd,group} && /usr/sbin/${line} --prefix "$PWD/root" && grep ^sealwatch: root/etc/passwd`;
     if (line.includes("completion ")) return inItsShell(line);
-    if (!line.includes("move-leader")) return line;
+    if (!line.includes("free-a-node")) return line;
     const active = await shell.vault.activeNode();
     return line.replace("vault-0", shell.vault.nodes.find(({ name }) => name !== active.name)?.name ?? "");
   }

@@ -127,7 +127,7 @@ async function writeFiles(home: string, vault: OpenBaoCluster, alertmanager: str
   for (const name of ["prometheus", "alertmanager"])
     await cp(join(home, `alerts/${name}.example.yaml`), join(home, `${name}.yaml`));
   const [, runbook = ""] = /```yaml\n(.*?)```/su.exec((await readText("docs/writing-runbooks.md")) ?? "") ?? [];
-  await writeFile(join(home, "runbooks/move-leader.yaml"), runbook);
+  await writeFile(join(home, "runbooks/free-a-node.yaml"), runbook);
   const backups = ["offsite", "nightly"].map((name) => ({ name, directory: name, interval: "6h" }));
   const config = {
     listen: "127.0.0.1:0",

@@ -8,7 +8,7 @@ jest.setTimeout(240_000);
 
 describe("the plays", () => {
   it("have every builtin runbook", async () => {
-    const files = (await readdir(join(packageRoot, "runbooks"))).filter((name) => !name.endsWith(".test.yaml"));
+    const files = (await readdir(join(packageRoot, "runbooks"))).filter((name) => /^[^.]+[.]yaml$/u.test(name));
     expect(PLAYS.map(({ runbook }) => `${runbook}.yaml`).sort()).toEqual(files.sort());
   });
 });

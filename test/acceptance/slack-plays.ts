@@ -140,6 +140,7 @@ export const PLAYS: readonly Play[] = [
     },
     answers: { replace: "finish" },
   },
+  { runbook: "move-leader", begin: { command: "runbook move-leader prod vault-0" } },
   {
     runbook: "no-leader",
     begin: { alert: { alertname: "VaultNoActiveNode", severity: "critical", vault_cluster: "prod" } },

@@ -1,12 +1,12 @@
-import { readdir, readFile } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "@jest/globals";
-import { parse } from "yaml";
 import { SEVERITIES, THRESHOLD } from "../../src/alerting/rule-files.ts";
 import { metricsSections } from "../../src/app/metric-sections.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
+import { readShipped } from "../support/shipped-runbook.ts";
 import { ALERTS, readRules, readTests, SUBJECTS } from "./read-alerts.ts";
 
 const RUNBOOKS = fileURLToPath(new URL("../../runbooks/", import.meta.url));
@@ -25,7 +25,7 @@ const KINDS = [
 ];
 
 async function readRunbook(id: string): Promise<Runbook> {
-  return Runbook.parse(parse(await readFile(`${RUNBOOKS}${id}.yaml`, "utf8")));
+  return readShipped(id).runbook;
 }
 
 const names = (await readdir(RUNBOOKS)).filter((name) => /^[^.]+[.]yaml$/u.test(name));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { Action, ActionContext, Check } from "../../src/actions/action.ts";
+import type { Action, ActionContext, Check, Values } from "../../src/actions/action.ts";
 import { PERMITTED_POLICY } from "../../src/actions/shared/preconditions.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { compileExpression } from "../../src/runbook/expression/compile-expression.ts";
@@ -43,6 +43,10 @@ export function checkContract(check: Check): void {
     if (answer instanceof FailureError) return;
     expect(Object.keys(answer as object).sort()).toEqual(Object.keys(check.output.shape).sort());
     expect(JSON.parse(JSON.stringify(answer))).toEqual(answer);
+    if (!check.name.includes(".")) return;
+    const sentence = check.sentence?.(answer as Values, input);
+    expect(sentence).toMatch(/^\S.{5,}/u);
+    expect(sentence).not.toMatch(/undefined|NaN|\[object|: [.]|[^.][.]{2}$/u);
   });
 
   it("gives a result when the cluster is well", async () => {

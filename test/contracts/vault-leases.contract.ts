@@ -40,6 +40,7 @@ export function leasesContract({ server, open }: SystemContractOptions): void {
 
       expect(mounts.map(({ path }) => path)).toEqual(expect.arrayContaining(["cubbyhole/", "identity/", "sys/"]));
       expect(methods.map(({ path }) => path)).toContain("auth/token/");
+      expect(mounts.find(({ path }) => path === "cubbyhole/")?.running).toBe("builtin");
       for (const { path, accessor } of [...mounts, ...methods]) {
         expect(path).toMatch(/\/$/u);
         expect(accessor).toMatch(/_[0-9a-f]{8}$/u);

@@ -35,7 +35,7 @@ describe("runbookJsonSchema", () => {
   });
 
   it("has one form for each kind of step, told by its key", () => {
-    expect(kinds.map(({ title }) => title)).toEqual([...STEP_KINDS]);
+    expect(kinds.map(({ title }) => title)).toEqual([...STEP_KINDS, "steps", "use", "point"]);
     for (const { title, required, additionalProperties } of kinds) {
       expect(required).toContain(title);
       expect(additionalProperties).toBe(false);
@@ -82,7 +82,7 @@ describe("the published schema", () => {
   const whole = z.fromJSONSchema(schema as z.core.JSONSchema.JSONSchema);
   const read = z.fromJSONSchema(runbookJsonSchema({ checks, actions }));
 
-  it.each(readdirSync(builtin).filter((file) => !file.endsWith(".test.yaml")))(
+  it.each(readdirSync(builtin).filter((file) => /^[^.]+[.]yaml$/u.test(file)))(
     "takes the builtin runbook %s",
     (file) => {
       const text = readFileSync(new URL(file, builtin), "utf8");

@@ -1,14 +1,12 @@
-import { readFileSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
-import { parse } from "yaml";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { compileSteps } from "../../src/runbook/compile-step.ts";
 import { createGivesCompiler } from "../../src/runbook/gives.ts";
 import { writeCauses } from "../../src/runbook/render-text.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
+import { readShipped } from "../support/shipped-runbook.ts";
 
-const runbook = (id: string): Runbook =>
-  Runbook.parse(parse(readFileSync(new URL(`../../runbooks/${id}.yaml`, import.meta.url), "utf8")));
+const runbook = (id: string): Runbook => readShipped(id).runbook;
 
 /** The table of causes when `vault.host` names no shortage, and `vault-1` in the list `unknown`. */
 function tableWith(unknown: string): string {

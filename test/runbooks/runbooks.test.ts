@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
-import { parse } from "yaml";
 import { policyFor } from "../../src/actions/policy.ts";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { MEMBERS_POLICY } from "../../src/actions/shared/raft.ts";
@@ -8,27 +7,28 @@ import { findSecret } from "../../src/lib/secret.ts";
 import { isRequired } from "../../src/lib/vault-policy.ts";
 import type { Library } from "../../src/runbook/library.ts";
 import { lintRunbook } from "../../src/runbook/lint.ts";
-import { parseRunbook } from "../../src/runbook/parse.ts";
 import { Runbook, type Step } from "../../src/runbook/schema.ts";
 import { allSteps } from "../../src/runbook/steps.ts";
 import { countConditionsInTexts } from "../runbook/upgrade/count-conditions.ts";
+import { readShipped } from "../support/shipped-runbook.ts";
 
 const folder = new URL("../../runbooks/", import.meta.url);
 const files = readdirSync(folder)
-  .filter((file) => !file.endsWith(".test.yaml"))
+  .filter((file) => /^[^.]+[.]yaml$/u.test(file))
   .map((file) => ({ file, text: readFileSync(new URL(file, folder), "utf8") }));
 
-const parsed = new Map(files.map(({ text }) => Runbook.parse(parse(text))).map((book) => [book.id, book]));
+const books = new Map(files.map(({ file, text }) => [text, readShipped(file.replace(".yaml", "")).runbook]));
+const bookOf = (text: string): Runbook => books.get(text) as Runbook;
+const parsed = new Map(files.map(({ text }) => bookOf(text)).map((book) => [book.id, book]));
 const library: Library = { ids: [...parsed.keys()], get: (id) => parsed.get(id), isBroken: () => false };
 
 describe.each(files)("runbooks/$file", ({ file, text }) => {
   it("is a runbook with its file's name", () => {
-    expect(`${Runbook.parse(parse(text)).id}.yaml`).toBe(file);
+    expect(`${bookOf(text).id}.yaml`).toBe(file);
   });
 
   it("has no finding of the linter", () => {
-    const parsing = parseRunbook(file, text);
-    expect(parsing.ok ? lintRunbook(parsing.parsed, { checks, actions }, { library }) : parsing.findings).toEqual([]);
+    expect(lintRunbook(readShipped(bookOf(text).id), { checks, actions }, { library })).toEqual([]);
   });
 
   it("has no condition inside a text", () => {
@@ -40,7 +40,7 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
   });
 
   it("chooses the words of every check and wait by what it read", () => {
-    const texts = allSteps({ runbook: Runbook.parse(parse(text)), included: {} }).flatMap(({ path, step }) => {
+    const texts = allSteps({ runbook: bookOf(text), included: {} }).flatMap(({ path, step }) => {
       const shown =
         "wait" in step ? step.progress : "check" in step && step.expect !== undefined ? step.shows : undefined;
       return typeof shown === "string" ? [{ path, shown }] : [];
@@ -49,13 +49,13 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
   });
 
   it("says of every check with an expectation which outcome its words describe", () => {
-    const steps = allSteps({ runbook: Runbook.parse(parse(text)), included: {} });
+    const steps = allSteps({ runbook: bookOf(text), included: {} });
     const unclear = steps.filter(({ step }) => "expect" in step && typeof step.shows === "string");
     expect(unclear.map(({ path }) => path)).toEqual([]);
   });
 
   it("polls for ten minutes at most before it asks a human", () => {
-    const { steps } = Runbook.parse(parse(text));
+    const { steps } = bookOf(text);
     const waits = steps.filter((step) => "wait" in step).map((step) => step.timeout);
     expect(waits.filter((timeout) => timeout > 10 * 60_000)).toEqual([]);
   });
@@ -71,10 +71,10 @@ function policyNeeded(runbook: Runbook): ReturnType<typeof policyFor> {
 }
 
 describe("the runbooks", () => {
-  const runbook = (id: string): Runbook => Runbook.parse(parse(readFileSync(new URL(`${id}.yaml`, folder), "utf8")));
+  const runbook = (id: string): Runbook => readShipped(id).runbook;
 
   it("answer to every alert that they are there for, each alert in one runbook", () => {
-    const alerts = files.flatMap(({ text }) => Runbook.parse(parse(text)).alerts);
+    const alerts = files.flatMap(({ text }) => bookOf(text).alerts);
     expect(alerts.sort()).toEqual([
       "SealwatchCollectorFailing",
       "SealwatchTokenEndsSoon",
@@ -104,7 +104,7 @@ describe("the runbooks", () => {
 
   it("change something in these only, by these actions", () => {
     const changing = files
-      .map(({ text }) => Runbook.parse(parse(text)))
+      .map(({ text }) => bookOf(text))
       .map(({ id, steps }) => [id, ...[...new Set(steps.flatMap(actionsIn))].sort()] as const)
       .filter(([, ...does]) => does.length > 0);
     expect(changing).toEqual([
@@ -125,6 +125,7 @@ describe("the runbooks", () => {
       ["lease-explosion", "vault.rate-limit-quota-clear", "vault.rate-limit-quota-set", "vault.revoke-prefix"],
       ["lost-member", "vault.raft-remove-peer"],
       ["lost-peer", "kubernetes.delete-volume", "kubernetes.restart-pod", "vault.raft-remove-peer"],
+      ["move-leader", "vault.step-down"],
       ["no-leader", "vault.step-down"],
       ["rebuild-from-snapshot", "vault.snapshot-save"],
       [

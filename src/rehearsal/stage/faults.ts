@@ -65,10 +65,13 @@ function changeServices(world: World, change: Change, extra: ExtraFaults): void 
   if (change.kms !== undefined) createControls(world).setKms(change.kms === "up");
   if (change.drillLacks !== undefined) extra.drillLacks = change.drillLacks;
   if (change.kmsKey !== undefined) extra.kmsKey = { ...extra.kmsKey, ...change.kmsKey };
-  if (change.unmount !== undefined) {
-    const { namespace, path } = splitNamespace(state, change.unmount);
+  for (const method of [change.mount, change.unmount].filter((each) => each !== undefined)) {
+    const { namespace, path } = splitNamespace(state, method);
     const tables = tablesOf(state, namespace);
-    tables.authMethods = tables.authMethods.filter((method) => method !== path);
+    tables.authMethods = [
+      ...tables.authMethods.filter((each) => each !== path),
+      ...(method === change.mount ? [path] : []),
+    ];
   }
   if (change.audit !== undefined) extra.audit.set(change.audit);
   if (change.auditMode !== undefined) world.state.system.auditMode = change.auditMode;

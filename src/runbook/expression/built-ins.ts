@@ -69,7 +69,11 @@ export function builtInValues({
     today: writeTime(startedAt).slice(0, "YYYY-MM-DD".length),
     now: writeTime(now),
   };
-  return { ...values, [CLOCK]: values.now, [COMMANDS]: JSON.stringify(commandLines(product, site)) };
+  return {
+    ...values,
+    [CLOCK]: values.now,
+    [COMMANDS]: JSON.stringify(commandLines(product === "openbao" ? product : "vault", site)),
+  };
 }
 
 /** May also be true of a runbook that only has such a word in its prose. */

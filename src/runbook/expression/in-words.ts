@@ -1,5 +1,5 @@
 import { serialize, type ASTNode } from "@marcbachmann/cel-js";
-import { commandLines, fillCommand, type CommandLines } from "../../lib/site.ts";
+import { commandLines, fillCommand, type Site } from "../../lib/site.ts";
 import { createEnvironment } from "./environment.ts";
 import { COMMAND_FUNCTIONS } from "./server-commands.ts";
 import { splitTemplate } from "./split-template.ts";
@@ -179,7 +179,7 @@ export function previewTemplate(
   template: string,
   vocabulary: Vocabulary,
   known: (chain: Chain) => string | undefined,
-  commands: CommandLines = commandLines(undefined),
+  site?: Site,
 ): string {
   const preview = (node: ASTNode): string => {
     if (node.op === "value") return typeof node.args === "string" ? node.args : serialize(node);
@@ -187,7 +187,7 @@ export function previewTemplate(
     if (node.op === "?:") return `[if ${choices(node)}]`;
     const sized = sizedBy(node);
     if (sized !== undefined) return `<number of ${readChain(sized)?.at(-1) ?? "…"}>`;
-    if (node.op === "call") return previewCall(node.args[0], node.args[1].map(preview), commands);
+    if (node.op === "call") return previewCall(node.args[0], node.args[1].map(preview), site);
     if (node.op === "rcall" && ["join", "map", "filter"].includes(node.args[0])) return preview(node.args[1]);
     const chain = readChain(node);
     return chain === undefined ? "…" : (known(vocabulary.expand(chain)) ?? placeholder(chain));
@@ -216,9 +216,9 @@ function hasText(node: ASTNode): boolean {
   return node.op === "+" ? node.args.some(hasText) : node.op === "value" && typeof node.args === "string";
 }
 
-function previewCall(name: string, [first = "…", singular, plural]: readonly string[], commands: CommandLines): string {
+function previewCall(name: string, [first = "…", singular, plural]: readonly string[], site: Site | undefined): string {
   const command = COMMAND_FUNCTIONS.get(name);
-  if (command !== undefined) return fillCommand(commands[command], [first], singular);
+  if (command !== undefined) return fillCommand(commandLines("either", site)[command], [first], singular);
   if (name === "count") return `${first} ${plural ?? `${singular}s`}`;
   return ["string", "formatDuration", "formatDate"].includes(name) ? first : "…";
 }

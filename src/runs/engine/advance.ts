@@ -2,6 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import type { Danger } from "../../lib/danger.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
+import { withKeyHolders } from "../../lib/site.ts";
 import { NotKnownYet } from "../../runbook/expression/evaluate.ts";
 import { inputDefault, readInputValue } from "../../runbook/input-value.ts";
 import type { CheckStep, DoStep, ForEachStep, IncludeStep, ManualStep, Step, WaitStep } from "../../runbook/schema.ts";
@@ -271,8 +272,9 @@ export function instructionOf(
     step.watch === undefined || compiled.watch === undefined
       ? undefined
       : { call: { name: step.watch.check, with: compiled.watch.input(scope) }, everyMs: step.watch.every };
-  const text = compiled.text(scope);
-  return { type: "ManualBegun", at, step: path, text, commands: compiled.commands(scope), watch };
+  const commands = compiled.commands(scope);
+  const text = withKeyHolders(compiled.text(scope), commands, showValue(scope.builtIn?.["key_holders"] ?? ""));
+  return { type: "ManualBegun", at, step: path, text, commands, watch };
 }
 
 /** A dry run does not ask: it takes the answer's default, or says what a person would be asked to do. */

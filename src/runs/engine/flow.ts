@@ -1,6 +1,7 @@
 import type { Danger } from "../../lib/danger.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { shellWord } from "../../lib/shell-word.ts";
+import type { Site } from "../../lib/site.ts";
 import { conditionWords, previewTemplate, valueWords } from "../../runbook/expression/in-words.ts";
 import {
   stepKind,
@@ -72,9 +73,9 @@ export type FlowText = {
 type Inputs = Readonly<Record<string, string>>;
 
 /** Tells a runbook that the linter has accepted. Texts show the `inputs` that are known, and `<name>` for the others. */
-export function flowOf(book: RunbookWithIncludes, summaries: Summaries, inputs: Inputs = {}): Flow {
+export function flowOf(book: RunbookWithIncludes, summaries: Summaries, inputs: Inputs = {}, site?: Site): Flow {
   const { runbook, included } = book;
-  const top: Context = { runbook, included, summaries, inputs, visible: [], path: "", include: undefined };
+  const top: Context = { runbook, included, summaries, inputs, site, visible: [], path: "", include: undefined };
   const own = numbered(runbook.steps, "");
   const steps = tellSteps(own, top);
   const after = { ...top, visible: own, path: `${CANCEL}.` };
@@ -154,6 +155,7 @@ function abortWords({ runbook: { onCancel } }: RunbookWithIncludes, all: readonl
 type Context = Place & {
   readonly summaries: Summaries;
   readonly inputs: Inputs;
+  readonly site: Site | undefined;
   /** The path of the enclosing block, with its dot. */
   readonly path: string;
   /** The number of the innermost enclosing include. */
@@ -342,7 +344,10 @@ function condition(expression: string, context: Context): string {
 
 function preview(template: string, context: Context): string {
   const { inputs } = context;
-  return previewTemplate(template, vocabularyAt(context), ([root, name = ""]) =>
-    root === "inputs" && Object.hasOwn(inputs, name) ? inputs[name] : undefined,
+  return previewTemplate(
+    template,
+    vocabularyAt(context),
+    ([root, name = ""]) => (root === "inputs" && Object.hasOwn(inputs, name) ? inputs[name] : undefined),
+    context.site,
   );
 }

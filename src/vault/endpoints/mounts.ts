@@ -12,7 +12,23 @@ export type Mount = {
   readonly accessor: string;
   /** The plugin: `kv`, `userpass`. */
   readonly type?: string | undefined;
+  /** What serves it; `none` if its plugin did not load. Absent if the server does not say, as before Vault 1.12. */
+  readonly running?: "builtin" | "external" | "none";
 };
+
+const MountEntry = z
+  .object({
+    accessor: z.string().default(""),
+    type: z.string().optional(),
+    running_plugin_version: z.string().optional(),
+    running_sha256: z.string().optional(),
+  })
+  .transform(({ running_plugin_version: version, running_sha256: sha256 = "", ...entry }): Omit<Mount, "path"> => {
+    if (version === undefined) return entry;
+    // An external plugin may have no version, or no checksum.
+    if (version === "" && sha256 === "") return { ...entry, running: "none" };
+    return { ...entry, running: sha256 === "" && version.includes("builtin") ? "builtin" : "external" };
+  });
 
 /** `GET sys/mounts` (`read`): the secrets engines. */
 export const sysMounts = mountTable("sys/mounts", "");
@@ -24,9 +40,9 @@ export const sysAuthMethods = mountTable("sys/auth", "auth/");
 
 function mountTable(path: string, prefix: string): Endpoint<readonly Mount[]> {
   // Vault repeats the table at the top of the answer, but there it is mixed with keys that are not mounts.
-  const answer = enveloped(
-    z.record(z.string(), z.object({ accessor: z.string().default(""), type: z.string().optional() })),
-  ).transform((table) => Object.entries(table).map(([mount, entry]) => ({ path: `${prefix}${mount}`, ...entry })));
+  const answer = enveloped(z.record(z.string(), MountEntry)).transform((table) =>
+    Object.entries(table).map(([mount, entry]) => ({ path: `${prefix}${mount}`, ...entry })),
+  );
   return { path, token: "read", answer };
 }
 

@@ -57,7 +57,12 @@ async function sendRunbook(web: Web, response: Response, { id, given, refusal }:
     slackUrl: web.slackUrl?.(prepared.cluster?.name),
     refusal,
   };
-  const flow = flowOf(entry, web.summaries, prepared.inputs);
+  const flow = flowOf(
+    entry,
+    web.summaries,
+    prepared.inputs,
+    visitor.mayRead ? web.site?.(prepared.cluster?.name) : undefined,
+  );
   sendPage(
     response,
     runbookPage({ start, flow, clusters, open, past }, { now: web.clock.now(), mayRead: visitor.mayRead }),

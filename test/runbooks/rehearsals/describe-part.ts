@@ -1,3 +1,4 @@
+import { readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";
@@ -6,7 +7,10 @@ import { rehearse, type Flop } from "../../../src/rehearsal/rehearse.ts";
 import { RUNBOOKS } from "../../results/subjects.ts";
 
 /** Listed by runbook and not by test file, so that a runbook without tests fails. */
-export const SHIPPED = RUNBOOKS.map((id) => join(builtinRunbooks, `${id}.yaml`));
+export const SHIPPED = [
+  ...RUNBOOKS.map((id) => `${id}.yaml`),
+  ...readdirSync(builtinRunbooks).filter((name) => name.endsWith(".part.yaml")),
+].map((name) => join(builtinRunbooks, name));
 export const FIXTURES = ["every-action", "hand-over"].map((id) =>
   join(import.meta.dirname, `../../fixtures/rehearsal/${id}.yaml`),
 );

@@ -12,6 +12,7 @@ const WITH_OWN_TESTS = new Set(["audit-device-failure", "emergency-seal"]);
 
 /** Tests of what only OpenBao does, by the beginning of their names. */
 const ONLY_OPENBAO = [
+  "OpenBao 2.7",
   // Its standbys answer for themselves, of their machines and of raft's members.
   "the audit hangs, the server's metrics with it",
   "the network between the nodes is slow",
@@ -42,7 +43,9 @@ function onVault(rehearsed: Rehearsed, version: string): readonly Rehearsed[] {
   const { path, neverReaches, says, commands } = test.expect;
   const expected = {
     ...test.expect,
-    path: path?.flatMap((step) => (step === path.at(-1) ? [step] : [step, STEP_AFTER[step] ?? []].flat())),
+    path: path
+      ?.filter((step) => entry.runbook.id !== "upgrade" || step !== "removed")
+      .flatMap((step) => (step === path.at(-1) ? [step] : [step, STEP_AFTER[step] ?? []].flat())),
     neverReaches: neverReaches?.filter(
       (step) => entry.runbook.id !== "upgrade" || !Object.values(STEP_AFTER).includes(step),
     ),

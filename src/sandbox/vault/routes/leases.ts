@@ -1,3 +1,4 @@
+import { parseVersion } from "../../../lib/version.ts";
 import { splitNamespace, tablesOf } from "../namespaces.ts";
 import {
   ANSWERS,
@@ -38,14 +39,14 @@ export const LEASE_ROUTES: readonly Route[] = [
     path: "sys/mounts",
     needs: ["read"],
     onStandby: "read",
-    answer: () => tableAnswer(SECRETS_ENGINES, ""),
+    answer: (context) => tableAnswer(SECRETS_ENGINES, "", context),
   },
   {
     method: "GET",
     path: "sys/auth",
     needs: ["read"],
     onStandby: "read",
-    answer: ({ state, namespace }) => tableAnswer(tablesOf(state, namespace).authMethods, "auth_"),
+    answer: (context) => tableAnswer(tablesOf(context.state, context.namespace).authMethods, "auth_", context),
   },
 ];
 
@@ -127,9 +128,18 @@ function revokePrefixAnswer({ state, path, body, namespace = "" }: RouteContext)
   return body["sync"] === false ? { ...enveloped(null), statusCode: 202 } : NO_CONTENT;
 }
 
-function tableAnswer(types: readonly string[], accessorPrefix: string): SimulatedAnswer {
+function tableAnswer(types: readonly string[], accessorPrefix: string, context: RouteContext): SimulatedAnswer {
   const table = Object.fromEntries(
-    types.map((type) => [`${type}/`, { type, accessor: `${accessorPrefix}${type}_1a2b3c4d`, local: false }]),
+    types.map((type) => [
+      `${type}/`,
+      {
+        type,
+        accessor: `${accessorPrefix}${type}_1a2b3c4d`,
+        local: false,
+        running_plugin_version: runningVersion(type, context),
+        running_sha256: "",
+      },
+    ]),
   );
   return doubled(table);
 }
@@ -139,4 +149,12 @@ export function isMounted(state: ClusterState, whole: string): boolean {
   const { authMethods } = tablesOf(state, namespace);
   const [root = "", method = ""] = path.split("/");
   return root === "auth" ? authMethods.includes(method) : SECRETS_ENGINES.includes(root);
+}
+
+/** Empty for a plugin that did not load. */
+function runningVersion(type: string, { state: { product }, node: { version } }: RouteContext): string {
+  const [major = 0, minor = 0] = parseVersion(version)?.numbers ?? [];
+  const isRemoved =
+    product === "openbao" && major * 100 + minor >= 207 && ["kerberos", "ldap", "radius"].includes(type);
+  return isRemoved ? "" : `v${version}+builtin.${product === "openbao" ? "bao" : "vault"}`;
 }

@@ -1,0 +1,49 @@
+# yaml-language-server: $schema=../docs/runbook.schema.json
+id: move-leader
+title: Move the leader to another node
+meaning: The active node is due for maintenance, or its host is slow. It steps down, and a standby takes over.
+impact: Requests fail or wait for a few seconds during the election. You cannot choose which standby wins.
+verify: Another node is active, and stays active for 15 s.
+escalate: If there is no leader after a minute, start the runbook no-leader.
+departs: >-
+  `operator step-down` reports success even if no standby can take over, or if the same node wins again. This runbook
+  first checks that a healthy standby has caught up, and afterwards which node is active.
+rollback: None is needed. The node stays a standby, and may win a later election.
+owner: the maintainers of sealwatch
+reviewed: 2026-12-30
+drillEvery: 180d
+inputs:
+  cluster: { type: cluster, label: vault_cluster }
+  node: { type: node, label: vault_node, description: The node that should not be active. }
+goal:
+  - check: vault.leader
+    expect: result.known && result.node != inputs.node
+    shows:
+      yes: "`${result.node}` is the active node, not `${inputs.node}`."
+      no:
+        - when: "!result.known"
+          say: ${inputs.cluster} has no leader. Start the runbook no-leader.
+        - elseWhen: has(steps.step_down)
+          say: "`${inputs.node}` stepped down, and won the election again. Start this runbook again."
+        - else: "`${inputs.node}` is still the active node."
+steps:
+  - id: leader
+    title: Which node is active?
+    check: vault.leader
+  - id: move
+    when: steps.leader.node == inputs.node
+    steps:
+      - id: versions
+        title: Do all nodes run one version?
+        check: vault.versions
+        expect: "!result.skew || result.nodes.exists(n, n.name == inputs.node && n.version == result.oldest)"
+        otherwise:
+          finish: stopped
+          say: >-
+            Do not move the leader now: a standby with ${result.oldest} could take over from a newer version. Finish the
+            runbook upgrade first.
+      - point: before-step-down
+      - use: hand-over
+        with: { node: "${inputs.node}" }
+      - point: after-step-down
+        when: has(steps.settled) && steps.settled.leader != inputs.node

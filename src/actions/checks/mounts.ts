@@ -1,0 +1,40 @@
+import { z } from "zod";
+import { defineCheck } from "../action.ts";
+import { counted } from "../sentence.ts";
+import { ALL_MOUNTS_POLICY, ALL_MOUNTS_WITHIN_MS, notChecked, readAllMounts } from "../shared/all-mounts.ts";
+import { nodeRead } from "../shared/calls.ts";
+
+/** A node cannot become active without these, and some of them report no version. */
+const CORE = /^(?:ns_)?(?:system|token|cubbyhole|identity|agent_registry)$/u;
+
+/** A server whose plugin is missing still becomes active and lists the mount, but every request to it fails. */
+export const mounts = defineCheck({
+  name: "vault.mounts",
+  summary: "Check that the plugin of every mount has loaded",
+  input: z.strictObject({}),
+  output: z.object({
+    loaded: z.int().describe("How many secrets engines and auth methods run on the active node."),
+    failed: z.array(z.string()).describe("The paths of those whose plugin did not load: `auth/ldap/`, `team/aws/`."),
+    unchecked: z
+      .array(z.string())
+      .describe("API paths that could not be read, and mounts whose state is not reported."),
+    summary: z.string().describe("All of that in sentences."),
+  }),
+  sentence: ({ summary }) => summary,
+  policy: ALL_MOUNTS_POLICY,
+  readWithinMs: ALL_MOUNTS_WITHIN_MS,
+  read: async (context) => {
+    const { mounts: all, unread } = await readAllMounts(context, await context.cluster.activeNode(nodeRead(context)));
+    const paths = (state: "none" | undefined): string[] =>
+      all
+        .filter(({ type = "", running }) => running === state && !CORE.test(type))
+        .map(({ path }) => path)
+        .sort();
+    const [failed, untold] = [paths("none"), paths(undefined)];
+    const loaded = all.length - failed.length - untold.length;
+    const unchecked = [...unread, ...untold];
+    const fine = loaded === 0 ? "sealwatch cannot read the mounts." : `${counted(loaded, "mount")} loaded.`;
+    const found = failed.length > 0 ? `${failed.join(", ")} did not load.` : fine;
+    return { loaded, failed, unchecked, summary: `${found}${notChecked(unchecked)}` };
+  },
+});

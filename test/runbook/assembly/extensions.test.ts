@@ -1,0 +1,102 @@
+import { describe, expect, it } from "@jest/globals";
+import { readFileSync } from "node:fs";
+import { differences, findingsOf, inFolder, load, own } from "./folder.ts";
+
+const adding = (point: string, step = "{ id: ticket, manual: 'Open a ticket for ${inputs.node}.' }") => ({
+  "sealed-node": `extends: sealed-node\nadd:\n  ${point}:\n    - ${step}\n`,
+});
+const WRAPPER = own("steps: [{ id: fix, include: sealed-node, with: { node: vault-1 } }]");
+const UNSEALED = {
+  cluster: { faults: [{ seal: "vault-1" }] },
+  changes: [{ when: "fix.each[0].key_shares", after: "10s", do: [{ unseal: "vault-1" }] }],
+};
+
+describe("an extension", () => {
+  it("takes the shipped runbook's place, with its alerts and its rank among them", async () => {
+    const [shipped, extended] = [await load({}, ["sealed-node"]), await load(adding("before-unseal"))].map(
+      ({ runbooks }) => runbooks.get("sealed-node"),
+    );
+    const steps = extended?.runbook.steps.filter(({ id }) => id !== "ticket");
+    expect({ ...extended?.runbook, steps }).toEqual(shipped?.runbook);
+    expect([extended?.extends, extended?.layer, extended?.replaces]).toEqual([shipped?.file, undefined, undefined]);
+    expect(extended?.digest).not.toBe(shipped?.digest);
+  });
+
+  it("is followed by a runbook that includes the shipped one", async () => {
+    const test = {
+      ...UNSEALED,
+      people: [{ at: "fix.ticket", confirm: true }],
+      expect: { outcome: "resolved", says: ["Open a ticket for vault-1."] },
+    };
+    expect(await differences({ ...adding("before-unseal"), ...WRAPPER }, test)).toEqual([]);
+  });
+
+  it("adds to that of an earlier folder", async () => {
+    const { runbooks } = await inFolder(
+      adding("before-unseal", "{ id: second, say: x }"),
+      async (later) => await load(adding("before-unseal"), undefined, [later]),
+    );
+    expect(
+      runbooks
+        .get("sealed-node")
+        ?.runbook.steps.map(({ id }) => id)
+        .join(" "),
+    ).toContain("ticket second");
+  });
+
+  it.each([
+    [
+      adding("before-unsael"),
+      ':3 unknown-point: cannot add steps to sealed-node: there is no point "before-unsael"; it has before-unseal, after-unseal',
+    ],
+    [adding("before-unseal", "{ id: key_shares, say: x }"), ":4 duplicate-step-id"],
+    [adding("before-unseal", "{ id: a, check: vault.nothing }"), ":4 unknown-action"],
+    [adding("before-unseal", "{ point: more }"), ":4 misplaced-point"],
+    [{ mine: "extends: sealed-node\nadd: {}" }, "call the file sealed-node.yaml"],
+    [{ mine: "extends: mine\nadd: {}" }, 'cannot extend "mine"'],
+  ])("is told its mistake in its own file: %j", async (files, finding) => {
+    expect(await findingsOf(files)).toEqual([expect.stringContaining(finding)]);
+  });
+
+  it("is named on the cards of the runbook's alerts while it is broken", async () => {
+    const { runbooks, broken } = await load(adding("before-unseal", "{ id: a }"));
+    expect(runbooks.size).toBe(0);
+    expect(broken).toMatchObject([{ id: "sealed-node", alerts: ["VaultNodeSealed"] }]);
+  });
+
+  it("can use every point that the manual names", async () => {
+    const manual = readFileSync(new URL("../../../docs/adapting-runbooks.md", import.meta.url), "utf8");
+    const files = [...manual.matchAll(/^\| `([a-z-]+)` +\| (`before-.*)$/gmu)].map(([, id = "", row = ""]) => {
+      const points = row.match(/(?:before|after)-[a-z-]+/gu) ?? [];
+      const add = Object.fromEntries(points.map((point, at) => [point, [{ id: `own_${at}`, manual: "x" }]]));
+      return [id, JSON.stringify({ extends: id, add })] as const;
+    });
+    expect(files).toHaveLength(6);
+    expect(await findingsOf(Object.fromEntries(files))).toEqual([]);
+  });
+});
+
+describe("a team's test of a runbook that includes a shipped one", () => {
+  const withPath = (...path: string[]) => ({ ...UNSEALED, expect: { outcome: "resolved", path } });
+
+  it("passes whatever has become of the shipped steps in its path", async () => {
+    expect(await differences(WRAPPER, withPath("fix", "fix.done", "fix.gone", "fix.lost[0].too"))).toEqual([]);
+  });
+
+  it("is still held to its own steps, and to those of its own includes", async () => {
+    expect(await differences(WRAPPER, withPath("fix.done"))).toEqual(["path: + fix"]);
+    const replaced = (own("steps: [{ id: a, say: x }]")["own"] ?? "").replace("id: own", "id: first-look");
+    const files = { ...own("steps: [{ id: look, include: first-look }]"), "first-look": replaced };
+    const found = await differences(files, { expect: { outcome: "resolved", path: ["look", "look.gone"] } });
+    expect(found.join()).toContain('there is no step "look.gone"');
+  });
+});
+
+describe("a check without a text", () => {
+  it("shows its sentence, and a test may still expect its outputs", async () => {
+    const files = own("steps: [{ id: a, check: vault.leader }]");
+    const saying = (...says: string[]) => ({ expect: { outcome: "resolved", says } });
+    expect(await differences(files, saying("vault-0 is the active node.", "known: true · node: vault-0"))).toEqual([]);
+    expect(await differences(files, saying("known: false"))).toHaveLength(1);
+  });
+});

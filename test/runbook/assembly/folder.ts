@@ -1,0 +1,62 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { stringify } from "yaml";
+import { actions, checks } from "../../../src/actions/registry.ts";
+import { builtinRunbooks } from "../../../src/lib/package/files.ts";
+import { loadTests } from "../../../src/rehearsal/load-tests.ts";
+import { rehearse } from "../../../src/rehearsal/rehearse.ts";
+import { loadCatalog, type LoadedCatalog } from "../../../src/runbook/catalog/load.ts";
+
+/** Texts by the names of their files, without `.yaml`. */
+type Files = Readonly<Record<string, string>>;
+
+/** The runbook `own`. Its header comes last, so that lines count as in `body`. */
+export function own(body: string): Files {
+  const texts = ["title", "meaning", "impact", "verify", "escalate", "rollback"].map((key) => `${key}: x\n`).join("");
+  return { own: `${body.trim()}\nid: own\n${texts}inputs: { cluster: { type: cluster } }\n` };
+}
+
+export async function inFolder<T>(files: Files, use: (folder: string) => Promise<T>): Promise<T> {
+  const folder = await mkdtemp(join(tmpdir(), "sealwatch-assembly-"));
+  try {
+    for (const [name, text] of Object.entries(files)) await writeFile(join(folder, `${name}.yaml`), text.trimStart());
+    return await use(folder);
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+/** Loads the files as a team's folder beside the shipped runbooks. */
+export async function load(files: Files, names = Object.keys(files), later: string[] = []): Promise<LoadedCatalog> {
+  const source = {
+    directory: builtinRunbooks,
+    declarations: { checks, actions },
+    only: names.map((name) => `${name}.yaml`),
+  };
+  return await inFolder(files, async (folder) => await loadCatalog({ ...source, added: [folder, ...later] }));
+}
+
+export async function findingsOf(files: Files): Promise<readonly string[]> {
+  return (await load(files)).findings.map(
+    ({ file, line, rule, message }) => `${basename(file)}:${line} ${rule}: ${message}`,
+  );
+}
+
+/** Plays one test of a runbook, and gives what differs. */
+export async function differences(
+  files: Files,
+  test: object,
+  { id = "own", crashEverywhere = false } = {},
+): Promise<readonly string[]> {
+  const text = stringify({ runbook: id, inputs: { cluster: "prod" }, tests: [{ name: "it", ...test }] });
+  const {
+    suites: [suite],
+    findings,
+  } = await inFolder({ ...files, [`${id}.test`]: text }, async (folder) => await loadTests([folder]));
+  if (suite === undefined) return ["not loaded", ...findings.map(({ message }) => message)];
+  const { tests } = await rehearse(suite, { crashEverywhere, wanted: () => true });
+  return tests.flatMap(({ flops }) =>
+    flops.flatMap((flop) => flop.differences.map(({ what, lines }) => `${what}: ${lines.join(" ")}`)),
+  );
+}

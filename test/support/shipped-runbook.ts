@@ -1,0 +1,15 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { builtinRunbooks } from "../../src/lib/package/files.ts";
+import { assemble, type Assembled } from "../../src/runbook/assembly/assemble.ts";
+import { parseFile } from "../../src/runbook/parse.ts";
+
+const names = readdirSync(builtinRunbooks).flatMap((name) => /^.+(?=[.]part[.]yaml$)/u.exec(name)?.[0] ?? []);
+
+/** A shipped runbook with its parts in place, without the cost of linting it. */
+export function readShipped(id: string): Assembled {
+  const file = join(builtinRunbooks, `${id}.yaml`);
+  const parsing = parseFile(file, readFileSync(file, "utf8"));
+  if (!parsing.ok || !("written" in parsing.parsed)) throw new Error(`${file} is no runbook`);
+  return assemble(parsing.parsed, { names, get: (name) => readShipped(`${name}.part`).runbook });
+}
