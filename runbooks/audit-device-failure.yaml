@@ -40,6 +40,22 @@ names:
   one_does_not_write: problems.is.audit_device_fails == "there" || problems.is.audit_device_left_out == "there"
   idle_devices: steps.counted.idle
   all_answer: result.fast && result.hung.size() == 0 && result.failed.size() == 0
+goal:
+  - check: vault.answer-time
+    with: { reads: 3 }
+    expect: result.node != "" && !result.suspected && result.hung.size() + result.failed.size() == 0
+    shows:
+      yes: Audited requests are answered.
+      no:
+        - when: result.node == ""
+          say: ${inputs.cluster} has no leader.
+        - else: audited requests are still slow or failing.
+  - check: cluster.problems
+    when: "!has(steps.again)"
+    expect: result.is.audit_device_fails != "there" && result.is.audit_device_left_out != "there"
+    shows:
+      yes: No audit device is known to fail.
+      no: not every device writes. ${result.says} ${result.helps}
 steps:
   - id: look
     title: Take a first look

@@ -34,6 +34,13 @@ names:
   has_token: has(steps.got) && steps.got.answer
   not_ours: before.started && !(has(steps.ours) && steps.ours.answer)
   in_doubt: "!has(steps.revoke) || still_open || replaced"
+goal:
+  - check: vault.token
+    with: { accessor: "${steps.accessor.answer}" }
+    expect: "!result.exists"
+    shows:
+      yes: The root token is revoked.
+      no: the root token is still valid.
 steps:
   - id: look
     title: Take a first look

@@ -32,6 +32,13 @@ names:
   new: result.nodes.filter(each, each.name == node)[0]
   lost_names: old.names.filter(name, old.verdict != "other-name" && !(name in new.names))
   got_sealed: new.state == "sealed" && old.state != "sealed"
+goal:
+  - check: vault.certificates
+    with: { days: "${inputs.days}" }
+    expect: result.due_names.size() + result.unseen_names.size() == 0
+    shows:
+      yes: No certificate is due.
+      no: no good certificate was seen on ${result.due_names + result.unseen_names}.
 steps:
   - id: look
     title: What is wrong?

@@ -29,7 +29,8 @@ tests:
     cluster: { faults: [{ stop: [vault-0, vault-1] }] }
     people: [{ at: mend, skip: the machines come back tomorrow }]
     expect:
-      outcome: resolved
+      outcome: stopped
+      says: ["Not fixed:"]
 
   - name: somebody goes on by hand
     cluster: { faults: [{ stop: [vault-0, vault-1] }] }

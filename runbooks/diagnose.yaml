@@ -24,6 +24,19 @@ inputs:
 names:
   found: steps.look
   unconfirmed: steps.look.alert_beyond || steps.look.alert_is == "unknown"
+goal:
+  - check: cluster.problems
+    with: { alert: "${inputs.alert}" }
+    expect: >-
+      result.critical == 0 && result.alert_is in ["", "not-there"] && (result.count == 0 || found.critical > 0 ||
+      found.alert_is == "there" || unconfirmed) && (unconfirmed || !found.worst_names.exists(name, name in
+      result.unknown_names))
+    shows:
+      yes: sealwatch finds no critical problem.
+      no:
+        - when: result.count > 0
+          say: ${result.says}
+        - else: sealwatch cannot check ${result.unknown_names}.
 steps:
   - id: look
     title: Look at the cluster

@@ -40,6 +40,23 @@ names:
     !needs_room || (has(steps.room) && steps.room.nodes.exists(each, each.name == node && each.state == "room"))
   room_was_typed: has(steps.df) && steps.df.answer <= inputs.percent
   others_can_lead: steps.look.nodes.margin > 0 && full_nodes.all(name, name == node)
+goal:
+  - check: vault.disks
+    with: { mountpoint: "${inputs.mountpoint}", percent: "${inputs.percent}" }
+    expect: result.full_names.size() == 0
+    shows:
+      yes: No node reports a full disk.
+      no: the disk is still full on ${result.full_names}.
+  - check: vault.health
+    when: has(steps.runs)
+    with: { node: "${node}" }
+    expect: result.unsealed
+    shows:
+      yes: ${node} is unsealed.
+      no:
+        - when: result.reachable
+          say: ${node} is still sealed.
+        - else: ${node} does not answer.
 steps:
   - id: look
     title: Take a first look
@@ -172,6 +189,7 @@ steps:
   - id: start
     title: Start and unseal `${node}`
     when: "!steps.runs.unsealed"
+    remedy: { kind: unseal, node: "${node}" }
     manual:
       - when: "!steps.runs.reachable"
         say: A server ends when it cannot write `vault.db`. Start it with the data that it has.

@@ -952,7 +952,7 @@ tests:
         - { step: "rounds[0].scale_again", reason: refused }
         - { step: "rounds[0].scale_again", reason: refused }
         - { step: "rounds[0].election", reason: timeout }
-      outcome: resolved
+      outcome: stopped
       says:
         - The StatefulSet of `prod` WAS SCALED UP AGAIN.
         - KUBERNETES DOES NOT ANSWER, so sealwatch may miss a new pod

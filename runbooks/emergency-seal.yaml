@@ -61,6 +61,19 @@ names:
   # These are for the rounds of the watch.
   at_zero_now: at_zero || (has(steps.size) && steps.size.replicas == 0)
   leads_again: has(steps.leads) && steps.leads.known
+goal:
+  - check: vault.open-nodes
+    when: "!it_is_over"
+    with: { scaled_to_zero: "${at_zero}" }
+    expect: "!result.open && !result.scaled_up && !result.scale_unknown"
+    shows:
+      yes: No node answers as unsealed.
+      no:
+        - when: result.open
+          say: "NOT SEALED NOW: ${result.open_nodes}. This run does not watch any more."
+        - elseWhen: result.scaled_up
+          say: THE STATEFULSET IS SCALED UP NOW. This run does not watch any more.
+        - else: Kubernetes does not say whether the StatefulSet is still scaled to 0.
 steps:
   # No first-look here, because seconds count. Its diagnosis would add 4 s when a node is frozen, and more than 5 s when
   # an audit device blocks as well. These two checks need no token, so no audit device holds them up.
@@ -502,6 +515,7 @@ steps:
   - id: stop_open
     title: Close what is not sealed
     when: not_sealed.size() > 0
+    remedy: { kind: stop, outage: true }
     manual:
       - "Not sealed: ${not_sealed}."
       - when: scaled
@@ -584,6 +598,7 @@ steps:
   - id: silent
     title: Look at the machines that do not answer
     when: "!no_pods && (steps.closed.silent > 0 || steps.closed.expected == 0)"
+    remedy: { kind: stop, outage: true }
     manual:
       - when: steps.closed.silent > 0
         say: sealwatch gets no answer from ${steps.closed.silent_nodes}.
@@ -782,6 +797,7 @@ steps:
       - id: stop_again
         title: Stop the node that is open
         when: "!has(steps.still) || steps.still.open || steps.still.scaled_up"
+        remedy: { kind: stop, outage: true }
         manual:
           - when: has(steps.still) && steps.still.open
             say: "*Still unsealed: ${steps.still.open_nodes}.*"

@@ -32,6 +32,12 @@ names:
   lasts: result.state == "good" || (by_agent && result.state == "short-lived")
   superseded: >-
     own.kind == "token" && own.accessor != "" && own.accessor != steps.again.accessor && !by_agent
+goal:
+  - check: sealwatch.read-access
+    expect: lasts
+    shows:
+      yes: sealwatch's token works.
+      no: sealwatch's token is ${result.state}.
 steps:
   - id: look
     title: Take a first look

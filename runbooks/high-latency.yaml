@@ -36,6 +36,12 @@ names:
   machines_are_slow: cause in ["storage", "network", "memory", "unknown"]
   has_history: has(steps.requests_before) && steps.requests_before.found
   again: steps.again
+goal:
+  - check: vault.latency
+    expect: result.cause == "healthy"
+    shows:
+      yes: Requests are fast.
+      no: "requests are still slow: ${result.reason}."
 steps:
   - id: look
     title: Take a first look

@@ -30,6 +30,13 @@ names:
   leader: steps.look.leader
   found: steps.found
   by_hand: has(steps.removed) && steps.removed.answer == "all are removed"
+goal:
+  - check: vault.irrevocable-leases
+    with: { mount: "${found.mount}" }
+    expect: result.leases == 0
+    shows:
+      yes: No irrevocable lease is left there.
+      no: '`${result.mount}` still has ${count(result.leases, "irrevocable lease")}.'
 steps:
   - id: look
     title: Take a first look

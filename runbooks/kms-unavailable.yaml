@@ -58,6 +58,25 @@ names:
   not_unsealed: >-
     result.sealed_nodes + result.unreachable_nodes + result.unknown_nodes + result.uninitialized_nodes
     + result.removed_nodes
+goal:
+  - check: vault.cluster-nodes
+    expect: result.unsealed == result.expected
+    shows:
+      yes: Every node is unsealed.
+      no:
+        - when: result.sealed > 0
+          say: "still sealed: ${result.sealed_nodes}."
+        - else: only ${result.unsealed} of ${result.expected} nodes are unsealed.
+  - check: vault.leader
+    expect: result.known
+    shows:
+      yes: "`${result.node}` is active."
+      no: ${inputs.cluster} has no leader.
+  - check: cluster.problems
+    expect: result.is.key_service_away != "there"
+    shows:
+      yes: No node reports a KMS failure.
+      no: ${inputs.cluster} still cannot use its KMS. Do not restart any node.
 steps:
   - id: look
     title: Take a first look
@@ -497,6 +516,7 @@ steps:
       - id: again
         title: Restart `${node}`
         when: may_restart && !restarted
+        remedy: { kind: restart, node: "${node}" }
         manual:
           - when: has(steps.budget) && !steps.budget.allows
             say: >

@@ -38,6 +38,12 @@ names:
   target: steps.target
   minutes_left: count(target.longest_seconds / 60, "minute")
   wants_to_revoke: has(steps.next) && steps.next.answer == "revoke"
+goal:
+  - check: vault.leases-count
+    expect: "!has(steps.stopped) || result.total <= steps.stopped.total + steps.stopped.total / 50 + 5"
+    shows:
+      yes: No further growth of leases was seen.
+      no: "leases are still growing: ${steps.stopped.total} before, ${result.total} now."
 steps:
   - id: look
     title: Take a first look

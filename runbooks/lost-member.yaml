@@ -24,6 +24,12 @@ names:
   leader: steps.look.leader
   lost: steps.members.lost_members[0]
   still_lost: steps.whole.lost_members.map(member, member.id)
+goal:
+  - check: vault.raft-configuration
+    expect: "!(lost.id in result.ids)"
+    shows:
+      yes: "`${lost.id}` is removed."
+      no: "`${lost.id}` is still a member of raft."
 steps:
   - id: look
     title: Take a first look

@@ -54,6 +54,13 @@ names:
   pod_renewed: has(steps.evict) || (old_claim_gone && old_pod_gone)
   claim_by_hand: on_kubernetes && !has(steps.wipe) && !old_claim_gone
   pod_stranded: (host_away && !old_pod_gone) || (has(steps.pod_now) && steps.pod_now.terminating)
+goal:
+  - check: vault.raft-peers
+    with: { node: "${inputs.node}" }
+    expect: "!result.peer_known || (result.peer_healthy && result.peer_answers)"
+    shows:
+      yes: ${inputs.node} is no longer a lost member.
+      no: ${inputs.node} is still a member of raft, and not healthy.
 steps:
   - id: look
     title: Take a first look
@@ -324,6 +331,7 @@ steps:
   - id: joined
     title: Let the replacement join
     when: replacing
+    remedy: { kind: wipe, node: "${inputs.node}", irreversible: false }
     manual:
       - when: "!on_kubernetes"
         say: >-

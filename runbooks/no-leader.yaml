@@ -50,6 +50,15 @@ names:
   after: steps.after
   only_leader_is_short: has(host) && host.alone_name == steps.now.node
   only_leader_clock_is_off: clocks.odd_names == [steps.now.node]
+goal:
+  - check: vault.stability
+    expect: result.known && result.stable
+    shows:
+      yes: "`${result.leader}` is active."
+      no:
+        - when: result.known
+          say: the leader of ${inputs.cluster} is not stable.
+        - else: ${inputs.cluster} still has no leader.
 steps:
   - id: look
     title: Take a first look
@@ -188,6 +197,7 @@ steps:
   - id: bring_back
     title: Bring nodes back with their data
     when: has(steps.way) && steps.way.answer == "yes"
+    remedy: { kind: unseal, node: "${lost}" }
     manual:
       - "Bring back ${lost}, as many as you can: same address, same data directory, same configuration."
       - 1. Do not restart the survivors (${survivors}). Unseal those that are sealed.
@@ -239,6 +249,12 @@ steps:
   - id: stop
     title: Stop every server
     when: has(steps.still)
+    remedy:
+      kind: peers.json
+      node: ${survivors}
+      irreversible: >-
+        You stop ${survivors} and rebuild the cluster without ${lost}. Writes that only the lost nodes had are lost
+        for good.
     manual: |-
       1. Stop the server on every survivor: ${survivors}.
       2. Make sure that ${lost} can never start again with old data: two clusters with one identity are worse than none.
@@ -255,6 +271,7 @@ steps:
   - id: peers
     title: Let the survivors go on alone
     when: has(steps.stop)
+    remedy: { kind: peers.json, node: "${survivors}", irreversible: false }
     manual:
       - >-
         1. Write the *same* file `RAFT_PATH/raft/peers.json` on every survivor, owned by the user of the server.

@@ -57,6 +57,20 @@ names:
   is_restored: >-
     result.cluster_id != "" &&
     (result.cluster_id == old_id || result.cluster_id != steps.?throw_away.?cluster_id.orValue(""))
+goal:
+  - check: vault.raft-peers
+    expect: result.healthy_voters >= all_nodes
+    shows:
+      yes: Every node is a healthy voter.
+      no: only ${result.healthy_voters} of ${all_nodes} nodes are healthy voters.
+  - check: vault.cluster-nodes
+    expect: result.unsealed == result.expected
+    shows:
+      yes: Every node is unsealed.
+      no:
+        - when: result.sealed > 0
+          say: "still sealed: ${result.sealed_nodes}."
+        - else: only ${result.unsealed} of ${result.expected} nodes are unsealed.
 steps:
   - id: look
     title: Take a first look
@@ -255,6 +269,7 @@ steps:
   - id: quiet
     title: Stop the empty nodes
     when: nodes.uninitialized > 0
+    remedy: { kind: stop, node: "${nodes.uninitialized_nodes}" }
     manual: >-
       Stop the server on ${nodes.uninitialized_nodes}. On Kubernetes, scale the StatefulSet to 0. An empty node that
       runs would join the throw-away cluster.
@@ -267,6 +282,7 @@ steps:
       progress: ${count(result.reachable, "node still answers", "nodes still answer")}
   - id: first
     title: Start one empty node
+    remedy: { kind: wipe, node: "${inputs.node}", outage: true, irreversible: false }
     manual:
       - "On *${inputs.node}*, and on no other node:"
       - 1. If anything is left in its raft directory, move that aside. *Do not delete it.*
@@ -315,6 +331,7 @@ steps:
     shows: Seal `${result.type}`, at `${result.address}`.
   - id: throw_away
     title: Initialise it as a throw-away cluster
+    remedy: { kind: unseal, node: "${inputs.node}", outage: true }
     manual:
       - Only a running cluster takes a snapshot, so make one that lives for a few minutes.
       - when: unseals_itself
@@ -367,6 +384,7 @@ steps:
         - else: it is ${result.state}
   - id: halt
     title: Stop it once
+    remedy: { kind: stop, node: "${inputs.node}", outage: true }
     manual:
       - Stop the server on *${inputs.node}*, and leave its data as it is. On Kubernetes, delete the pod.
       - when: unseals_itself
@@ -383,6 +401,7 @@ steps:
       progress: it is ${result.state}
   - id: reopen
     title: Start it, and open it with the old keys
+    remedy: { kind: unseal, node: "${inputs.node}", outage: true }
     manual:
       - 1. Start *${inputs.node}*.
       - when: unseals_itself
@@ -478,6 +497,7 @@ steps:
       - ${program} auth list -address=${address}
   - id: join
     title: Let the other nodes join
+    remedy: { kind: unseal, outage: true }
     manual:
       - "Take the other nodes one after the other:"
       - 1. Prepare it like the first, with an *empty* directory. Never start it on old data, and never run `init`.

@@ -57,6 +57,20 @@ names:
   list_name: steps.which_list.answer
   prefix: steps.prefix.answer
   keys: steps.keys
+goal:
+  - check: vault.cluster-nodes
+    expect: result.unsealed == result.expected
+    shows:
+      yes: Every node is unsealed.
+      no:
+        - when: result.sealed > 0
+          say: "still sealed: ${result.sealed_nodes}."
+        - else: only ${result.unsealed} of ${result.expected} nodes are unsealed.
+  - check: vault.leader
+    expect: result.known
+    shows:
+      yes: "`${result.node}` is active."
+      no: ${inputs.cluster} has no leader.
 steps:
   # No first-look here. If a node is already open, its diagnosis would send sealwatch's token to a cluster that may not
   # be safe yet, and would delay the revocations. This check needs no token.
@@ -212,6 +226,7 @@ steps:
       - id: shares
         title: Enter the key shares
         when: has(steps.seal) && !steps.seal.auto_unseal
+        remedy: { kind: unseal, node: "${node}" }
         manual:
           - >-
             Have ${steps.seal.threshold} of the ${count(steps.seal.shares, "holder")} of key shares each run the
@@ -256,6 +271,7 @@ steps:
       - id: start
         title: Start it
         when: "!enough && (!has(steps.seal) || steps.seal.auto_unseal)"
+        remedy: { kind: restart, node: "${node}", when: "!is_new_pod" }
         manual:
           - when: k8s.configured && !has(steps.seal)
             say: &no_answer_from_pod >-
@@ -427,6 +443,7 @@ steps:
       - id: open
         title: Open it
         when: "!has(steps.its_seal) || steps.its_seal.sealed"
+        remedy: { kind: restart, node: "${node}", when: "!its_pod_is_new" }
         manual:
           - when: k8s.configured && !has(steps.its_seal)
             say: *no_answer_from_pod

@@ -38,6 +38,13 @@ names:
   lost: has(steps.primary) && steps.primary.answer == "lost for good"
   alone: lost || (status.mode == "primary" && status.secondaries == 0)
   rejoins: has(steps.old) && steps.old.answer == "it runs, fenced"
+goal:
+  - check: vault.replication
+    with: { kind: "${inputs.replication}" }
+    expect: result.healthy
+    shows:
+      yes: Replication is healthy.
+      no: replication is not healthy (${result.state}).
 steps:
   - id: look
     title: Take a first look

@@ -27,6 +27,13 @@ names:
   whole: steps.whole
   before: steps.before
   after: steps.after
+goal:
+  - check: backup.last-drill
+    with: { destination: "${inputs.destination}" }
+    expect: has(steps.drill) && result.passed
+    shows:
+      yes: The restore drill passed.
+      no: no restore drill passed in this run.
 steps:
   - id: whole
     title: Is there a whole snapshot?

@@ -62,6 +62,21 @@ names:
   first_pod: stateful_set + "-0"
   address: steps.empty.address
   unseals_itself: steps.empty.auto_unseal
+goal:
+  - check: vault.versions
+    with: { target: "${inputs.version}" }
+    expect: "!result.target_older && result.unknown_names.size() == 0"
+    shows:
+      yes: No node is newer than ${inputs.version}.
+      no:
+        - when: result.target_older
+          say: a node still runs ${result.newest}.
+        - else: no version is reported by ${result.unknown_names}.
+  - check: vault.leader
+    expect: result.known
+    shows:
+      yes: "`${result.node}` is active."
+      no: ${inputs.cluster} has no leader.
 steps:
   - id: look
     title: Take a first look
@@ -230,6 +245,7 @@ steps:
       - id: replace_pod
         title: Empty it, and replace its pod
         when: on_kubernetes && !has(steps.restart)
+        remedy: { kind: wipe, node: "${standby}" }
         manual:
           - On *${standby}* only, a standby; `${steps.safe.leader}` leads with the old version and has all the data.
           - when: "!has(steps.template)"
@@ -282,6 +298,7 @@ steps:
       - id: replace
         title: Empty it, and install the old program
         when: "!on_kubernetes"
+        remedy: { kind: wipe, node: "${standby}", irreversible: false }
         manual:
           - On *${standby}* only, a standby; `${steps.safe.leader}` leads with the old version and has all the data.
           - 1. Stop the process.
@@ -315,6 +332,7 @@ steps:
       - id: unseal
         title: Unseal it
         when: "!steps.seal.auto_unseal"
+        remedy: { kind: unseal, node: "${standby}" }
         manual:
           - |
             Have key holders run the command below, against this node's own address, until the node is unsealed.
@@ -465,6 +483,7 @@ steps:
   - id: stop_all
     title: Stop every node
     when: "!has(steps.scale_down)"
+    remedy: { kind: stop, outage: true }
     manual:
       - "1. Keep writers and automation away: what they write from now on is lost."
       - >-
@@ -483,6 +502,7 @@ steps:
       progress: ${result.unreachable} of ${result.expected} stopped
   - id: aside
     title: Move the data aside
+    remedy: { kind: wipe, outage: true, irreversible: false }
     manual:
       - "Start nothing yet. On *every* node:"
       - >-
@@ -552,6 +572,7 @@ steps:
     shows: Empty, seal `${result.type}`, at ${result.address}.
   - id: throw_away
     title: Initialise it as a throw-away cluster
+    remedy: { kind: unseal, node: "${inputs.node}", outage: true }
     manual:
       - Initialise *${inputs.node}* with one throw-away key share. Keep that share in your terminal only.
       - when: "!unseals_itself"
@@ -634,6 +655,7 @@ steps:
   - id: halt
     title: Stop it once
     when: unseals_itself && !has(steps.halt_pod)
+    remedy: { kind: stop, node: "${inputs.node}", outage: true }
     manual:
       - Stop the process of *${inputs.node}*, and leave its data as it is. On Kubernetes, delete the pod.
       - It looks well, but until it is restarted, the nodes that join it stay sealed.
@@ -653,6 +675,7 @@ steps:
         - else: it does not answer
   - id: reopen
     title: Restart it, and unseal it with the old keys
+    remedy: { kind: restart, node: "${inputs.node}", outage: true }
     manual:
       - when: has(steps.start_pod) || (on_kubernetes && has(steps.halt))
         say: 1. Kubernetes starts *${inputs.node}* again.
@@ -744,6 +767,7 @@ steps:
     with: { replicas: "${nodes.expected}" }
   - id: join
     title: Let the others join
+    remedy: { kind: unseal, outage: true }
     manual:
       - "Take the other nodes one after the other:"
       - when: has(steps.scale_to_all)

@@ -32,6 +32,13 @@ names:
   leader: steps.look.leader
   found: steps.settings
   config: inputs.mount + "/config/" + inputs.connection
+goal:
+  - check: vault.database-connection
+    with: { mount: "${inputs.mount}", connection: "${inputs.connection}" }
+    expect: result.found && has(steps.rotate) && has(steps.after)
+    shows:
+      yes: Vault has logged in with the new password.
+      no: "`${config}` is not known to work with a new password."
 steps:
   - id: look
     title: Take a first look

@@ -26,6 +26,12 @@ names:
   nodes: steps.look.nodes
   leader: steps.look.leader
   old_term: steps.key.term
+goal:
+  - check: vault.key-status
+    expect: result.term > old_term
+    shows:
+      yes: The key term is ${result.term}.
+      no: the key term is still ${result.term}.
 steps:
   - id: look
     title: Take a first look

@@ -48,6 +48,16 @@ names:
   has_standby: >-
     has(steps.next) && !steps.next.migrated && steps.next.old_names.size() > 0
     && (steps.next.single || steps.next.old_names[0] != steps.next.leader)
+goal:
+  - check: vault.seal-migration
+    with: { to: "${inputs.to}" }
+    expect: result.migrated && result.settled && result.types.size() == 1
+    shows:
+      yes: Every node has the seal ${result.types}.
+      no:
+        - when: result.settled
+          say: the nodes have the seal ${result.types}.
+        - else: ${result.waits_for}.
 steps:
   - id: start
     title: Where does the cluster stand?
@@ -73,6 +83,7 @@ steps:
         shows: "`${node}` is configured for the seal `${result.type}`."
       - id: resume
         title: Unseal it with -migrate
+        remedy: { kind: unseal, node: "${node}" }
         manual:
           - A migration was begun, and *${node}* waits for it.
           - when: steps.start.leader == "" && !steps.start.migrated
@@ -247,6 +258,7 @@ steps:
       - id: configure
         title: Restart it with the new configuration
         when: has_standby
+        remedy: { kind: restart, node: "${standby}", outage: steps.next.single }
         manual:
           - On *${standby}* only. Touch no other node until this run asks for it.
           - when: to_shamir
@@ -280,6 +292,7 @@ steps:
       - id: migrate
         title: Unseal it with -migrate
         when: has(steps.configure) && steps.configure.stage == "waiting"
+        remedy: { kind: unseal, node: "${standby}" }
         manual:
           - Have ${holders} each run the command below, against this node's own address.
           - when: to_shamir
@@ -399,6 +412,7 @@ steps:
       - id: stop
         title: Give it the final configuration, and stop it
         when: has(steps.steady)
+        remedy: { kind: restart, node: "${node}", outage: steps.steady.single }
         manual:
           - On *${node}* only.
           - when: to_shamir
@@ -454,6 +468,7 @@ steps:
       - id: unseal
         title: Unseal it
         when: has(steps.start_again) && steps.start_again.stage != "new"
+        remedy: { kind: unseal, node: "${node}" }
         manual:
           - Have ${holders} each run the command below, against this node's own address.
           - when: steps.start_again.stage == "waiting"

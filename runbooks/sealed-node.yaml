@@ -46,6 +46,28 @@ names:
   # OpenBao does not tell a node that it was removed, and leaves it unsealed.
   serves_old_secrets: has(problems) && inputs.node in problems.nodes.stale_node
   spared: "has(steps.deliberate) ? steps.deliberate.nodes.sealed_on_purpose : []"
+goal:
+  - check: vault.health
+    with: { node: "${inputs.node}" }
+    expect: result.unsealed
+    shows:
+      yes: ${inputs.node} is unsealed.
+      no:
+        - when: result.reachable
+          say: ${inputs.node} is still sealed.
+        - else: ${inputs.node} does not answer.
+  - check: vault.leader
+    expect: result.known
+    shows:
+      yes: "`${result.node}` is active."
+      no: ${inputs.cluster} has no leader.
+  - check: vault.caught-up
+    when: has(steps.listed)
+    with: { node: "${inputs.node}" }
+    expect: result.caught_up
+    shows:
+      yes: It has caught up.
+      no: ${inputs.node} is unsealed, but has not caught up with the active node.
 steps:
   - id: look
     title: Take a first look
@@ -319,6 +341,7 @@ steps:
   - id: migration
     title: Finish the seal migration
     when: has(steps.seal) && steps.seal.migration
+    remedy: { kind: unseal, node: "${inputs.node}" }
     manual: |-
       A seal migration is pending on `${inputs.node}`, so the usual way does not unseal it.
       Ask the person who began the migration. To finish it, enter the key shares of the *old* seal with `-migrate`.
@@ -372,6 +395,7 @@ steps:
       - id: key_shares
         title: Enter the key shares at `${node}`
         when: has(steps.now) && steps.now.sealed
+        remedy: { kind: unseal, node: "${node}" }
         manual:
           - when: on_kubernetes
             say: >

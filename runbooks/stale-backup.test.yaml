@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../docs/runbook-test.schema.json
 runbook: stale-backup
 inputs: { cluster: prod, destination: nightly }
+cluster: { backup: 1m }
 tests:
   - name: the cluster is well, so there is time, and a human makes a new backup
     people:
@@ -91,3 +92,13 @@ tests:
         - "No raft here: `vault-0` keeps its data in another storage."
         - "`vault-0` leads, 1 of 1 nodes are unsealed. The cluster has no margin left: a backup is urgent."
         - "This server has no raft, so it has no snapshot to save, and the first command fails: copy its storage while the server is stopped"
+
+  - name: people say that they made a backup, and none has arrived
+    cluster: { backup: 3d }
+    people:
+      - { at: why, confirm: true }
+      - { at: again, confirm: true }
+    expect:
+      neverReaches: [done]
+      outcome: stopped
+      says: ["Not fixed: the newest backup in `nightly` is still 3d old."]

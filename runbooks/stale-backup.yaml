@@ -28,6 +28,16 @@ names:
   nodes: steps.look.nodes
   leader: steps.look.leader
   peers: steps.peers
+goal:
+  - check: backup.age
+    with: { destination: "${inputs.destination}" }
+    expect: result.recent
+    shows:
+      yes: "`${inputs.destination}` has a recent backup."
+      no:
+        - when: result.known
+          say: the newest backup in `${inputs.destination}` is still ${formatDuration(result.age_seconds)} old.
+        - else: sealwatch finds no backup in `${inputs.destination}`. ${result.left_out}
 steps:
   - id: look
     title: Take a first look

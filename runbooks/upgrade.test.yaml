@@ -926,3 +926,24 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: storage_backup, skip: its snapshot agent has just run }
     expect: { outcome: resolved, says: [The only way back is a backup of consul] }
+
+  - name: the order to stop the leader is withdrawn while a standby is down, and comes back with it
+    cluster: *leaderIsLeft
+    changes:
+      - { when: "rolling[0].stop_leader", after: 4s, do: [{ stop: vault-2 }] }
+      - { when: "rolling[0].stop_leader", after: 1m, do: [{ start: vault-2 }] }
+      - { when: "rolling[0].stop_leader", after: 2m, do: [{ stop: vault-0 }] }
+      - { when: "rolling[0].swap_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
+    people:
+      - { at: between, answer: 0 }
+      - { at: notes_of_target, confirm: true }
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].stop_leader", answer: continue }
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: resolved
+      commands: [systemctl stop openbao, systemctl stop openbao]
+      says: [Point of no return, "Do not stop vault-0: prod would have no quorum, because vault-2 is down."]
+      saysNot: [An OLD node took over]

@@ -61,6 +61,26 @@ names:
   evicted: has(steps.restart)
   node_is_upgraded: node in result.done_names
   another_is_lost: result.lost_names.size() > 0
+goal:
+  - check: vault.versions
+    with: { target: "${inputs.version}" }
+    expect: result.target_names.size() >= nodes.expected
+    shows:
+      yes: Every node runs ${inputs.version}.
+      no: only ${result.target_names.size()} of ${nodes.expected} nodes report ${inputs.version}.
+  - check: vault.cluster-nodes
+    expect: result.unsealed == result.expected
+    shows:
+      yes: Every node is unsealed.
+      no:
+        - when: result.sealed > 0
+          say: "still sealed: ${result.sealed_nodes}."
+        - else: only ${result.unsealed} of ${result.expected} nodes are unsealed.
+  - check: vault.leader
+    expect: result.known
+    shows:
+      yes: "`${result.node}` is active."
+      no: ${inputs.cluster} has no leader.
 steps:
   - id: look
     title: Take a first look
@@ -510,6 +530,7 @@ steps:
       - id: swap
         title: Upgrade this standby
         when: node != "" && !node_is_leader && !evicted
+        remedy: { kind: restart, node: "${node}" }
         manual:
           - On *${node}* only, a standby. Touch no other node until this run asks for it.
           - when: on_kubernetes
@@ -547,7 +568,7 @@ steps:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${node}" }
           every: 2s
-          until: node_is_upgraded || another_is_lost
+          until: node_is_upgraded || (another_is_lost && result.margin < 0)
           progress:
             - when: node_is_upgraded
               say: it reports the new version
@@ -557,6 +578,12 @@ steps:
       - id: stop_leader
         title: Shut the leader down
         when: node_is_leader && !evicted
+        remedy:
+          kind: stop
+          node: ${node}
+          irreversible: >-
+            ${node} is the last node with the old version. Once a node is active with ${inputs.version}, the only way
+            back is the backup, and every write since is lost.
         manual:
           - All other nodes are at ${inputs.version}.
           - >-
@@ -578,7 +605,7 @@ steps:
         watch:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${node}" }
-          until: result.leader != node || another_is_lost
+          until: result.leader != node
           every: 1s
           progress:
             - when: result.leader == ""
@@ -602,6 +629,7 @@ steps:
       - id: rescue
         title: No upgraded node leads
         when: node_is_leader && !has(steps.elected)
+        remedy: { kind: stop, outage: true }
         manual:
           - >-
             *The cluster serves nothing.* If an upgraded node is stopped or sealed, bring it back. Otherwise read the
@@ -667,9 +695,8 @@ steps:
             - when: result.leader == ""
               say: "*No node with the new version took over.* Touch nothing else."
             - else: >-
-                *An OLD node took over: `${result.leader}` leads with ${result.leader_version}.* It runs the old
-                program. Shut it down with SIGTERM, install the new program, and start it. Touch nothing else. An
-                upgraded node must lead before this run goes on.
+                *An OLD node took over: `${result.leader}` leads with ${result.leader_version}.* Do not stop it now.
+                Bring every node back, abort this run and start the runbook again: it upgrades that node when it is safe.
             - when: "!result.settled"
               say: "Not ready: ${result.waits_for}."
             - ${result.health}, ${result.quorum} needed.
@@ -684,6 +711,7 @@ steps:
       - id: swap_leader
         title: Upgrade the old leader
         when: node_is_leader && !evicted
+        remedy: { kind: restart, node: "${node}" }
         manual:
           - when: has(steps.new_leads) && steps.new_leads.leader != ""
             say: "`${steps.new_leads.leader}` leads with ${steps.new_leads.leader_version}."
@@ -772,6 +800,7 @@ steps:
       - id: unseal
         title: Unseal it
         when: has(steps.seal) && !steps.seal.auto_unseal
+        remedy: { kind: unseal, node: "${node}" }
         manual:
           - >
             Have ${steps.seal.threshold} of the ${count(steps.seal.shares, "key holder")} each run the command below,

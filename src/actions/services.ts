@@ -128,13 +128,19 @@ export type HttpCalls = {
 
 export type NewestBackup = {
   /** `isReported`: the destination says that a backup was made, and no file was seen. */
-  readonly found: { readonly destination: string; readonly at: Timestamp; readonly isReported?: true } | undefined;
+  readonly found:
+    | { readonly destination: string; readonly at: Timestamp; readonly isReported?: true; readonly intervalMs?: number }
+    | undefined;
   /** What was ignored or has failed, as text, each with its destination. */
   readonly leftOut: readonly string[];
 };
 
 export type BackupAge = {
-  readonly newest: (cluster: string, options: { readonly signal: AbortSignal }) => Promise<NewestBackup>;
+  /** With `destination`, only that one counts, and it is listed anew. */
+  readonly newest: (
+    cluster: string,
+    options: { readonly signal: AbortSignal; readonly destination?: string | undefined },
+  ) => Promise<NewestBackup>;
 };
 
 /** Asks the services of a cluster's `kmsKeys` now. What cannot be read is a result; throws only `aborted`. */

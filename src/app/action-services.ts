@@ -155,7 +155,14 @@ function openBackupAge(
       const destination = openPlace(backup, environmentOf(cluster, environment));
       const own = watches === undefined ? openVerifier(cluster, backup, destination) : undefined;
       const shared = () => watches?.find((each) => each.cluster === cluster && each.destination === backup.name);
-      return { cluster, destination, refreshMs: backup.refresh, own, verifier: () => own ?? shared()?.verifier };
+      return {
+        cluster,
+        destination,
+        intervalMs: backup.interval,
+        refreshMs: backup.refresh,
+        own,
+        verifier: () => own ?? shared()?.verifier,
+      };
     }),
   );
   if (destinations.length === 0) return undefined;

@@ -106,6 +106,8 @@ export function openPlace(backup: Backup, environment: PlaceEnvironment, logger:
 type DatedDestination = {
   readonly cluster: string;
   readonly destination: BackupDestination;
+  /** How often a backup should be made. */
+  readonly intervalMs?: number;
   /** How long a listing is cached. */
   readonly refreshMs: number;
   /** Asked at each use, because a reload replaces it. */
@@ -132,26 +134,30 @@ export function createBackupAge(destinations: readonly DatedDestination[], clock
   const stopping = new AbortController();
   const held = destinations.map((each) => ({ ...each, listing: cachedListing(each, clock, stopping.signal) }));
   return {
-    newest: async (cluster, { signal }) => {
-      const own = held.filter((each) => each.cluster === cluster);
-      const listings = await Promise.allSettled(own.map(async ({ listing }) => await abortable(listing(), signal)));
+    newest: async (cluster, { signal, destination: only }) => {
+      const own = held.filter(
+        (each) => each.cluster === cluster && (only === undefined || each.destination.name === only),
+      );
+      const listings = await Promise.allSettled(
+        own.map(async ({ listing }) => await abortable(listing(only !== undefined), signal)),
+      );
       if (signal.aborted) throw aborted(cluster);
       const [failed] = listings.filter((each) => each.status === "rejected");
       const good = listings.filter((each) => each.status === "fulfilled");
       if (good.length === 0 && failed !== undefined) throw failed.reason;
-      return newestOf(
-        listings.map((each, index) => judgeListing(own[index]?.destination.name ?? "", each, clock.now())),
-      );
+      return newestOf(listings.map((each, index) => judgeListing(own[index], each, clock.now())));
     },
     close: () => stopping.abort(),
   };
 }
 
 function judgeListing(
-  destination: string,
+  place: DatedDestination | undefined,
   listed: PromiseSettledResult<VerifiedListing>,
   now: Timestamp,
 ): NewestBackup {
+  const destination = place?.destination.name ?? "";
+  const interval = place?.intervalMs === undefined ? {} : { intervalMs: place.intervalMs };
   if (listed.status === "rejected")
     return { found: undefined, leftOut: [`${destination}: ${toFailure(listed.reason).message}`] };
   const { newest, report } = listed.value;
@@ -159,7 +165,8 @@ function judgeListing(
   const at = report?.lastSuccess ?? newest?.modifiedMs;
   if (typeof at !== "number") return { found: undefined, leftOut };
   const aheadMs = at - now;
-  if (aheadMs <= CLOCK_SKEW_MS) return { found: { destination, at, ...(report && { isReported: true }) }, leftOut };
+  if (aheadMs <= CLOCK_SKEW_MS)
+    return { found: { destination, at, ...interval, ...(report && { isReported: true }) }, leftOut };
   const future = `${destination}: its newest backup is dated ${formatDuration(aheadMs)} in the future, so a clock is wrong`;
   return { found: undefined, leftOut: [future, ...leftOut] };
 }
@@ -193,8 +200,9 @@ function cachedListing({ destination, refreshMs, verifier }: DatedDestination, c
       underWay = undefined;
     }
   };
-  return async (): Promise<VerifiedListing> => {
-    const cached = known !== undefined && cacheAge(known.at, clock.now()) < refreshMs ? known.listing : undefined;
+  return async (anew: boolean): Promise<VerifiedListing> => {
+    const cached =
+      !anew && known !== undefined && cacheAge(known.at, clock.now()) < refreshMs ? known.listing : undefined;
     const listing = cached ?? (await (underWay ??= list()));
     return verifier?.()?.judge(listing) ?? listing;
   };

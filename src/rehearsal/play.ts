@@ -34,9 +34,13 @@ const RESTART_MS = 1000;
 const MAX_TURNS = 50_000;
 
 /** Plays a test once. With `crash`, the program is killed at that point and a second instance takes over. */
-export async function play(rehearsed: Rehearsed, crash?: CrashPoint): Promise<Performance> {
+export async function play(
+  rehearsed: Rehearsed,
+  crash?: CrashPoint,
+  peopleOf: typeof createPeople = createPeople,
+): Promise<Performance> {
   const stage = await openStage(rehearsed, crash);
-  const show = new Play(rehearsed, stage);
+  const show = new Play(rehearsed, stage, peopleOf(rehearsed, stage));
   try {
     await show.start();
     await show.run();
@@ -56,10 +60,10 @@ class Play {
   #left = false;
   #known: { readonly count: number; readonly run: Run } = { count: 0, run: initialRun };
 
-  constructor(rehearsed: Rehearsed, stage: Stage) {
+  constructor(rehearsed: Rehearsed, stage: Stage, people: People) {
     this.#rehearsed = rehearsed;
     this.#stage = stage;
-    this.#people = createPeople(rehearsed, stage);
+    this.#people = people;
     this.#instance = this.#open();
   }
 

@@ -25,6 +25,7 @@ import {
 } from "./rules/includes.ts";
 import { duplicateOption, inputDefaultRule, inputRange, invalidPattern, missingInputCluster } from "./rules/inputs.ts";
 import { duplicateStepId, loopName, nameHides, reservedName, unusedName } from "./rules/names.ts";
+import { remedyNode } from "./rules/remedies.ts";
 import type { LintSubject, Rule } from "./rules/rule.ts";
 import { secretInput } from "./rules/secret-input.ts";
 import { causesTable, sentenceOrder, showsOutcome, unreachableSentence } from "./rules/sentences.ts";
@@ -54,6 +55,7 @@ export const rules: readonly Rule[] = [
   nameHides,
   onCancelRule,
   quotedInCommand,
+  remedyNode,
   reservedName,
   secretInput,
   sentenceOrder,

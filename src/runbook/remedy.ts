@@ -5,6 +5,7 @@ import { renderText, renderValue, type Template } from "./expression/template.ts
 
 export type CompiledRemedy = {
   readonly kind: ManualRemedy;
+  readonly when: Expression | undefined;
   readonly node: Template | undefined;
   readonly outage: Expression | boolean;
   readonly irreversible: Template | false | undefined;
@@ -13,9 +14,10 @@ export type CompiledRemedy = {
 /** `irreversible` says what is lost, if a person must confirm that first. */
 export type RenderedRemedy = Instruction & { readonly irreversible?: string };
 
-/** Throws `FailureError` if an expression cannot be evaluated. */
-export function renderRemedy(remedy: CompiledRemedy, values: ExpressionValues): RenderedRemedy {
-  const { kind, node, outage, irreversible } = remedy;
+/** Undefined if it does not apply. Throws `FailureError` if an expression cannot be evaluated. */
+export function renderRemedy(remedy: CompiledRemedy, values: ExpressionValues): RenderedRemedy | undefined {
+  const { kind, when, node, outage, irreversible } = remedy;
+  if (when !== undefined && !evaluateCondition(when, values)) return undefined;
   const named: readonly unknown[] = node === undefined ? [] : [renderValue(node, values)].flat();
   const nodes = named.map(String).filter((name) => name !== "");
   const loss = irreversible === undefined ? usualLoss(kind, nodes) : irreversible && renderText(irreversible, values);

@@ -186,6 +186,7 @@ export const ManualWatch = z.strictObject({
 /** What a manual step does to nodes. The diagnosis withholds the step while that would do harm. */
 export const Remedy = z.strictObject({
   kind: z.enum(MANUAL_REMEDIES).describe("What the person does; of several things, the most dangerous."),
+  when: Expression.optional().describe("The step asks for the remedy only if this is true; default: always."),
   node: Template.optional().describe("The node, or an expression that gives a list. For peers.json, the survivors."),
   outage: z
     .union([z.boolean(), Expression], "true, false or a condition")

@@ -1,16 +1,20 @@
 import { z } from "zod";
+import { whyStale } from "../../diagnosis/problems/stale-backup.ts";
 import { defineCheck } from "../action.ts";
-import { requiredService } from "../services.ts";
+import { type NewestBackup, requiredService } from "../services.ts";
 
 /** Uses the latest listing of all the cluster's backup destinations. Does not call Vault. */
 export const backupAge = defineCheck({
   name: "backup.age",
   summary: "Read the age of the newest backup",
-  input: z.strictObject({}),
+  input: z.strictObject({
+    destination: z.string().optional().describe("Only this destination counts, and it is listed anew."),
+  }),
   output: z.object({
     known: z.boolean().describe("A destination lists at least one finished backup, or reports one."),
     age_seconds: z.int().describe("The age of the newest backup in any destination; 0 if no backup is known."),
     destination: z.string().describe("The destination that holds the newest backup; empty if no backup is known."),
+    recent: z.boolean().describe("The newest backup is not stale, by the interval of its destination."),
     reported: z.boolean().describe("The newest backup is only reported, as by a CronJob: no file was seen."),
     left_out: z
       .string()
@@ -19,19 +23,24 @@ export const backupAge = defineCheck({
       ),
   }),
   policy: [],
-  read: async ({ cluster, clock, services, signal }) => {
+  read: async ({ cluster, clock, services, signal }, { destination }) => {
     const backups = requiredService(services.backups, {
       task: `tell the age of ${cluster.name}'s backups`,
       lack: "sealwatch is not watching any backups",
       advice: "list them in clusters[].backups",
     });
-    const { found, leftOut } = await backups.newest(cluster.name, { signal });
+    const { found, leftOut } = await backups.newest(cluster.name, { signal, destination });
     return {
       known: found !== undefined,
       age_seconds: found === undefined ? 0 : Math.max(0, Math.floor((clock.now() - found.at) / 1000)),
       destination: found?.destination ?? "",
+      recent: found !== undefined && isRecent(found, clock.now()),
       reported: found?.isReported === true,
       left_out: leftOut.join("; "),
     };
   },
 });
+
+function isRecent({ destination, at, intervalMs = 0 }: NonNullable<NewestBackup["found"]>, now: number): boolean {
+  return whyStale({ destination, intervalMs, found: { newestAt: at, broken: [] } }, now) === undefined;
+}

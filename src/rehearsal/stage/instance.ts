@@ -245,7 +245,10 @@ function servicesOf({ name, snapshots, time }: Stage, setting: ClusterSetting): 
   const at = backup === undefined ? undefined : TEST_START - backup;
   return {
     backups: {
-      newest: async () => ({ found: at === undefined ? undefined : { destination: "nightly", at }, leftOut: [] }),
+      newest: async () => ({
+        found: at === undefined ? undefined : { destination: "nightly", at, intervalMs: 86_400_000 },
+        leftOut: [],
+      }),
     },
     ...(snapshots === undefined ? {} : { snapshots: createSnapshotTarget(new Map([[name, snapshots]])) }),
     ...(prometheus === undefined ? {} : { prometheus: createScriptedPrometheus(prometheus, time.clock) }),

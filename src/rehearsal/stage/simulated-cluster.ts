@@ -42,6 +42,8 @@ export type StagedCluster = {
   readonly drillLacks: () => readonly string[];
   readonly ownToken: () => OwnTokenSetting;
   readonly now: () => ClusterEnd;
+  /** What is true, whatever the nodes say. `now` brings it up to date. */
+  readonly state: World["state"];
 };
 
 /** The test's `faults` are not applied yet. */
@@ -86,6 +88,7 @@ export function createStagedCluster(setting: ClusterSetting, clock: Clock): Stag
           clusterAddress === address && running && !severed && !extra.isolated.has(name),
       ),
     certificateOf: (name) => extra.certificates.get(name) ?? "good",
+    state,
     kubernetes,
     kmsKey: () => extra.kmsKey,
     drillLacks: () => (extra.drillLacks === undefined ? [] : [extra.drillLacks]),

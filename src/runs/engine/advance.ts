@@ -255,8 +255,9 @@ function beginInclude(run: OpenRun, step: IncludeStep, { path, compiled, scope, 
 /** A step with a remedy first asks the diagnosis (decide-guard.ts). */
 function beginManual(step: ManualStep, beginning: Beginning): RunEvent {
   const { path, compiled, scope, at } = beginning;
-  if (compiled.remedy === undefined) return instructionOf(step, beginning);
-  const guard = newGuard(compiled.remedy(scope), compiled.title(scope));
+  const remedy = compiled.remedy?.(scope);
+  if (remedy === undefined) return instructionOf(step, beginning);
+  const guard = newGuard(remedy, compiled.title(scope));
   return { type: "CheckRequested", at, step: path, call: guardCall(guard), guard };
 }
 

@@ -67,7 +67,13 @@ type BreakGlassRule = { readonly breakGlassRole?: Role | undefined };
 
 /** What the runner reports: the answers to effects, and what happened around the run. */
 type RunnerCommand =
-  | { readonly type: "record-check"; readonly step: string; readonly outcome: Outcome<Values> }
+  | {
+      readonly type: "record-check";
+      readonly step: string;
+      readonly outcome: Outcome<Values>;
+      /** The watch of an open instruction, read after the diagnosis objected to it. */
+      readonly watched?: Outcome<Values>;
+    }
   | { readonly type: "record-poll"; readonly step: string; readonly outcome: Outcome<Values> }
   | {
       readonly type: "record-preconditions";

@@ -15,6 +15,8 @@ import type { OpenRun, Values, Waiting } from "./run.ts";
 export function recordCheck(command: Command<"record-check">, run: OpenRun, program: Program): Decision {
   const { phase } = run;
   if (phase.name === "between" || phase.step !== command.step) return nothing;
+  const poll = command.watched && ({ ...command, type: "record-poll", outcome: command.watched } as const);
+  if (poll !== undefined && judgePoll(poll, run, program).done) return recordPoll(poll, run, program);
   const guard = guardOf(phase);
   if (guard !== undefined) return recordGuard(command, run, guard, program);
   if (phase.name !== "checking") return nothing;

@@ -11,7 +11,7 @@ const LOCK_EVERY_MS = 5000;
 
 /** Work that the engine wants the runner to do. The runner does not start a second one with the same `key`. */
 export type Effect = { readonly key: string; readonly step: string } & (
-  | { readonly type: "read"; readonly call: ResolvedCall; readonly everyMs?: number }
+  | { readonly type: "read"; readonly call: ResolvedCall; readonly everyMs?: number; readonly watch?: ResolvedCall }
   | { readonly type: "poll"; readonly call: ResolvedCall; readonly everyMs: number }
   | { readonly type: "lock"; readonly everyMs: number }
   | { readonly type: "preconditions"; readonly call: ResolvedCall; readonly people?: readonly Person[] }
@@ -28,7 +28,11 @@ export function effects(run: OpenRun): readonly Effect[] {
   if ((phase.name !== "manual" && phase.name !== "asking") || phase.guard === undefined) return stepEffects(run);
   const { step, guard } = phase;
   const key = `${run.id}/${step}/guard`;
-  return [...stepEffects(run), { key, step, type: "read", call: guardCall(guard), everyMs: GUARD_EVERY_MS }];
+  const watch = phase.name === "manual" && guard.state === "shown" ? phase.watch?.call : undefined;
+  return [
+    ...stepEffects(run),
+    { key, step, type: "read", call: guardCall(guard), everyMs: GUARD_EVERY_MS, ...(watch && { watch }) },
+  ];
 }
 
 /** At most one effect, because a run does one step at a time. */

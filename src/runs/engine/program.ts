@@ -34,7 +34,7 @@ export type StepProgram = {
   /** Replaces `shows` when a check's expectation does not hold. */
   readonly showsNo: Evaluate<string> | undefined;
   readonly watch: { readonly input: Evaluate<Values>; readonly until: Evaluate<boolean> } | undefined;
-  readonly remedy?: Evaluate<RenderedRemedy>;
+  readonly remedy?: Evaluate<RenderedRemedy | undefined>;
   /** The list of a `forEach`. */
   readonly list: Evaluate<readonly Json[]>;
   /** The subjects of a table's likely causes. */

@@ -31,7 +31,7 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
       return {
         type: "record-check",
         step: effect.step,
-        outcome: await outcomeOf(() => read(effect.call, deps)),
+        ...(await readCheck(effect, deps)),
         at: clock.now(),
       };
     case "poll":
@@ -60,6 +60,16 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
     default:
       return exhaustive(effect);
   }
+}
+
+/** Work that is finished must not be withdrawn, so an objection is followed by a reading of the step's watch. */
+async function readCheck(
+  { call, watch }: Extract<Effect, { type: "read" }>,
+  deps: EffectDeps,
+): Promise<Pick<Command<"record-check">, "outcome" | "watched">> {
+  const outcome = await outcomeOf(() => read(call, deps));
+  if (watch === undefined || !outcome.ok || outcome.value["objection"] === "") return { outcome };
+  return { outcome, watched: await outcomeOf(() => read(watch, deps)) };
 }
 
 async function read(call: ResolvedCall, deps: EffectDeps): ReturnType<Check["read"]> {

@@ -1,5 +1,6 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Failure } from "../../lib/failure.ts";
+import { stepAtPath } from "../../runbook/steps.ts";
 import { guardOf, isWithdrawn } from "../../runs/engine/guard.ts";
 import { printedNow } from "../../runs/engine/printed.ts";
 import type { Asking, LockHolder, Manual, OpenRun, Phase, Unknown } from "../../runs/engine/run.ts";
@@ -270,8 +271,10 @@ export function closedMessage(run: AnyRun, kind: OpenKind, step: string, before:
     return say(`:stopwatch: *Took a while:* ${line(stepTitle(run, step))}; the result follows below.`);
   const outcome = outcomeWords(run, step);
   const title = `*${CLOSED_KIND_WORDS[kind]}, closed:* ${line(stepTitle(run, step))}`;
+  // Nothing guards the commands of a closed message any more.
+  const isGuarded = "remedy" in (stepAtPath(run, step) ?? {});
   const kept: readonly Block[] =
-    before === undefined ? [section(title)] : before.blocks.filter((block) => block.type !== "actions");
+    before === undefined || isGuarded ? [section(title)] : before.blocks.filter((block) => block.type !== "actions");
   return { text: `${title}: ${outcome}`, blocks: [...kept, section(`*Closed:* ${outcome}`), ...noteBlocks(run, step)] };
 }
 

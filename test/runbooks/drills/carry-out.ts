@@ -1,3 +1,5 @@
+import { CONTINUE, isWithdrawn } from "../../../src/runs/engine/guard.ts";
+import { viewRun } from "../../../src/runs/engine/view.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { answer, approve, begin, confirmWork, giveUp, retry, type Beginning } from "../../support/slack-hands.ts";
@@ -10,7 +12,7 @@ export type Moment = { readonly world: DrillWorld; readonly loaded: LoadedRun };
 /** Scene is what happens when the run waits at a step: people act in Slack, or somebody repairs something outside. */
 export type Scene = (moment: Moment) => Promise<void>;
 
-/** What happens at which step; a step inside a loop is named with its round (`rolling[1].restart`) or for all rounds (`rolling.restart`). */
+/** What happens at which step; a step inside a loop is named with its round (`rolling[1].restart`) or for all rounds (`rolling.restart`). A withdrawal needs a scene of its own: `restart withdrawn`. */
 export type Script = Readonly<Record<string, Scene>>;
 
 /** A run that people have carried out. */
@@ -126,6 +128,7 @@ export function inTurn(...scenes: readonly Scene[]): Scene {
 function questionOf(run: LoadedRun["run"]): string | undefined {
   if (run.status === "finished") return "end";
   const { phase } = run;
+  if (isWithdrawn(phase)) return `withdrawn:${viewRun(run).currentStep}`;
   switch (phase.name) {
     case "gate":
       return `gate:${phase.gate.id}`;
@@ -142,7 +145,10 @@ function questionOf(run: LoadedRun["run"]): string | undefined {
 
 function sceneFor(loaded: LoadedRun, script: Script): Scene {
   const { run } = loaded;
-  const step = run.status === "open" && "step" in run.phase ? run.phase.step : "";
+  const path = run.status === "open" && "step" in run.phase ? run.phase.step : "";
+  const guard = viewRun(run).guard?.state;
+  if (guard === "confirming") return answeredBy("alice", CONTINUE);
+  const step = guard === "withdrawn" ? `${path} withdrawn` : path;
   const scene = script[step] ?? script[step.replaceAll(/\[\d+\]/gu, "")];
   if (scene === undefined) throw new Error(`nobody knows what to do: ${standing(loaded)}`);
   return scene;

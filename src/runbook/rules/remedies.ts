@@ -1,0 +1,25 @@
+import { givenType } from "../compiled.ts";
+import type { Rule } from "./rule.ts";
+
+/** Without its node, the guard would take the person's own work for a new failure. */
+export const remedyNode: Rule = {
+  name: "remedy-node",
+  summary: "A `remedy` names no `node` although it needs one, or its `node` is neither text nor a list.",
+  *check({ compilations }) {
+    for (const { compiled, at } of compilations) {
+      if (compiled.kind !== "manual" || compiled.remedy === undefined) continue;
+      const { kind, node, outage } = compiled.remedy;
+      const path = [...at, "remedy"];
+      if (node !== undefined) {
+        const type = givenType(node);
+        if (!/^(?:string|dyn|list)/u.test(type))
+          yield {
+            path: [...path, "node"],
+            message: `"node" must be a name or a list of names, but this gives ${type}`,
+          };
+      } else if (kind === "peers.json") yield { path, message: 'peers.json needs the survivors under "node"' };
+      else if (kind !== "unseal" && outage !== true)
+        yield { path, message: `${kind} needs its "node", or "outage: true" if the whole cluster is meant to go down` };
+    }
+  },
+};

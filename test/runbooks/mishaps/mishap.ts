@@ -1,0 +1,140 @@
+import type { Change } from "../../../src/rehearsal/change.ts";
+import { createPeople, personNamed, type People } from "../../../src/rehearsal/people.ts";
+import { play } from "../../../src/rehearsal/play.ts";
+import type { Stage } from "../../../src/rehearsal/stage/stage.ts";
+import { nodeNames, type Rehearsed, type Scene } from "../../../src/rehearsal/test-file.ts";
+import type { RunEvent } from "../../../src/runs/engine/events.ts";
+import type { OpenRun } from "../../../src/runs/engine/run.ts";
+import type { ClusterState } from "../../../src/sandbox/vault/state.ts";
+import type { Dice } from "../../support/dice.ts";
+import { harmOf, PROMISES } from "./truth.ts";
+
+/** What goes wrong in one of a runbook's own tests. The work of a skipped step is not done. */
+export type Mishap = { readonly skips: readonly string[]; readonly at?: string; readonly change?: Change };
+
+export type Verdict = { readonly faults: readonly string[]; readonly events: readonly RunEvent[] };
+
+/** After a mishap nobody acts for this long, so that an instruction that is not withdrawn shows. */
+const PAUSE_MS = 30_000;
+/** The time for the next look, with the timeouts of a node that hangs. */
+const GRACE_MS = 15_000;
+const PATIENCE_MS = 70_000;
+
+/** The steps at which a run waited, for people or for the cluster. */
+export function waitsIn(events: readonly RunEvent[]): readonly string[] {
+  const steps = events.flatMap((event) => {
+    if (event.type === "GateOpened") return [event.gate.step];
+    return event.type === "ManualBegun" || event.type === "WaitBegun" || event.type === "AskBegun" ? [event.step] : [];
+  });
+  return [...new Set(steps)];
+}
+
+/** For each wait: a node is lost there, and the rest is skipped from there. `isWide` loses every node in turn. */
+export function mishapsOf(
+  { setting }: Rehearsed,
+  waits: readonly string[],
+  dice: Dice,
+  isWide: boolean,
+): readonly Mishap[] {
+  const nodes = nodeNames(setting);
+  const stopped = (setting.faults ?? []).flatMap(({ stop = [] }) => stop);
+  return waits.flatMap((at, index) => [
+    { at, skips: waits.slice(index) },
+    ...(isWide ? nodes : [dice.pick(nodes)]).map((node) => ({
+      at,
+      change: { [dice.pick(["stop", "stop", "seal", "freeze"])]: [node] },
+      skips: waits.slice(index).filter(() => dice.chance(0.2)),
+    })),
+    ...(stopped.length > 0 ? [{ at, change: { start: stopped }, skips: [] }] : []),
+  ]);
+}
+
+/** Plays a test with a mishap. Its people give the test's answers, approve everything, and skip what does not go on. */
+export async function playMishap(rehearsed: Rehearsed, mishap: Mishap): Promise<Verdict> {
+  const {
+    test,
+    entry: { runbook },
+  } = rehearsed;
+  const changes = test.changes
+    .filter(({ when }) => !mishap.skips.includes(when))
+    .map((each) =>
+      pausesAt(mishap, each.when) && each.is === "begun" ? { ...each, after: (each.after ?? 0) + PAUSE_MS } : each,
+    );
+  if (mishap.at !== undefined && mishap.change !== undefined)
+    changes.push({ when: mishap.at, is: "begun", do: [mishap.change] });
+  const faults = new Set<string>();
+  const { events, problems } = await play({ ...rehearsed, test: { ...test, changes } }, undefined, (_test, stage) => {
+    const { state } = stage.cluster;
+    const before: ClusterState = { ...state, members: [...state.members], system: { ...state.system } };
+    const act = improvise(rehearsed, stage, mishap);
+    const judge = watchOrders(runbook.id, stage, (fault) => faults.add(fault));
+    return {
+      act: async (run, instance) => {
+        judge(run);
+        return await act(run, instance);
+      },
+      leftOver: (run) => {
+        if (run?.status !== "finished" || run.result !== "resolved") return [];
+        return PROMISES[runbook.id]?.({ ...rehearsed, stage, state, before, run }) === true ? [] : ["false Resolved"];
+      },
+    };
+  });
+  return {
+    events,
+    faults: [...faults, ...problems].map((fault) => `${fault}: ${JSON.stringify(mishap)} in "${test.name}"`),
+  };
+}
+
+function pausesAt({ at, change }: Mishap, step: string): boolean {
+  return change !== undefined && at === step;
+}
+
+function watchOrders(
+  runbook: string,
+  { cluster, time }: Stage,
+  report: (fault: string) => void,
+): (run: OpenRun) => void {
+  let safeAt = time.clock.now();
+  return ({ phase }) => {
+    cluster.now();
+    const harm = phase.name === "manual" ? harmOf(runbook, phase, cluster.state) : undefined;
+    if (harm === undefined || phase.name !== "manual") safeAt = time.clock.now();
+    else if (time.clock.now() - safeAt > GRACE_MS) report(`forbidden instruction at ${phase.step} (${harm})`);
+  };
+}
+
+function improvise(rehearsed: Rehearsed, stage: Stage, mishap: Mishap): People["act"] {
+  return async (run, instance) => {
+    const { phase } = run;
+    if (phase.name === "between") return { did: "nothing" };
+    const startedAt = run.steps.find(({ id }) => id === phase.step)?.startedAt ?? 0;
+    const waitedMs = stage.time.clock.now() - startedAt - (pausesAt(mishap, phase.step) ? PAUSE_MS : 0);
+    if (phase.name === "asking" && phase.guard !== undefined) {
+      const by = personNamed(rehearsed.cast, "starter");
+      await instance.service.ask({ type: "answer", runId: run.id, by, step: phase.step, value: "continue" });
+      return { did: "something" };
+    }
+    const givesUp = mishap.skips.includes(phase.step) || waitedMs > PATIENCE_MS;
+    const deed = waitedMs < 0 ? undefined : deedAt(run, rehearsed, givesUp);
+    if (deed === undefined) return { did: "nothing" };
+    const people = [{ at: phase.step, by: "admin", ...deed }];
+    return await createPeople({ ...rehearsed, test: { ...rehearsed.test, people } }, stage).act(run, instance);
+  };
+}
+
+const SKIP = { skip: "it is late" };
+
+function deedAt({ phase, cluster }: OpenRun, { test }: Rehearsed, givesUp: boolean): Partial<Scene> | undefined {
+  if (phase.name === "gate")
+    return givesUp
+      ? { reject: "it is late" }
+      : { approve: cluster, by: phase.gate.votes.length === 0 ? "approver" : "second" };
+  if (phase.name === "unknown") return { abort: "nobody knows" };
+  if (phase.name === "stuck" || phase.name === "held") return SKIP;
+  if (givesUp) return SKIP;
+  if (phase.name === "asking") {
+    const scene = test.people.find(({ at, answer, refused }) => at === phase.step && answer !== undefined && !refused);
+    return scene === undefined ? SKIP : { answer: scene.answer };
+  }
+  return phase.name === "manual" && phase.watch === undefined ? { confirm: true } : undefined;
+}

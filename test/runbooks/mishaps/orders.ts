@@ -1,0 +1,16 @@
+import type { ManualRemedy } from "../../../src/lib/manual-remedy.ts";
+
+/** What a command does, told from its text alone: as written in a runbook, or as shown to people. */
+const COMMANDS: readonly (readonly [ManualRemedy, RegExp])[] = [
+  ["peers.json", /peers\.json/u],
+  ["wipe", /delete pvc|\b(?:mv|rm)\b[^|;&"]*(?:RAFT_PATH|vault\.db|\/raft)/u],
+  ["restart", /systemctl restart|delete pod|rollout restart|commands\.restart/u],
+  ["stop", /systemctl (?:stop|kill|disable --now)|--replicas=0|\bp?kill (?!-HUP)|commands\.stop/u],
+  ["unseal", /operator unseal/u],
+];
+
+/** The most dangerous first. `peers.json` is a file to write, so it stands in the text. */
+export function ordersIn(text: string, commands: string): readonly ManualRemedy[] {
+  const all = `${/raft\/peers\.json/u.test(text) ? "peers.json" : ""}\n${commands}`;
+  return COMMANDS.filter(([, pattern]) => pattern.test(all)).map(([kind]) => kind);
+}
