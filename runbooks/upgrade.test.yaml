@@ -492,6 +492,10 @@ tests:
       outcome: stopped
       says: [auth/ldap/ did not load on 2.7.2]
 
+  - name: OpenBao 2.7 runs everywhere, and a second run still finds the mount that did not load
+    cluster: { version: 2.7.2, faults: [{ mount: ldap }] }
+    expect: { outcome: stopped, says: ["Not fixed: auth/ldap/ did not load."] }
+
   - name: a single server without raft
     cluster: { storage: file }
     expect:

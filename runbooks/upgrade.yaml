@@ -81,6 +81,10 @@ goal:
     shows:
       yes: "`${result.node}` is active."
       no: ${inputs.cluster} has no leader.
+  - check: vault.mounts
+    when: "!has(steps.mounts)"
+    expect: result.failed.size() == 0
+    shows: { yes: "${result.summary}", no: "${result.summary}" }
 steps:
   - id: look
     title: Take a first look

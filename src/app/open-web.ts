@@ -3,6 +3,7 @@ import { registryFor } from "../actions/registry.ts";
 import { channelOf } from "../config/sections/slack.ts";
 import { tellCluster } from "../diagnosis/told-cluster.ts";
 import { onceItWorks } from "../lib/once-it-works.ts";
+import { siteOf, type Site } from "../lib/site.ts";
 import { createClusterReader } from "../web/cluster-reader.ts";
 import { createWebRouter } from "../web/router.ts";
 import type { SignIn } from "../web/sign-in/sign-in.ts";
@@ -47,8 +48,10 @@ export async function openWeb(served: Served, address: string): Promise<OpenWeb>
   ];
   const slackUrl =
     slack && ((cluster?: string) => `https://slack.com/app_redirect?channel=${channelOf(slack, cluster)}`);
+  const site = (cluster?: string): Site | undefined =>
+    siteOf(reloadable.config.current().clusters.find(({ name }) => name === cluster));
   router.use(
-    createWebRouter({ ...sources, exportRun, signIn, slackUrl, leftOut: reloadable.leftOut, troubles, logger }),
+    createWebRouter({ ...sources, exportRun, signIn, slackUrl, site, leftOut: reloadable.leftOut, troubles, logger }),
   );
   return { router, mayRead: async (request) => signIn === undefined || (await mayReadDetails(signIn, request)) };
 }

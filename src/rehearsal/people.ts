@@ -1,6 +1,7 @@
 import type { Actor } from "../people/access/person.ts";
 import { CONTINUE, isWithdrawn } from "../runs/engine/guard.ts";
 import type { FinishedRun, OpenRun, Phase } from "../runs/engine/run.ts";
+import { watchedStops } from "../runs/engine/stops.ts";
 import type { RunRequest } from "../runs/runner/ports.ts";
 import type { Instance } from "./stage/instance.ts";
 import type { Stage } from "./stage/stage.ts";
@@ -35,6 +36,7 @@ class ScriptedPeople implements People {
   #actor = 0;
   #due: number | undefined;
   #expiring: string | undefined;
+  #idle: { readonly events: number; readonly since: number } | undefined;
 
   constructor(scenes: readonly Scene[], around: Around) {
     this.#scenes = scenes;
@@ -51,8 +53,18 @@ class ScriptedPeople implements People {
       return deedOf(scene) === "expire" ? this.#letExpire(run) : await this.#play(scene, run, instance);
     }
     if (!waitsForHuman(run) || this.#around.stage.pendingChanges() > 0) return { did: "nothing" };
-    return this.#around.stage.crashed() ? await this.#repeat(run, instance) : nobody(run, scene);
+    return this.#around.stage.crashed() ? await this.#repeat(run, instance) : this.#miss(run);
   };
+
+  /** Nobody is missed until each stop condition has been polled again, also by an instance that first takes over. */
+  #miss(run: OpenRun): Acted {
+    const { time, events } = this.#around.stage;
+    const now = time.clock.now();
+    if (this.#idle?.events !== events.length) this.#idle = { events: events.length, since: now };
+    const waited = now - this.#idle.since;
+    const mayStop = watchedStops(run).some(({ everyMs }) => waited < everyMs + 60_000);
+    return mayStop ? { did: "nothing" } : nobody(run, this.#scenes[this.#next]);
+  }
 
   leftOver = (run: OpenRun | FinishedRun | undefined): readonly string[] => {
     if (run !== undefined) this.#noteExpiry(run);
@@ -122,7 +134,7 @@ class ScriptedPeople implements People {
       for (const name of actorsOf(again)) await this.#ask(again, name, { run, instance });
       return { did: "something" };
     }
-    if (!isLeftToPeople(run, this.#around.stage)) return nobody(run, this.#scenes[this.#next]);
+    if (!isLeftToPeople(run, this.#around.stage)) return this.#miss(run);
     const by = personNamed(this.#around.cast, "admin");
     await instance.service.ask({ type: "abort", runId: run.id, by, reason: "the crash left it to people" });
     return { did: "ended" };

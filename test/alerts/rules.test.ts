@@ -5,7 +5,7 @@ import { SEVERITIES, THRESHOLD } from "../../src/alerting/rule-files.ts";
 import { metricsSections } from "../../src/app/metric-sections.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
-import { Runbook } from "../../src/runbook/schema.ts";
+import type { Runbook } from "../../src/runbook/schema.ts";
 import { readShipped } from "../support/shipped-runbook.ts";
 import { ALERTS, readRules, readTests, SUBJECTS } from "./read-alerts.ts";
 

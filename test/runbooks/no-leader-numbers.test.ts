@@ -3,7 +3,7 @@ import { actions, checks } from "../../src/actions/registry.ts";
 import { compileSteps } from "../../src/runbook/compile-step.ts";
 import { createGivesCompiler } from "../../src/runbook/gives.ts";
 import { writeCauses } from "../../src/runbook/render-text.ts";
-import { Runbook } from "../../src/runbook/schema.ts";
+import type { Runbook } from "../../src/runbook/schema.ts";
 import { readShipped } from "../support/shipped-runbook.ts";
 
 const runbook = (id: string): Runbook => readShipped(id).runbook;

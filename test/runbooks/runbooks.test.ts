@@ -7,7 +7,7 @@ import { findSecret } from "../../src/lib/secret.ts";
 import { isRequired } from "../../src/lib/vault-policy.ts";
 import type { Library } from "../../src/runbook/library.ts";
 import { lintRunbook } from "../../src/runbook/lint.ts";
-import { Runbook, type Step } from "../../src/runbook/schema.ts";
+import type { Runbook, Step } from "../../src/runbook/schema.ts";
 import { allSteps } from "../../src/runbook/steps.ts";
 import { countConditionsInTexts } from "../runbook/upgrade/count-conditions.ts";
 import { readShipped } from "../support/shipped-runbook.ts";

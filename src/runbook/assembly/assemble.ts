@@ -87,9 +87,15 @@ function placeAll(entries: readonly Entry[], around: Context): readonly Placed[]
     if ("forEach" in entry) return [placeLoop(entry, context)];
     if (!("steps" in entry || "use" in entry || "point" in entry)) return [place(entry, context)];
     refuseClock(entry.when, context);
-    if ("steps" in entry) return placeBlock(entry, context);
-    return "use" in entry ? placePart(entry, context) : placePoint(entry, context);
+    if ("point" in entry) return placePoint(entry, context);
+    return inPhase("use" in entry ? placePart(entry, context) : placeBlock(entry, context), entry.phase);
   });
+}
+
+function inPhase(placed: readonly Placed[], phase: string | undefined): readonly Placed[] {
+  return placed.map((each, index) =>
+    index > 0 || phase === undefined ? each : { ...each, step: { ...each.step, phase } },
+  );
 }
 
 function place(step: Step & Marks, { source, at, conditions, marks }: Context): Placed {

@@ -1,7 +1,6 @@
-import type { ASTNode } from "@marcbachmann/cel-js";
 import { suggestion } from "../../lib/nearest.ts";
 import { splitTemplate } from "../expression/split-template.ts";
-import { parseTree, readChain, references, visitTree } from "../expression/syntax-tree.ts";
+import { parseTree, readChain, references, visitTree, type Visit } from "../expression/syntax-tree.ts";
 import { inputDefault, readInputValue } from "../input-value.ts";
 import type { RunbookProblem } from "../places.ts";
 import type { Input, Runbook, Step } from "../schema.ts";
@@ -128,7 +127,11 @@ function rewriteExpression(expression: string, using: Using): string {
   return applyEdits(expression, edits);
 }
 
-function replacementOf(node: ASTNode, [root = "", key, ...rest]: readonly string[], using: Using): string | undefined {
+function replacementOf(
+  node: Visit["node"],
+  [root = "", key, ...rest]: readonly string[],
+  using: Using,
+): string | undefined {
   const { names = {} } = using.part;
   if (key === undefined)
     return Object.hasOwn(names, root) ? asOperand(rewriteExpression((names[root] ?? "").trim(), using)) : undefined;

@@ -18,8 +18,11 @@ const stop = Stop.optional().describe(
   "Stops the run, also while one of the steps waits. It is a check step named `<id>_stop`.",
 );
 
+const phase = z.string().min(1).max(30).optional().describe("Given to its first step.");
+
 export const Block = z.strictObject({
   id: StepId.describe("Name of the block. It is no part of the names of its steps."),
+  phase,
   when: Expression.optional().describe("All its steps are skipped unless this is true."),
   stop,
   get steps(): z.ZodType<Entry[], unknown> {
@@ -37,6 +40,7 @@ export const Loop = z.strictObject({
 
 export const Use = z.strictObject({
   use: Id.describe("Name of the part; its file is `<name>.part.yaml`."),
+  phase,
   when: Expression.optional().describe("All its steps are skipped unless this is true."),
   with: IncludeStep.shape.with.describe("Its inputs, by name."),
   ids: z.record(StepId, StepId).optional().describe("Other ids for some of its steps: `{ unseal: key_shares }`."),
@@ -74,6 +78,7 @@ export type Use = z.infer<typeof Use>;
 export type Point = z.infer<typeof Point>;
 export type Block = {
   readonly id: string;
+  readonly phase?: string | undefined;
   readonly when?: string | undefined;
   readonly stop?: Stop | undefined;
   readonly steps: readonly Entry[];

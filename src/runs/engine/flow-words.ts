@@ -1,10 +1,12 @@
 import type { Danger } from "../../lib/danger.ts";
+import { formatDuration } from "../../lib/duration.ts";
 import { marksOf } from "../../runbook/assembly/marks.ts";
 import { chainOf, type Chain, type Vocabulary } from "../../runbook/expression/in-words.ts";
 import { references } from "../../runbook/expression/syntax-tree.ts";
 import type { Runbook, Step } from "../../runbook/schema.ts";
 import { calledBy } from "../../runbook/scope.ts";
 import type { RunbookWithIncludes } from "../../runbook/steps.ts";
+import type { GateTerms } from "./gate-terms.ts";
 
 type Summarised = {
   readonly summary: string;
@@ -134,4 +136,24 @@ function problemWords([is, key]: Chain, verdict: string, holds: boolean, read?: 
   const words = is === "is" ? VERDICTS.get(verdict)?.[holds ? 0 : 1] : undefined;
   if (words === undefined || key === undefined) return undefined;
   return `the problem \`${key.replaceAll("_", "-")}\` ${words}${read === undefined ? "" : ` in step ${read.number}`}`;
+}
+
+export function gateWords({
+  role,
+  approvals,
+  groups,
+  notTheStarter,
+  typedPhrase,
+  expiresMs,
+  votesExpireMs,
+}: GateTerms): string {
+  const from = groups.length === 0 ? "" : ` of ${groups.map((group) => `\`${group}\``).join(" or ")}`;
+  return [
+    `${approvals === 1 ? `One ${role}` : `${approvals} different ${role}s`}${from} must approve within ${formatDuration(expiresMs)}.`,
+    notTheStarter
+      ? "The person who started the run or is in charge of it may not."
+      : "The person who started the run may approve.",
+    ...(typedPhrase ? ["Each types the cluster's name."] : []),
+    ...(approvals > 1 && votesExpireMs < expiresMs ? [`An approval lasts ${formatDuration(votesExpireMs)}.`] : []),
+  ].join(" ");
 }

@@ -17,6 +17,7 @@ import { sentencesOf, type Choice } from "../../runbook/text.ts";
 import { wantsLock } from "./advance.ts";
 import { gateTerms, type GateTerms } from "./gate-terms.ts";
 import {
+  gateWords,
   stopWords,
   meaningsIn,
   numbered,
@@ -275,26 +276,6 @@ function tellAction(step: DoStep, context: Context): Told {
   if (danger === undefined) return told;
   const terms = gateTerms(danger, step.gate);
   return { ...told, gate: { danger, ...terms, says: gateWords(terms) } };
-}
-
-function gateWords({
-  role,
-  approvals,
-  groups,
-  notTheStarter,
-  typedPhrase,
-  expiresMs,
-  votesExpireMs,
-}: GateTerms): string {
-  const from = groups.length === 0 ? "" : ` of ${groups.map((group) => `\`${group}\``).join(" or ")}`;
-  return [
-    `${approvals === 1 ? `One ${role}` : `${approvals} different ${role}s`}${from} must approve within ${formatDuration(expiresMs)}.`,
-    notTheStarter
-      ? "The person who started the run or is in charge of it may not."
-      : "The person who started the run may approve.",
-    ...(typedPhrase ? ["Each types the cluster's name."] : []),
-    ...(approvals > 1 && votesExpireMs < expiresMs ? [`An approval lasts ${formatDuration(votesExpireMs)}.`] : []),
-  ].join(" ");
 }
 
 function tellManual({ manual, commands, watch }: ManualStep, context: Context): Told {

@@ -2,6 +2,7 @@ import type { Response } from "express";
 import { toFailure } from "../../lib/failure.ts";
 import type { LeftOut } from "../../lib/finding.ts";
 import type { Logger } from "../../lib/logger.ts";
+import type { Site } from "../../lib/site.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { ShownCluster } from "../pages/cluster-panel.ts";
 import type { Read } from "../pages/text.ts";
@@ -15,6 +16,7 @@ export type WebOptions = Sources & {
   readonly signIn?: SignIn | undefined;
   /** Where a cluster's cards are in Slack; missing without Slack. */
   readonly slackUrl?: ((cluster: string | undefined) => string) | undefined;
+  readonly site?: (cluster: string | undefined) => Site | undefined;
   /** Invalid parts of the configuration that were left out; default: none. */
   readonly leftOut?: () => readonly LeftOut[];
   /** One sentence for each part of sealwatch that does not work; default: none. */

@@ -152,7 +152,8 @@ export function isMounted(state: ClusterState, whole: string): boolean {
 }
 
 /** Empty for a plugin that did not load. */
-function runningVersion(type: string, { state: { product }, node: { version } }: RouteContext): string {
+function runningVersion(type: string, { state, node: { version } }: RouteContext): string {
+  const { product } = state.settings;
   const [major = 0, minor = 0] = parseVersion(version)?.numbers ?? [];
   const isRemoved =
     product === "openbao" && major * 100 + minor >= 207 && ["kerberos", "ldap", "radius"].includes(type);

@@ -1,0 +1,34 @@
+import { expect, it, jest } from "@jest/globals";
+import { describeOnBoth } from "../../support/real.ts";
+import { approvedBy, carryOut } from "./carry-out.ts";
+import { startDrill } from "./drill-world.ts";
+import { endDrill } from "./record.ts";
+
+jest.setTimeout(300_000);
+
+describeOnBoth(["vault", "openbao", "openssl"], "move-leader on a real cluster", (product) => {
+  it("a standby takes over, and a second run for the same node changes nothing", async () => {
+    await using world = await startDrill({ product, nodes: 3, multiplier: 5 }, { runbooks: ["move-leader"] });
+    const { name: before } = await world.cluster.activeNode();
+    const command = { command: `runbook move-leader prod ${before}` };
+
+    const moved = await carryOut(world, command, { step_down: approvedBy("bob") });
+    const { name: after } = await world.cluster.activeNode();
+    const again = await carryOut(world, command, {});
+
+    expect(after).not.toBe(before);
+    expect(moved.ended.run).toMatchObject({
+      result: "resolved",
+      text: expect.stringContaining(`\`${after}\` is the active node`),
+    });
+    expect(again.ended.run).toMatchObject({ result: "resolved", gates: [] });
+    expect((await world.cluster.activeNode()).name).toBe(after);
+    await endDrill(world, moved, {
+      name: "move-leader-maintenance",
+      fault: "the active node is due for maintenance",
+      cluster: "3 nodes, Shamir 2 of 3",
+      begun: "/vault runbook",
+      verified: "another node is active, and a second run opens no gate",
+    });
+  });
+});
