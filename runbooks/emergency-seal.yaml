@@ -32,6 +32,7 @@ foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
 names:
+  own_stop: stopCommand("") != "systemctl stop " + service
   nodes: steps.situation
   leader: steps.leader
   # A node that does not answer may be unsealed.
@@ -62,6 +63,19 @@ names:
   # These are for the rounds of the watch.
   at_zero_now: at_zero || (has(steps.size) && steps.size.replicas == 0)
   leads_again: has(steps.leads) && steps.leads.known
+goal:
+  - check: vault.open-nodes
+    when: "!it_is_over"
+    with: { scaled_to_zero: "${at_zero}" }
+    expect: "!result.open && !result.scaled_up && !result.scale_unknown"
+    shows:
+      yes: No node answers as unsealed.
+      no:
+        - when: result.open
+          say: "NOT SEALED NOW: ${result.open_nodes}. This run does not watch any more."
+        - elseWhen: result.scaled_up
+          say: THE STATEFULSET IS SCALED UP NOW. This run does not watch any more.
+        - else: Kubernetes does not say whether the StatefulSet is still scaled to 0.
 steps:
   # No first-look here, because seconds count. Its diagnosis would add 4 s when a node is frozen, and more than 5 s when
   # an audit device blocks as well. These two checks need no token, so no audit device holds them up.
@@ -376,6 +390,8 @@ steps:
       - sealwatch audit-log search --file AUDIT_LOG --from 24h --accessor HASH_IN_THE_LOG --list leaked
       - ${program} audit list -address=${leader.address}
       - read -rs VALUE && printf %s "$VALUE" | ${program} write -address=${leader.address} sys/audit-hash/DEVICE input=-
+  - point: before-seal
+    when: must_close
   - id: stop_healers
     title: Stop self-healing
     when: k8s.acts && has(steps.healers) && steps.healers.active.size() > 0
@@ -510,6 +526,7 @@ steps:
   - id: stop_open
     title: Close what is not sealed
     when: not_sealed.size() > 0
+    remedy: { kind: stop, outage: true }
     manual:
       - "Not sealed: ${not_sealed}."
       - when: scaled
@@ -548,9 +565,9 @@ steps:
           `bao operator seal -address=https://NODE:8200`.
     commands:
       - when: "!k8s.configured && restart_seals"
-        run: sudo systemctl restart ${service}
+        run: ${restartCommand(not_sealed)}
       - elseWhen: "!k8s.configured"
-        run: sudo systemctl stop ${service}
+        run: ${stopCommand(not_sealed)}
       - when: "!k8s.configured"
         run: kubectl scale statefulset NAME --replicas=0
       - elseWhen: "!scaled && !shamir && !may_lose_data"
@@ -592,6 +609,7 @@ steps:
   - id: silent
     title: Look at the machines that do not answer
     when: "!no_pods && (steps.closed.silent > 0 || steps.closed.expected == 0)"
+    remedy: { kind: stop, outage: true }
     manual:
       - when: steps.closed.silent > 0
         say: sealwatch gets no answer from ${steps.closed.silent_nodes}.
@@ -614,6 +632,8 @@ steps:
     commands:
       - when: k8s.configured
         run: kubectl get pods -n ${k8s.namespace} -o wide
+      - elseWhen: own_stop
+        run: ${stopCommand(steps.closed.silent_nodes)}
       - else: sudo systemctl kill --signal=SIGKILL ${service}; systemctl is-active ${service}
       - when: "!k8s.configured"
         run: kubectl scale statefulset NAME --replicas=0
@@ -634,6 +654,7 @@ steps:
         say: It also asks Kubernetes whether the StatefulSet is scaled up.
 
   # The watch.
+  - point: after-seal
   - id: rounds
     phase: Watch
     title: Watch for a node that comes back
@@ -793,6 +814,7 @@ steps:
       - id: stop_again
         title: Stop the node that is open
         when: "!has(steps.still) || steps.still.open || steps.still.scaled_up"
+        remedy: { kind: stop, outage: true }
         manual:
           - when: has(steps.still) && steps.still.open
             say: "*Still unsealed: ${steps.still.open_nodes}.*"
@@ -817,7 +839,9 @@ steps:
           - 3. Then stop what started it, and disable the KMS key if it is still enabled.
           - This step ends by itself when no node answers as unsealed. Then the watch goes on.
         commands:
-          - when: "!k8s.configured"
+          - when: "!k8s.configured && own_stop"
+            run: ${stopCommand(steps.?still.?open_nodes.orValue(steps.guard.open_nodes))}
+          - elseWhen: "!k8s.configured"
             run: sudo systemctl disable --now ${service}
           - when: "!k8s.configured"
             run: kubectl scale statefulset NAME --replicas=0

@@ -51,6 +51,15 @@ names:
   after: steps.after
   only_leader_is_short: has(host) && host.alone_name == steps.now.node
   only_leader_clock_is_off: clocks.odd_names == [steps.now.node]
+goal:
+  - check: vault.stability
+    expect: result.known && result.stable
+    shows:
+      yes: "`${result.leader}` is active."
+      no:
+        - when: result.known
+          say: the leader of ${inputs.cluster} is not stable.
+        - else: ${inputs.cluster} still has no leader.
 steps:
   - id: look
     phase: Diagnose
@@ -192,6 +201,7 @@ steps:
   - id: bring_back
     title: Bring nodes back with their data
     when: has(steps.way) && steps.way.answer == "yes"
+    remedy: { kind: unseal, node: "${lost}" }
     manual:
       - "Bring back ${lost}, as many as you can: same address, same data directory, same configuration."
       - 1. Do not restart the survivors (${survivors}). Unseal those that are sealed.
@@ -201,7 +211,7 @@ steps:
         them leads, and this step ends by itself.
       - If it turns out that the data is gone, skip this step and say so. The run then goes on with the survivors alone.
     commands:
-      - systemctl start ${service}
+      - ${startCommand(lost)}
       - journalctl -u ${service} -n 100
     watch:
       check: vault.stability
@@ -223,6 +233,8 @@ steps:
       say: >-
         `${result.node}` leads again: a majority came back by itself. Do not go on with the survivors alone. Find out
         why the nodes were away.
+  - point: before-recovery
+    when: has(steps.still)
   - id: copies
     title: Copy what is left
     when: has(steps.still)
@@ -243,12 +255,18 @@ steps:
   - id: stop
     title: Stop every server
     when: has(steps.still)
+    remedy:
+      kind: peers.json
+      node: ${survivors}
+      irreversible: >-
+        You stop ${survivors} and rebuild the cluster without ${lost}. Writes that only the lost nodes had are lost
+        for good.
     manual: |-
       1. Stop the server on every survivor: ${survivors}.
       2. Make sure that ${lost} can never start again with old data: two clusters with one identity are worse than none.
       This step ends by itself when no node answers any more.
     commands:
-      - systemctl stop ${service}
+      - ${stopCommand(survivors)}
     watch:
       check: vault.cluster-nodes
       until: result.reachable == 0
@@ -259,6 +277,7 @@ steps:
   - id: peers
     title: Let the survivors go on alone
     when: has(steps.stop)
+    remedy: { kind: peers.json, node: "${survivors}", irreversible: false }
     manual:
       - >-
         1. Write the *same* file `RAFT_PATH/raft/peers.json` on every survivor, owned by the user of the server.
@@ -284,7 +303,7 @@ steps:
       - >-
         Tell the users of the cluster: what was committed last may be lost, and what was never confirmed may appear.
     commands:
-      - systemctl start ${service}
+      - ${startCommand(survivors)}
       - ${program} operator unseal -address=NODE_ADDRESS
     watch:
       check: vault.stability
@@ -448,6 +467,8 @@ steps:
       - "If the trouble is its own machine alone, it can hand over to a healthy node: requests fail for some seconds."
       - If the trouble is the network or all machines, handing over does not help. Shall it hand over?
     answer: { type: bool }
+  - point: before-step-down
+    when: has(steps.hand_over) && steps.hand_over.answer
   - id: step_down
     title: Make the leader step down
     when: has(steps.hand_over) && steps.hand_over.answer
@@ -545,6 +566,7 @@ steps:
     shows: >-
       ${result.unsealed} of ${count(result.expected, "node")} unsealed, ${result.sealed} sealed, ${result.unreachable}
       unreachable, ${result.uninitialized} empty.
+  - point: after-recovery
   - id: done
     title: What comes next
     say:

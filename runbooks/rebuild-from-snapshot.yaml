@@ -47,7 +47,6 @@ names:
   then: 'snapshot.time == "" ? "the snapshot" : snapshot.time'
   file: inputs.cluster + "-" + string(snapshot.index) + ".snap"
   old_product: 'snapshot.product == "" ? product : snapshot.product'
-  unit: 'old_product == "openbao" ? "openbao" : "vault"'
   known_id: steps.?pin.?cluster_id.orValue(steps.known.cluster_id)
   old_id: 'known_id == "" ? snapshot.cluster_id : known_id'
   all_nodes: steps.same.expected_nodes
@@ -57,6 +56,20 @@ names:
   is_restored: >-
     result.cluster_id != "" &&
     (result.cluster_id == old_id || result.cluster_id != steps.?throw_away.?cluster_id.orValue(""))
+goal:
+  - check: vault.raft-peers
+    expect: result.healthy_voters >= all_nodes
+    shows:
+      yes: Every node is a healthy voter.
+      no: only ${result.healthy_voters} of ${all_nodes} nodes are healthy voters.
+  - check: vault.cluster-nodes
+    expect: result.unsealed == result.expected
+    shows:
+      yes: Every node is unsealed.
+      no:
+        - when: result.sealed > 0
+          say: "still sealed: ${result.sealed_nodes}."
+        - else: only ${result.unsealed} of ${result.expected} nodes are unsealed.
 steps:
   - id: look
     title: Take a first look
@@ -255,11 +268,12 @@ steps:
   - id: quiet
     title: Stop the empty nodes
     when: nodes.uninitialized > 0
+    remedy: { kind: stop, node: "${nodes.uninitialized_nodes}" }
     manual: >-
       Stop the server on ${nodes.uninitialized_nodes}. On Kubernetes, scale the StatefulSet to 0. An empty node that
       runs would join the throw-away cluster.
     commands:
-      - systemctl stop ${unit}
+      - ${stopCommand(nodes.uninitialized_nodes)}
     watch:
       check: vault.cluster-nodes
       until: result.reachable == 0
@@ -267,6 +281,7 @@ steps:
       progress: ${count(result.reachable, "node still answers", "nodes still answer")}
   - id: first
     title: Start one empty node
+    remedy: { kind: wipe, node: "${inputs.node}", outage: true, irreversible: false }
     manual:
       - "On *${inputs.node}*, and on no other node:"
       - 1. If anything is left in its raft directory, move that aside. *Do not delete it.*
@@ -274,7 +289,7 @@ steps:
       - 3. Keep applications away from it, until this runbook says that they may come back.
       - 4. Start it.
     commands:
-      - systemctl start ${unit}
+      - ${startCommand(inputs.node)}
     watch:
       check: vault.restore-target
       with:
@@ -315,6 +330,7 @@ steps:
     shows: Seal `${result.type}`, at `${result.address}`.
   - id: throw_away
     title: Initialise it as a throw-away cluster
+    remedy: { kind: unseal, node: "${inputs.node}", outage: true }
     manual:
       - Only a running cluster takes a snapshot, so make one that lives for a few minutes.
       - when: unseals_itself
@@ -367,6 +383,7 @@ steps:
         - else: it is ${result.state}
   - id: halt
     title: Stop it once
+    remedy: { kind: stop, node: "${inputs.node}", outage: true }
     manual:
       - Stop the server on *${inputs.node}*, and leave its data as it is. On Kubernetes, delete the pod.
       - when: unseals_itself
@@ -374,7 +391,7 @@ steps:
       - else: It still asks for one key share, as the throw-away cluster did, and calls the right ones invalid.
       - If it was restarted too fast for sealwatch to see, skip this step.
     commands:
-      - systemctl stop ${unit}
+      - ${stopCommand(inputs.node)}
     watch:
       check: vault.restore-target
       with: { node: "${inputs.node}" }
@@ -383,6 +400,7 @@ steps:
       progress: it is ${result.state}
   - id: reopen
     title: Start it, and open it with the old keys
+    remedy: { kind: unseal, node: "${inputs.node}", outage: true }
     manual:
       - 1. Start *${inputs.node}*.
       - when: unseals_itself
@@ -397,7 +415,7 @@ steps:
         If it is unsealed and does not lead, look in its log for a missing plugin, or an audit device that it cannot
         open.
     commands:
-      - systemctl start ${unit}
+      - ${startCommand(inputs.node)}
       - when: "!unseals_itself"
         run: ${program} operator unseal -address=${address}
     watch:
@@ -478,6 +496,7 @@ steps:
       - ${program} auth list -address=${address}
   - id: join
     title: Let the other nodes join
+    remedy: { kind: unseal, outage: true }
     manual:
       - "Take the other nodes one after the other:"
       - 1. Prepare it like the first, with an *empty* directory. Never start it on old data, and never run `init`.
@@ -489,7 +508,7 @@ steps:
         If it stays sealed and the log of `${inputs.node}` says `tls: unrecognized name`, that node was not restarted
         after the restore. Restart it now.
     commands:
-      - systemctl start ${unit}
+      - ${startCommand("")}
       - when: "!unseals_itself"
         run: ${program} operator unseal -address=NODE_ADDRESS
     watch:

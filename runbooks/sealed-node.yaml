@@ -47,6 +47,28 @@ names:
   # OpenBao does not tell a node that it was removed, and leaves it unsealed.
   serves_old_secrets: has(problems) && inputs.node in problems.nodes.stale_node
   spared: "has(steps.deliberate) ? steps.deliberate.nodes.sealed_on_purpose : []"
+goal:
+  - check: vault.health
+    with: { node: "${inputs.node}" }
+    expect: result.unsealed
+    shows:
+      yes: ${inputs.node} is unsealed.
+      no:
+        - when: result.reachable
+          say: ${inputs.node} is still sealed.
+        - else: ${inputs.node} does not answer.
+  - check: vault.leader
+    expect: result.known
+    shows:
+      yes: "`${result.node}` is active."
+      no: ${inputs.cluster} has no leader.
+  - check: vault.caught-up
+    when: has(steps.listed)
+    with: { node: "${inputs.node}" }
+    expect: result.caught_up
+    shows:
+      yes: It has caught up.
+      no: ${inputs.node} is unsealed, but has not caught up with the active node.
 steps:
   - id: look
     phase: Diagnose
@@ -323,10 +345,12 @@ steps:
           say: "Do not unseal it: from 1.19 on Vault refuses the shares, and an older one would serve only old data."
         - else: "Do not unseal it: OpenBao does not tell it that it was removed, and it would serve only old data."
         - Stop it and wipe its raft data before it joins again. Wipe this node's data only.
+  - point: before-unseal
   - id: migration
     phase: Unseal
     title: Finish the seal migration
     when: has(steps.seal) && steps.seal.migration
+    remedy: { kind: unseal, node: "${inputs.node}" }
     manual: |-
       A seal migration is pending on `${inputs.node}`, so the usual way does not unseal it.
       Ask the person who began the migration. To finish it, enter the key shares of the *old* seal with `-migrate`.
@@ -380,6 +404,7 @@ steps:
       - id: key_shares
         title: Enter the key shares at `${node}`
         when: has(steps.now) && steps.now.sealed
+        remedy: { kind: unseal, node: "${node}" }
         manual:
           - when: on_kubernetes
             say: >
@@ -389,8 +414,10 @@ steps:
               ${steps.now.threshold} of the ${steps.now.shares} holders of key shares each run this command,
               against this node's own address.
           - >
-            It asks for the share. Type it into the prompt only: never into Slack, never on the command line. sealwatch
-            knows neither the shares nor who holds them; ask the owner of the cluster.
+            It asks for the share. Type it into the prompt only: never into Slack, never on the command line.
+          - when: key_holders == ""
+            say: |
+              sealwatch knows neither the shares nor who holds them; ask the owner of the cluster.
           - >
             The count below names its attempt. If the attempt changes or the count falls back, the unsealing was reset
             or the node restarted: all holders enter their shares again.
@@ -520,6 +547,7 @@ steps:
             say: Autopilot does not call it healthy yet.
         timeout: 3m
         onFailure: continue
+  - point: after-unseal
   - id: done
     title: What comes next
     say:

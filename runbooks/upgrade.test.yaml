@@ -23,6 +23,7 @@ tests:
         - look
         - versions
         - unfinished
+        - removed
         - ready
         - ceremonies
         - kubernetes
@@ -60,6 +61,7 @@ tests:
         - "rolling[1].calm"
         - "rolling[1].whole"
         - proof
+        - mounts
         - done
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, danger: reversible, outcome: agreed }]
@@ -456,6 +458,43 @@ tests:
       failures: [{ step: "rolling[0].back", reason: timeout }]
       outcome: aborted
       says: ["No node is known to be at 2.7.2.", Nothing is mixed.]
+
+  - name: OpenBao 2.7 lacks the seal and an auth method, and the plugins are not there
+    cluster: { seal: awskms, namespaces: { team: unsealed }, faults: [{ mount: team/ldap }] }
+    people: [{ at: plugins, answer: no }]
+    expect:
+      outcome: stopped
+      says: [Do not upgrade yet., does not start with the awskms seal, needs an external plugin for team/auth/ldap/]
+
+  - name: OpenBao 2.7 lacks an auth method, and skipping the question is no yes
+    cluster: { faults: [{ mount: radius }] }
+    people: [{ at: plugins, skip: no idea }]
+    expect: { outcome: stopped, says: [Do not upgrade yet.] }
+
+  - name: OpenBao 2.7 lacks file storage, which the owner of a single server is told too
+    cluster: { storage: file }
+    expect: { outcome: stopped, says: [OpenBao 2.7 has no file storage] }
+
+  - name: OpenBao 2.7 does not load a mount whose plugin was said to be there
+    cluster: { faults: [{ mount: ldap }] }
+    changes:
+      - when: rehearsed
+        do: [{ upgrade: { vault-0: 2.7.2, vault-1: 2.7.2, vault-2: 2.7.2 } }, { unseal: [vault-0, vault-1, vault-2] }]
+    people:
+      - { at: plugins, answer: yes }
+      - { at: between, answer: 0 }
+      - { at: notes_of_target, confirm: true }
+      - { at: rehearsed, after: 1m, confirm: true }
+      - { at: snapshot, approve: true }
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: stopped
+      says: [auth/ldap/ did not load on 2.7.2]
+
+  - name: OpenBao 2.7 runs everywhere, and a second run still finds the mount that did not load
+    cluster: { version: 2.7.2, faults: [{ mount: ldap }] }
+    expect: { outcome: stopped, says: ["Not fixed: auth/ldap/ did not load."] }
 
   - name: a single server without raft
     cluster: { storage: file }
@@ -926,3 +965,24 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: storage_backup, skip: its snapshot agent has just run }
     expect: { outcome: resolved, says: [The only way back is a backup of consul] }
+
+  - name: the order to stop the leader is withdrawn while a standby is down, and comes back with it
+    cluster: *leaderIsLeft
+    changes:
+      - { when: "rolling[0].stop_leader", after: 4s, do: [{ stop: vault-2 }] }
+      - { when: "rolling[0].stop_leader", after: 1m, do: [{ start: vault-2 }] }
+      - { when: "rolling[0].stop_leader", after: 2m, do: [{ stop: vault-0 }] }
+      - { when: "rolling[0].swap_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
+    people:
+      - { at: between, answer: 0 }
+      - { at: notes_of_target, confirm: true }
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].stop_leader", answer: continue }
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: resolved
+      commands: [systemctl stop openbao, systemctl stop openbao]
+      says: [Point of no return, "Do not stop vault-0: prod would have no quorum, because vault-2 is down."]
+      saysNot: [An OLD node took over]

@@ -62,6 +62,30 @@ names:
   evicted: has(steps.restart)
   node_is_upgraded: node in result.done_names
   another_is_lost: result.lost_names.size() > 0
+goal:
+  - check: vault.versions
+    with: { target: "${inputs.version}" }
+    expect: result.target_names.size() >= nodes.expected
+    shows:
+      yes: Every node runs ${inputs.version}.
+      no: only ${result.target_names.size()} of ${nodes.expected} nodes report ${inputs.version}.
+  - check: vault.cluster-nodes
+    expect: result.unsealed == result.expected
+    shows:
+      yes: Every node is unsealed.
+      no:
+        - when: result.sealed > 0
+          say: "still sealed: ${result.sealed_nodes}."
+        - else: only ${result.unsealed} of ${result.expected} nodes are unsealed.
+  - check: vault.leader
+    expect: result.known
+    shows:
+      yes: "`${result.node}` is active."
+      no: ${inputs.cluster} has no leader.
+  - check: vault.mounts
+    when: "!has(steps.mounts)"
+    expect: result.failed.size() == 0
+    shows: { yes: "${result.summary}", no: "${result.summary}" }
 steps:
   - id: look
     phase: Prepare
@@ -125,6 +149,13 @@ steps:
       Already at ${inputs.version}: ${steps.versions.target_names}. An upgrade was begun and not finished. This run goes
       on with the other nodes. Do not leave the versions mixed: a failover from a newer node to an older one is not
       supported.
+  - id: removed
+    title: Does the cluster use what the new version removed?
+    when: "!on_vault"
+    check: vault.removed-features
+    with: { target: "${inputs.version}" }
+    expect: "!result.found && result.unchecked.size() == 0"
+    otherwise: { say: "${result.summary}" }
   - id: ready
     title: May a node be taken away?
     check: vault.upgrade-order
@@ -152,6 +183,20 @@ steps:
             No node may be taken away now: the nodes that are left have different versions
             (${result.remaining_versions}). An earlier upgrade was never finished. First use this runbook to bring them
             to the newest of these versions.
+  - id: needs_plugins
+    when: has(steps.removed) && steps.removed.found
+    steps:
+      - id: plugins
+        title: Are the plugins ready?
+        ask: ${steps.removed.summary} Are these plugins installed on every node, and declared in its configuration?
+        answer: { type: bool }
+      - id: no_plugins
+        title: Install the plugins first
+        when: "!has(steps.plugins) || !steps.plugins.answer"
+        say: >-
+          Do not upgrade yet. ${steps.removed.summary} Install the plugins from
+          https://github.com/openbao/openbao-plugins, then start this runbook again.
+        finish: stopped
   - id: ceremonies
     title: Are key holders at work?
     check: vault.key-ceremonies
@@ -257,6 +302,7 @@ steps:
         say: >-
           3. On Kubernetes: the chart's new values are applied, the StatefulSet's update strategy is `OnDelete`, and no
           pod has been deleted yet.
+  - point: before-upgrade
   - id: snapshot
     phase: Back up
     title: Take a snapshot
@@ -421,6 +467,8 @@ steps:
           - when: result.auto_unseal
             say: Seal `${result.type}`, which unseals by itself.
           - else: Seal `${result.type}`, ${result.threshold} of ${count(result.shares, "key share")}.
+      - point: before-node
+        when: node != ""
       - id: budget
         title: Does the disruption budget allow it?
         when: node != "" && acts
@@ -514,6 +562,7 @@ steps:
       - id: swap
         title: Upgrade this standby
         when: node != "" && !node_is_leader && !evicted
+        remedy: { kind: restart, node: "${node}" }
         manual:
           - On *${node}* only, a standby. Touch no other node until this run asks for it.
           - when: on_kubernetes
@@ -540,18 +589,16 @@ steps:
         commands:
           - when: on_kubernetes
             run: kubectl delete pod ${pod_name} -n ${space}
-          - else: systemctl stop ${service}
+          - else: ${stopCommand(node)}
           - when: "!on_kubernetes"
-            run: install -m 0755 ./${program} /usr/bin/
+            run: ${installCommand(node, inputs.version)}
           - when: "!on_kubernetes"
-            run: setcap cap_ipc_lock=+ep /usr/bin/${program}
-          - when: "!on_kubernetes"
-            run: systemctl start ${service}
+            run: ${startCommand(node)}
         watch:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${node}" }
           every: 2s
-          until: node_is_upgraded || another_is_lost
+          until: node_is_upgraded || (another_is_lost && result.margin < 0)
           progress:
             - when: node_is_upgraded
               say: it reports the new version
@@ -561,6 +608,12 @@ steps:
       - id: stop_leader
         title: Shut the leader down
         when: node_is_leader && !evicted
+        remedy:
+          kind: stop
+          node: ${node}
+          irreversible: >-
+            ${node} is the last node with the old version. Once a node is active with ${inputs.version}, the only way
+            back is the backup, and every write since is lost.
         manual:
           - All other nodes are at ${inputs.version}.
           - >-
@@ -578,11 +631,11 @@ steps:
         commands:
           - when: on_kubernetes
             run: kubectl delete pod ${pod_name} -n ${space}
-          - else: systemctl stop ${service}
+          - else: ${stopCommand(node)}
         watch:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${node}" }
-          until: result.leader != node || another_is_lost
+          until: result.leader != node
           every: 1s
           progress:
             - when: result.leader == ""
@@ -606,6 +659,7 @@ steps:
       - id: rescue
         title: No upgraded node leads
         when: node_is_leader && !has(steps.elected)
+        remedy: { kind: stop, outage: true }
         manual:
           - >-
             *The cluster serves nothing.* If an upgraded node is stopped or sealed, bring it back. Otherwise read the
@@ -671,9 +725,8 @@ steps:
             - when: result.leader == ""
               say: "*No node with the new version took over.* Touch nothing else."
             - else: >-
-                *An OLD node took over: `${result.leader}` leads with ${result.leader_version}.* It runs the old
-                program. Shut it down with SIGTERM, install the new program, and start it. Touch nothing else. An
-                upgraded node must lead before this run goes on.
+                *An OLD node took over: `${result.leader}` leads with ${result.leader_version}.* Do not stop it now.
+                Bring every node back, abort this run and start the runbook again: it upgrades that node when it is safe.
             - when: "!result.settled"
               say: "Not ready: ${result.waits_for}."
             - ${result.health}, ${result.quorum} needed.
@@ -688,6 +741,7 @@ steps:
       - id: swap_leader
         title: Upgrade the old leader
         when: node_is_leader && !evicted
+        remedy: { kind: restart, node: "${node}" }
         manual:
           - when: has(steps.new_leads) && steps.new_leads.leader != ""
             say: "`${steps.new_leads.leader}` leads with ${steps.new_leads.leader_version}."
@@ -700,11 +754,9 @@ steps:
           - when: on_kubernetes
             run: kubectl get pod ${pod_name} -n ${space}
           - when: "!on_kubernetes"
-            run: install -m 0755 ./${program} /usr/bin/
+            run: ${installCommand(node, inputs.version)}
           - when: "!on_kubernetes"
-            run: setcap cap_ipc_lock=+ep /usr/bin/${program}
-          - when: "!on_kubernetes"
-            run: systemctl start ${service}
+            run: ${startCommand(node)}
         watch:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${node}" }
@@ -778,6 +830,7 @@ steps:
       - id: unseal
         title: Unseal it
         when: has(steps.seal) && !steps.seal.auto_unseal
+        remedy: { kind: unseal, node: "${node}" }
         manual:
           - >
             Have ${steps.seal.threshold} of the ${count(steps.seal.shares, "key holder")} each run this command,
@@ -833,6 +886,8 @@ steps:
             - else: No node is known to be at ${inputs.version}.
             - ${result.health}.
         otherwise: *stop_for_lost_nodes
+      - point: after-node
+        when: node != ""
   - id: proof
     phase: Verify
     title: Do all nodes run the new version?
@@ -870,6 +925,16 @@ steps:
     title: Give the StatefulSet its strategy back
     when: has(steps.rollout) && steps.rollout.paused
     do: kubernetes.resume-rollout
+  - id: mounts
+    title: Did every mount load?
+    check: vault.mounts
+    expect: result.failed.size() == 0
+    otherwise:
+      finish: stopped
+      say: >-
+        ${result.failed} did not load on ${inputs.version}, so requests there fail. Install and register the plugin on
+        every node; the active node's log names it. Do not disable the mount: that deletes its data.
+  - point: after-upgrade
   - id: done
     title: What comes next
     say:

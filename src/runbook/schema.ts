@@ -153,7 +153,7 @@ export const CheckStep = z.strictObject({
   with: With,
   expect: Expression.optional().describe("What should be true of `result`."),
   shows: Shows.optional().describe(
-    "The result in a sentence for people; default: every output. With `expect`, give `yes` and `no`, or `both`: a single text describes the expected outcome.",
+    "The result in a sentence for people; default: the check's own sentence. With `expect`, give `yes` and `no`, or `both`: a single text describes the expected outcome.",
   ),
   otherwise: Otherwise.optional().describe("What happens when the expectation does not hold."),
 });
@@ -163,7 +163,9 @@ export const WaitStep = z.strictObject({
   wait: ActionName.describe("The check to poll."),
   with: With,
   until: Expression.describe("What must become true of `result`."),
-  progress: Text.optional().describe("The result in a sentence, shown while waiting; default: every output."),
+  progress: Text.optional().describe(
+    "The result in a sentence, shown while waiting; default: the check's own sentence.",
+  ),
   every: Interval.prefault("5s").describe("Time between two polls."),
   timeout: Interval.prefault("10m").describe("The step fails after this time."),
 });
@@ -189,6 +191,7 @@ export const ManualWatch = z.strictObject({
 /** What a manual step does to nodes. The diagnosis withholds the step while that would do harm. */
 export const Remedy = z.strictObject({
   kind: z.enum(MANUAL_REMEDIES).describe("What the person does; of several things, the most dangerous."),
+  when: Expression.optional().describe("The step asks for the remedy only if this is true; default: always."),
   node: Template.optional().describe("The node, or an expression that gives a list. For peers.json, the survivors."),
   outage: z
     .union([z.boolean(), Expression], "true, false or a condition")

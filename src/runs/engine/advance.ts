@@ -2,6 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import type { Danger } from "../../lib/danger.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
+import { withKeyHolders } from "../../lib/site.ts";
 import { NotKnownYet } from "../../runbook/expression/evaluate.ts";
 import { inputDefault, readInputValue } from "../../runbook/input-value.ts";
 import type { CheckStep, DoStep, ForEachStep, IncludeStep, ManualStep, Step, WaitStep } from "../../runbook/schema.ts";
@@ -16,6 +17,7 @@ import { isClosing, reachedText, requestGoal } from "./goal.ts";
 import { guardCall, newGuard } from "./guard.ts";
 import { showValue, stepProgram, type Program, type ScopeValues, type StepProgram } from "./program.ts";
 import type { OpenRun, ResolvedCall, Run, StepRecord, Values } from "./run.ts";
+import { staleStop } from "./stops.ts";
 
 /**
  * Moves the run on until a step has to wait: ends finished blocks, begins due steps, and ends the run after the last.
@@ -34,6 +36,8 @@ export function advance(run: OpenRun, at: Timestamp, program: Program): readonly
 }
 
 function goOnce(run: OpenRun, at: Timestamp, program: Program): readonly RunEvent[] {
+  const stop = staleStop(run);
+  if (stop !== undefined) return begin(run, stop, at, program);
   const block = endedBlock(run);
   if (block !== undefined) return [endOfBlock(run, block, at, program)];
   const next = run.steps.find((step) => step.status === "pending" && isDue(run, step));
@@ -256,8 +260,9 @@ function beginInclude(run: OpenRun, step: IncludeStep, { path, compiled, scope, 
 /** A step with a remedy first asks the diagnosis (decide-guard.ts). */
 function beginManual(step: ManualStep, beginning: Beginning): RunEvent {
   const { path, compiled, scope, at } = beginning;
-  if (compiled.remedy === undefined) return instructionOf(step, beginning);
-  const guard = newGuard(compiled.remedy(scope), compiled.title(scope));
+  const remedy = compiled.remedy?.(scope);
+  if (remedy === undefined) return instructionOf(step, beginning);
+  const guard = newGuard(remedy, compiled.title(scope));
   return { type: "CheckRequested", at, step: path, call: guardCall(guard), guard };
 }
 
@@ -269,8 +274,9 @@ export function instructionOf(
     step.watch === undefined || compiled.watch === undefined
       ? undefined
       : { call: { name: step.watch.check, with: compiled.watch.input(scope) }, everyMs: step.watch.every };
-  const text = compiled.text(scope);
-  return { type: "ManualBegun", at, step: path, text, commands: compiled.commands(scope), watch };
+  const commands = compiled.commands(scope);
+  const text = withKeyHolders(compiled.text(scope), commands, showValue(scope.builtIn?.["key_holders"] ?? ""));
+  return { type: "ManualBegun", at, step: path, text, commands, watch };
 }
 
 /** A dry run does not ask: it takes the answer's default, or says what a person would be asked to do. */

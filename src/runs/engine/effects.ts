@@ -3,7 +3,8 @@ import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Person } from "../../people/access/person.ts";
 import { peopleToRecheck } from "./decide-vote.ts";
 import { guardCall } from "./guard.ts";
-import type { Attempt, OpenRun, Plan, ResolvedCall } from "./run.ts";
+import type { Attempt, OpenRun, Plan, ResolvedCall, StopWatch } from "./run.ts";
+import { watchedStops } from "./stops.ts";
 import { nextExpiry } from "./vote-expiry.ts";
 
 /** How often a waiting run retries the cluster's lock. */
@@ -11,24 +12,44 @@ const LOCK_EVERY_MS = 5000;
 
 /** Work that the engine wants the runner to do. The runner does not start a second one with the same `key`. */
 export type Effect = { readonly key: string; readonly step: string } & (
-  | { readonly type: "read"; readonly call: ResolvedCall; readonly everyMs?: number }
+  | { readonly type: "read"; readonly call: ResolvedCall; readonly everyMs?: number; readonly watch?: ResolvedCall }
   | { readonly type: "poll"; readonly call: ResolvedCall; readonly everyMs: number }
   | { readonly type: "lock"; readonly everyMs: number }
-  | { readonly type: "preconditions"; readonly call: ResolvedCall; readonly people?: readonly Person[] }
+  | {
+      readonly type: "preconditions";
+      readonly call: ResolvedCall;
+      readonly people?: readonly Person[];
+      readonly stops?: readonly StopWatch[];
+    }
   | { readonly type: "perform"; readonly plan: Plan; readonly attempt: Attempt; readonly withinMs: number }
   | { readonly type: "probe"; readonly plan: Plan; readonly attempt: Attempt; readonly isAnswered?: true }
 );
+
+/** Stop conditions are polled beside the step's own work, and read once more with an approved call's preconditions. */
+export function effects(run: OpenRun): readonly Effect[] {
+  const [own, stops] = [guardedEffects(run), watchedStops(run)];
+  if (stops.length === 0) return own;
+  if (run.phase.name === "rechecking") return own.map((effect) => ({ ...effect, stops }));
+  const polls = stops.map(({ step, call, everyMs, askedAt }): Effect => {
+    return { type: "poll", key: `${run.id}/${step}/${askedAt}/stop`, step, call, everyMs };
+  });
+  return [...own, ...polls];
+}
 
 /** How often the diagnosis is asked about an open instruction. */
 const GUARD_EVERY_MS = 3000;
 
 /** The step's own effect, and beside it the guard of an open instruction, so that neither delays the other. */
-export function effects(run: OpenRun): readonly Effect[] {
+function guardedEffects(run: OpenRun): readonly Effect[] {
   const { phase } = run;
   if ((phase.name !== "manual" && phase.name !== "asking") || phase.guard === undefined) return stepEffects(run);
   const { step, guard } = phase;
   const key = `${run.id}/${step}/guard`;
-  return [...stepEffects(run), { key, step, type: "read", call: guardCall(guard), everyMs: GUARD_EVERY_MS }];
+  const watch = phase.name === "manual" && guard.state === "shown" ? phase.watch?.call : undefined;
+  return [
+    ...stepEffects(run),
+    { key, step, type: "read", call: guardCall(guard), everyMs: GUARD_EVERY_MS, ...(watch && { watch }) },
+  ];
 }
 
 /** At most one effect, because a run does one step at a time. */

@@ -1,6 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
+import type { Site } from "../../lib/site.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Answer, Runbook } from "../../runbook/schema.ts";
 import type { Asides } from "./briefing.ts";
@@ -41,6 +42,7 @@ export type RunEvent = { readonly at: Timestamp } & (
       readonly product?: string;
       /** Its calls will need the cluster's lock. Earlier versions did not record this. */
       readonly needsLock?: true;
+      readonly site?: Site;
     }
   | ({ readonly type: "StepStarted"; readonly step: string; readonly title: string } & Asides)
   | {

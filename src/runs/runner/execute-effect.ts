@@ -31,7 +31,7 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
       return {
         type: "record-check",
         step: effect.step,
-        outcome: await outcomeOf(() => read(effect.call, deps)),
+        ...(await readCheck(effect, deps)),
         at: clock.now(),
       };
     case "poll":
@@ -42,8 +42,18 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
         at: clock.now(),
       };
     case "preconditions": {
-      const outcome = await outcomeOf(() => readPreconditions(effect, deps));
-      return { type: "record-preconditions", step: effect.step, holder: deps.holder, outcome, at: clock.now() };
+      const [outcome, stops] = await Promise.all([
+        outcomeOf(() => readPreconditions(effect, deps)),
+        readStops(effect.stops, deps),
+      ]);
+      return {
+        type: "record-preconditions",
+        step: effect.step,
+        holder: deps.holder,
+        outcome,
+        ...stops,
+        at: clock.now(),
+      };
     }
     case "lock": {
       const { id, cluster } = deps.run;
@@ -62,10 +72,28 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
   }
 }
 
+/** Work that is finished must not be withdrawn, so an objection is followed by a reading of the step's watch. */
+async function readCheck(
+  { call, watch }: Extract<Effect, { type: "read" }>,
+  deps: EffectDeps,
+): Promise<Pick<Command<"record-check">, "outcome" | "watched">> {
+  const outcome = await outcomeOf(() => read(call, deps));
+  if (watch === undefined || !outcome.ok || outcome.value["objection"] === "") return { outcome };
+  return { outcome, watched: await outcomeOf(() => read(watch, deps)) };
+}
+
 async function read(call: ResolvedCall, deps: EffectDeps): ReturnType<Check["read"]> {
   const check = deps.checks.get(call.name);
   if (check === undefined) throw unknownName("check", call.name);
   return await check.read(deps.context, call.with);
+}
+
+async function readStops(
+  stops: OpenRun["stops"],
+  deps: EffectDeps,
+): Promise<Pick<Command<"record-preconditions">, "stops">> {
+  const readings = stops?.map(async ({ step, call }) => ({ step, outcome: await outcomeOf(() => read(call, deps)) }));
+  return readings === undefined ? {} : { stops: await Promise.all(readings) };
 }
 
 async function readPreconditions({ call, people }: Extract<Effect, { type: "preconditions" }>, deps: EffectDeps) {
