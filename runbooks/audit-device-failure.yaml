@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: audit-device-failure
+aliases: [audit, audit log, audit blocked, audit broken]
 title: Audit devices fail
 alerts: [VaultAuditBlocked]
 meaning: >-

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: break-glass-root
+aliases: [root token, generate root, break glass, lost root token, locked out]
 title: Make a root token in an emergency
 meaning: >-
   Work must be done that no login is allowed to do, or no administrator can log in. Enough key holders together can make

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: certificate-expiry
+aliases: [cert, tls, ssl, x509, cert expired, renew certificate]
 title: A node's certificate ends
 alerts: [VaultCertificateEndsSoon, VaultCertificateEndsInDays, VaultCertificateEndsInHours, VaultCertificateEnded]
 meaning: >-

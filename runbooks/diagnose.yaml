@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: diagnose
+aliases: [triage, troubleshoot, what is wrong, broken, errors, not working, health check]
 title: Find out what is wrong with a cluster
 alerts: []
 meaning: >-

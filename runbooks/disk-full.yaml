@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: disk-full
+aliases: [disk, disk space, no space left, out of space, volume full, storage full]
 title: A node's disk fills up
 alerts: [VaultDiskLow, VaultDiskFull]
 meaning: >-

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: exporter-token
+aliases: [sealwatch token, token expired, permission denied]
 title: sealwatch's own token ends or is refused
 alerts: [SealwatchTokenEndsSoon, SealwatchCollectorFailing]
 meaning: >-

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: first-look
+aliases: [overview, quick check]
 title: Take a first look at a cluster
 meaning: >-
   Three questions that come first in any trouble: what is wrong, which nodes are up, and which node leads. The other

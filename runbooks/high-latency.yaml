@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: high-latency
-title: Requests are slow
+aliases: [latency, slow, slow requests, timeouts, timing out, performance, sluggish, lag, response time]
+title: High latency
 alerts: []
 meaning: >-
   Requests take long, or get no answer. Almost always one thing behind them is slow: an audit device, a disk, the

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: irrevocable-leases
+aliases: [stuck leases, revocation failed, cannot revoke]
 title: Vault cannot revoke credentials
 alerts: [VaultLeasesIrrevocable]
 meaning: >-

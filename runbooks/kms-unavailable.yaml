@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: kms-unavailable
+aliases: [kms, hsm, kms down, auto-unseal broken, auto-unseal failed, transit seal]
 title: The key service that unseals the cluster does not work
 alerts: [VaultKmsUnavailable, VaultKmsKeyDisabled, VaultKmsKeyPendingDeletion, VaultSealBackendFailing]
 meaning: >-

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: lease-explosion
+aliases: [too many leases, too many tokens, lease count, lease flood]
 title: Far too many leases
 alerts: []
 meaning: >-

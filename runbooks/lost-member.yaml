@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: lost-member
+aliases: [stale peer, ghost voter, replaced node]
 title: Raft counts a machine that was replaced
 alerts: [VaultVoteWithoutNode]
 meaning: >-

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: lost-peer
+aliases: [node down, dead node, lost node, node crashed, node unreachable, remove peer, replace node]
 title: A node is lost for good
 alerts: [VaultQuorumAtRisk, VaultNodeUnreachable]
 meaning: >-

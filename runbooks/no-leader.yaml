@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: no-leader
-title: No node leads
+aliases: [leader, leader lost, leader down, leaderless, no active node, quorum, quorum lost, election, outage, down]
+title: Leader loss
 alerts: [VaultNoActiveNode]
 meaning: >-
   No node calls itself active. Either too few nodes are unsealed and reachable to elect a leader, or there are enough

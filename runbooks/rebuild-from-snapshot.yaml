@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: rebuild-from-snapshot
+aliases: [restore, restore snapshot, restore backup, disaster recovery, data loss]
 title: Rebuild a lost cluster from a snapshot
 meaning: >-
   The data of every node is gone for good, and only a backup is left. You restore the last good snapshot into one new

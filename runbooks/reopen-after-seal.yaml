@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: reopen-after-seal
+aliases: [reopen, undo seal, end lockdown, unseal after emergency]
 title: Open a cluster that was sealed on purpose
 meaning: >-
   The cluster was sealed to stop an intruder (runbook emergency-seal). This runbook opens it again, and revokes what was

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: replication-dr
+aliases: [replication, dr failover, promote secondary, replication lag]
 title: Replication is broken, or its primary is lost
 alerts: [VaultReplicationBroken, VaultReplicationLagging]
 meaning: >-

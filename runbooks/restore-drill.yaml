@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: restore-drill
+aliases: [test restore, test backup, verify backup]
 title: Prove that a backup can be restored
 meaning: >-
   Checksums prove that a backup is whole, but not that its keys still exist or that it holds the data. This runbook

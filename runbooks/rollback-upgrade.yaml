@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: rollback-upgrade
+aliases: [rollback, roll back, downgrade, undo upgrade, revert upgrade, upgrade failed]
 title: Go back after an upgrade
 meaning: >-
   An upgrade went wrong, and you want the old version back. There is no downgrade: an older version may be unable to

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: rotate-database-root
+aliases: [database password, db password, rotate db]
 title: Rotate the root password of a database connection
 meaning: >-
   A database secrets engine logs in to its database with a password that is old, or that people know. Vault replaces it

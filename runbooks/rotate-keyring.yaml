@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: rotate-keyring
+aliases: [rotate key, encryption key, key rotation]
 title: Rotate the key that encrypts storage
 alerts: [VaultKeyringOld]
 meaning: >-

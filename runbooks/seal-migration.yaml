@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: seal-migration
+aliases: [migrate seal, change seal, switch to auto-unseal]
 title: Migrate the seal, from Shamir to auto-unseal or back
 meaning: >-
   You change what unseals the cluster: a key service instead of key shares, or the other way round. The data stays, and

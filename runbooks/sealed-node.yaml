@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: sealed-node
-title: A node is sealed
+aliases: [sealed, unseal, unseal node, sealed standby, sealed pod, key shares]
+title: Sealed node
 alerts: [VaultNodeSealed]
 meaning: >-
   The node runs, but it has no key to its own data. Until it is unsealed it answers no request and has no vote.

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: stale-backup
+aliases: [old backup, no backup, backup failed, missing snapshot]
 title: A backup is overdue
 alerts: [VaultBackupStale]
 meaning: >-

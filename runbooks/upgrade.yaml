@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: upgrade
-title: Upgrade the cluster, node by node
+aliases: [update, rolling upgrade, version upgrade, new version, bump version, patch]
+title: Upgrade
 meaning: >-
   You install a newer version while the cluster serves: one standby after the other, the leader last. Clients notice
   only the change of leader, which takes seconds.

@@ -35,7 +35,7 @@ export async function openWeb(served: Served, address: string): Promise<OpenWeb>
   else {
     const { createApiRouter } = await import("../web/api.ts");
     const events = async (runId: string) => (await store.store.runs.read(runId)).map(({ event }) => event);
-    router.use("/api", createApiRouter({ signIn, runs: sources.runs, events, exportRun }));
+    router.use("/api", createApiRouter({ ...sources, leftOut: reloadable.leftOut, signIn, events, exportRun }));
     router.use("/mcp", assistants(sources, signIn));
   }
   const { slack } = config;

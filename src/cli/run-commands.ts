@@ -27,9 +27,9 @@ type RunOptions = WithConfig & { readonly dryRun: boolean; readonly drill: boole
 function addRun(program: Command, cli: Cli): Command {
   return program
     .command("run")
-    .argument("<runbook>")
-    .argument("[inputs...]", "name=value")
-    .description("start a runbook in this terminal, for example: run sealed-node cluster=prod node=vault-2")
+    .argument("<runbook>", "its id, or words such as: leader loss")
+    .argument("[inputs...]", "a cluster, a node or name=value, in any order")
+    .description("start a runbook in this terminal, for example: run sealed-node vault-2")
     .addOption(configOption(cli.env))
     .addOption(idTokenOption(cli.env))
     .addOption(serverOption(cli.env))
@@ -45,9 +45,19 @@ function addRun(program: Command, cli: Cli): Command {
       await withAnyTerminal(
         cli,
         command,
-        async (terminal) => await startRun(terminal, { runbook, assignments }, options),
+        async (terminal) =>
+          await startRun(terminal, { runbook, assignments }, { ...options, flags: typedFlags(command) }),
       );
     });
+}
+
+function typedFlags(command: Command): readonly string[] {
+  return command.options
+    .filter((option) => command.getOptionValueSource(option.attributeName()) === "cli")
+    .flatMap((option) => [
+      `--${option.name()}`,
+      ...(option.required ? [String(command.getOptionValue(option.attributeName()))] : []),
+    ]);
 }
 
 type VerifyOptions = WithConfig & { readonly file?: string; readonly head?: string };

@@ -22,6 +22,15 @@ export function suggestion(name: string, known: readonly string[]): string {
   return known.length === 0 ? "" : `; known: ${[...known].sort().join(", ")}`;
 }
 
+/** Stricter than `nearest`: two swapped letters or one wrong letter, and two wrong ones only in a long word. */
+export function isTypo(typed: string, word: string): boolean {
+  if (Math.max(typed.length, word.length) < 4 || Math.abs(typed.length - word.length) > 2) return false;
+  const distance = editDistance(typed, word);
+  const letters = (text: string): string => text.split("").sort().join("");
+  if (distance === 2 && letters(typed) === letters(word)) return true;
+  return typed[0] === word[0] && distance <= (Math.min(typed.length, word.length) >= 7 ? 2 : 1);
+}
+
 function editDistance(left: string, right: string): number {
   let previous = Array.from({ length: right.length + 1 }, (_, index) => index);
   for (let row = 1; row <= left.length; row++) {

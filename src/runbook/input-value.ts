@@ -1,7 +1,7 @@
 import { formatDuration, parseDuration } from "../lib/duration.ts";
 import type { Json } from "../lib/json.ts";
 import { suggestion } from "../lib/nearest.ts";
-import { compilePattern } from "./pattern.ts";
+import { fitsPattern, patternExamples } from "./pattern-example.ts";
 import type { Answer, Input } from "./schema.ts";
 
 /** The type and limits of an input or an answer. */
@@ -25,7 +25,7 @@ const WORDS: ReadonlyMap<string, boolean> = new Map([
  */
 export function readInputText(spec: ValueSpec, given: string): ValueReading {
   if (given.length > MAX_TEXT) return no(`is longer than ${MAX_TEXT} characters`);
-  if (spec.type === "string") return readInputValue(spec, given);
+  if (spec.type === "string") return readString(spec, given);
   const text = given.trim();
   if (spec.type === "int")
     return /^[+-]?\d+$/u.test(text) ? readInputValue(spec, Number(text)) : no("must be a whole number");
@@ -64,7 +64,7 @@ export function defaultText(spec: ValueSpec): string | undefined {
 /** A hint for the input field; undefined if a list of choices makes it unnecessary. */
 export function valueHint(spec: ValueSpec): string | undefined {
   if (spec.type === "bool") return "yes or no";
-  if (spec.type === "string") return spec.pattern === undefined ? undefined : `Text of the form ${spec.pattern}`;
+  if (spec.type === "string") return textHint(spec);
   if (spec.type !== "int" && spec.type !== "duration") return undefined;
   const write = spec.type === "int" ? String : formatDuration;
   const bounds = [
@@ -81,13 +81,30 @@ function readName(spec: Spec<"string" | "enum" | "node" | "cluster">, value: str
   if (spec.type === "enum" && !spec.options.includes(value))
     return no(`must be one of ${spec.options.join(", ")}${near(value, spec.options)}`);
   if (spec.type === "string" && spec.pattern !== undefined && !fitsPattern(spec.pattern, value))
-    return no(`does not fit the pattern ${spec.pattern}`);
+    return no(`must ${formWords(spec.pattern) ?? "have the form that the runbook describes"}`);
   return spec.type !== "string" && value === "" ? no("must not be empty") : { ok: true, value };
 }
 
-function fitsPattern(pattern: string, value: string): boolean {
-  const compiled = compilePattern(pattern, "whole");
-  return typeof compiled !== "string" && compiled.find(value) !== undefined;
+/** A description with an example of its own needs no second one. */
+function textHint({ pattern, description = "" }: Spec<"string"> & Pick<Input, "description">): string | undefined {
+  const form =
+    pattern === undefined || /\b(?:like|such as|example)\b/u.test(description) ? undefined : formWords(pattern);
+  return form === undefined ? undefined : `Must ${form}`;
+}
+
+/** People are never shown the regular expression. */
+function formWords(pattern: string): string | undefined {
+  const examples = patternExamples(pattern)
+    .map((text) => `"${text}"`)
+    .join(" or ");
+  if (examples === "") return undefined;
+  return /^[\w |-]+$/u.test(pattern) ? `be ${examples}` : `look like ${examples}`;
+}
+
+/** Release notes write `v2.8.0` where Vault reports `2.8.0`. */
+function readString(spec: Spec<"string">, text: string): ValueReading {
+  const reading = readInputValue(spec, text);
+  return reading.ok || !/^v\d+[.]\d/iu.test(text) ? reading : readInputValue(spec, text.slice(1));
 }
 
 function near(value: string, options: readonly string[]): string {

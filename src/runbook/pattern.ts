@@ -59,7 +59,7 @@ function attempt<T>(work: () => T): T | undefined {
 const ESCAPE = String.raw`\\(?:[pPu]\{[^}]*\}|u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w|u\w{4}|x\w\w|c\w|.)`;
 
 /** An escape, a class, the opening of a group, a count, or one character. */
-const TOKEN = new RegExp(
+export const TOKEN = new RegExp(
   String.raw`${ESCAPE}|\[(?:\\.|[^\]\\])*\]|\(\?(?:<?[=!]|<[^>]*>|[ims-]*:)|\{[\d,]+\}\??|.`,
   "gsu",
 );

@@ -271,6 +271,11 @@ const Expressions = z
 /** One runbook file: text for people and steps for the engine. */
 export const Runbook = z.strictObject({
   id: Id.describe("Name of the runbook and of its file."),
+  aliases: z
+    .array(z.string().min(1).max(60))
+    .max(30)
+    .optional()
+    .describe("Other words that people type to find it, such as `leader loss`."),
   title: z.string().min(1).describe("The title that people see."),
   alerts: z.array(z.string()).max(50).default([]).describe("Alerts that this runbook answers."),
   /** The four questions of a person who has just been woken up. */

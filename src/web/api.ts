@@ -10,15 +10,17 @@ import { FailureError } from "../lib/failure.ts";
 import { redact } from "../lib/secret.ts";
 import { whyNot, type Actor } from "../people/access/person.ts";
 import { looksLikeSession } from "../people/identity/sessions.ts";
+import type { Offer } from "../runbook/request/read-request.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import type { RunAnswer } from "../runs/runner/ports.ts";
 import { readRequest } from "./requests.ts";
+import type { WebOptions } from "./routes/web.ts";
 import { redactTexts, shownRun } from "./shown-run.ts";
 import type { SignIn } from "./sign-in/sign-in.ts";
 import { bearerOf } from "./sign-in/visitor.ts";
-import type { ExportRun, Sources } from "./sources.ts";
+import type { ExportRun } from "./sources.ts";
 
-export type ApiOptions = Pick<Sources, "runs"> & {
+export type ApiOptions = Pick<WebOptions, "runs" | "catalog" | "clusters" | "leftOut"> & {
   readonly signIn: SignIn;
   readonly events: (runId: string) => Promise<readonly RunEvent[]>;
   readonly exportRun: ExportRun;
@@ -61,10 +63,33 @@ export function createApiRouter(options: ApiOptions): Router {
     response.json({});
   });
   router.get("/me", async (request, response) => void response.json(await identify(signIn, request)));
+  router.get("/runbooks", async (request, response) => {
+    const why = whyNot(await identify(signIn, request), { verb: "see runbooks", role: "viewer" });
+    if (why === undefined) response.json(offerOf(options));
+    else refuse(response, 403, why);
+  });
   addRunRoutes(router, options);
   router.use((_request, response) => refuse(response, 404, "there is no such address in the API"));
   router.use(answerFailure);
   return router;
+}
+
+function offerOf({ catalog, clusters, leftOut }: ApiOptions): Offer {
+  return {
+    runbooks: [...catalog().values()].map(({ runbook: { id, title, aliases, alerts, meaning, inputs } }) => ({
+      id,
+      title,
+      aliases,
+      alerts,
+      meaning,
+      inputs,
+    })),
+    clusters: [
+      ...clusters().map(({ name, nodes }) => ({ name, nodes: nodes.map((node) => ({ name: node.name })) })),
+      // It still counts, or a command without a cluster would go to the other one.
+      ...(leftOut?.() ?? []).flatMap(({ cluster }) => (cluster === undefined ? [] : [{ name: cluster, nodes: [] }])),
+    ],
+  };
 }
 
 function addRunRoutes(router: Router, { signIn, runs, events, exportRun }: ApiOptions): void {

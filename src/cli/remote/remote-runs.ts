@@ -3,6 +3,7 @@ import { wait } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { readToken } from "../../lib/files/read-secret.ts";
 import type { Actor } from "../../people/access/person.ts";
+import type { Offer } from "../../runbook/request/read-request.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
 import type { ListedRun, LoadedRun, RunAnswer } from "../../runs/runner/ports.ts";
 import type { Io } from "../io.ts";
@@ -48,6 +49,7 @@ export function openRemoteRuns({ io, env, idTokenFile, ...terminal }: RemoteTerm
       },
     },
     who: async () => (await api.get<Actor>("me")) ?? { id: "", name: "", role: undefined, groups: [] },
+    offer: async () => await api.get<Offer>("runbooks").catch(unlessRefused),
     begin: async () => {},
     // The server looks the person up when it gets the request.
     findResponder: async (name) => ({ id: name, name }),
@@ -55,6 +57,11 @@ export function openRemoteRuns({ io, env, idTokenFile, ...terminal }: RemoteTerm
     exportRun: async (runId, format) =>
       (await api.get<{ text: string }>(`${pathOf(runId)}/export?format=${format}`))?.text,
   };
+}
+
+/** An older server has no such route. If the token is the reason, the next request says so. */
+function unlessRefused(error: unknown): undefined {
+  if (toFailure(error).reason !== "denied") throw error;
 }
 
 function pathOf(runId: string): string {

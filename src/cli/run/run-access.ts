@@ -1,4 +1,5 @@
 import type { Actor, Person } from "../../people/access/person.ts";
+import type { Offer } from "../../runbook/request/read-request.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
 import type { RunService } from "../../runs/runner/ports.ts";
 import type { ExportRun } from "../../web/sources.ts";
@@ -20,6 +21,8 @@ export type RunAccess = {
   readonly runs: Pick<RunService, "get" | "summaries" | "start" | "ask" | "subscribe">;
   /** The user with their current role. Throws `FailureError` if their token is not valid. */
   readonly who: () => Promise<Actor>;
+  /** Undefined if the server does not tell, as older ones do not. */
+  readonly offer: () => Promise<Offer | undefined>;
   /** Lets this process carry runs, unless the server does. */
   readonly begin: () => Promise<void>;
   /** A string says why this person cannot be put in charge of a run. */

@@ -12,6 +12,7 @@ import { suggestion } from "../../lib/nearest.ts";
 import type { Actor } from "../../people/access/person.ts";
 import type { LoadedCatalog } from "../../runbook/catalog/load.ts";
 import type { RunAnswer } from "../../runs/runner/ports.ts";
+import { allClusterNames } from "../choose-cluster.ts";
 import { EXIT, type Io } from "../io.ts";
 import type { Env } from "../settings.ts";
 import type { RemoteTerminal, RunAccess } from "./run-access.ts";
@@ -39,6 +40,13 @@ export async function withRuns(
   const accessTo = (core: Core): RunAccess => ({
     runs: core.runs,
     who: createIdentify(terminal),
+    offer: async () => ({
+      runbooks: [...(catalog?.runbooks.values() ?? [])].map(({ runbook }) => runbook),
+      clusters: allClusterNames(terminal.settings).map((name) => ({
+        name,
+        nodes: core.clusters.get(name)?.nodes ?? [],
+      })),
+    }),
     begin: core.runs.begin,
     findResponder: async (name) =>
       await findResponder(openPeople({ config: () => config, env, logger: createLogger("warn") }), name),

@@ -1,6 +1,7 @@
-import { loadRunbook } from "../../app/load-settings.ts";
+import type { ConfigSettings } from "../../app/load-settings.ts";
+import { loadRunbook, loadRunbooks } from "../../app/load-settings.ts";
 import { gateDemand } from "../../lib/danger.ts";
-import { findSecret } from "../../lib/secret.ts";
+import type { LoadedCatalog } from "../../runbook/catalog/load.ts";
 import type { Step } from "../../runbook/schema.ts";
 import { stepsInside } from "../../runbook/steps.ts";
 import { stepOf } from "../../runs/engine/blocks.ts";
@@ -10,30 +11,39 @@ import type { FinishedRun, OpenRun, Plan } from "../../runs/engine/run.ts";
 import { stepPlace } from "../../runs/engine/view.ts";
 import { digest } from "../../runs/export/format-1/record.ts";
 import { reportRun } from "../../runs/export/report.ts";
-import { EXIT, reportFindings, type Io } from "../io.ts";
+import { allClusterNames } from "../choose-cluster.ts";
+import { reportFindings, type Io } from "../io.ts";
+import { chooseRun } from "./choose-run.ts";
 import { followRun } from "./follow-run.ts";
 import type { RemoteTerminal, RunAccess } from "./run-access.ts";
 import { noSuchRun, refused, withRuns, type RunTerminal } from "./run-terminal.ts";
 
-export type StartOptions = { readonly dryRun: boolean; readonly drill: boolean; readonly json: boolean };
+export type StartOptions = {
+  readonly dryRun: boolean;
+  readonly drill: boolean;
+  readonly json: boolean;
+  /** The options as they were typed. */
+  readonly flags?: readonly string[];
+};
 
 /** Starts a runbook and follows it to its end. The gates are the same as in Slack. */
 export async function startRun(
   terminal: RunTerminal | RemoteTerminal,
-  { runbook, assignments }: { readonly runbook: string; readonly assignments: readonly string[] },
-  { dryRun, drill, json }: StartOptions,
+  { runbook: first, assignments }: { readonly runbook: string; readonly assignments: readonly string[] },
+  { dryRun, drill, json, flags = [] }: StartOptions,
 ): Promise<number> {
-  const inputs = parseAssignments(assignments);
-  if (typeof inputs === "string") {
-    terminal.io.err(`sealwatch run: ${inputs}`);
-    return EXIT.badInput;
-  }
   const io = progressIo(terminal.io, json);
-  const catalog = "settings" in terminal ? await loadRunbook(terminal.settings, runbook) : undefined;
-  // A shipped runbook may be starting in place of the team's own, which is in a folder that cannot be read.
-  if (catalog?.runbooks.has(runbook) === true) reportFindings(io, catalog.findings, false);
+  const catalog = "settings" in terminal ? await loadFor(terminal.settings, first, assignments) : undefined;
+  // A broken runbook is reported as such, not replaced by one with a similar name.
+  const isBroken = catalog?.runbooks.has(first) === false && catalog.broken.some(({ id }) => id === first);
+  const asker = { io: { ...io, interactive: io.interactive && !json }, signal: terminal.signal, flags };
   const start = async (access: RunAccess): Promise<number> => {
     const { runs, who } = access;
+    const chosen = await chooseRun([first, ...assignments], isBroken ? undefined : await access.offer(), asker);
+    if ("why" in chosen) return refused(terminal.io, chosen, json);
+    const { runbook, inputs } = chosen;
+    // A shipped runbook may be starting in place of the team's own, which is in a folder that cannot be read.
+    if (catalog?.runbooks.has(runbook) === true) reportFindings(io, catalog.findings, false);
     const by = await who();
     await access.begin();
     const answer = await runs.start({ runbook, inputs, by, origin: { surface: "cli" }, dryRun, drill });
@@ -52,16 +62,10 @@ function progressIo(io: Io, json: boolean): Io {
   return json ? { ...io, out: io.err } : io;
 }
 
-function parseAssignments(assignments: readonly string[]): Record<string, string> | string {
-  const inputs: Record<string, string> = {};
-  for (const assignment of assignments) {
-    const equals = assignment.indexOf("=");
-    // A key in base64 ends in "=". Taken for a name, it would lose that, and with it the form by which it is redacted.
-    const isKey = equals === assignment.length - 1 && findSecret(assignment) !== undefined;
-    if (equals < 1 || isKey) return `"${assignment}" is not name=value`;
-    inputs[assignment.slice(0, equals)] = assignment.slice(equals + 1);
-  }
-  return inputs;
+/** Checking every runbook takes seconds, so it is left to commands whose words may mean another one than the first. */
+async function loadFor(settings: ConfigSettings, first: string, rest: readonly string[]): Promise<LoadedCatalog> {
+  const isInput = (word: string): boolean => /[=\d]/u.test(word) || allClusterNames(settings).includes(word);
+  return rest.every(isInput) ? await loadRunbook(settings, first) : await loadRunbooks(settings);
 }
 
 type Ended = { readonly runId: string; readonly dryRun: boolean; readonly json: boolean };

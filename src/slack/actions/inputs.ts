@@ -1,28 +1,10 @@
-import { defaultText } from "../../runbook/input-value.ts";
+import { withDefaults } from "../../runbook/request/defaults.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { AlertGroup } from "../../runs/runner/ports.ts";
-import type { VaultCluster } from "../../vault/cluster.ts";
 import type { Bot } from "../bot.ts";
 import type { GroupMatch } from "../publish/match-alert.ts";
 
 export type Inputs = Readonly<Record<string, string>>;
-
-/** Adds the runbook's defaults, and the cluster if only one is configured. */
-export function withDefaults(runbook: Runbook, given: Inputs, clusters: readonly Pick<VaultCluster, "name">[]): Inputs {
-  const [only, ...others] = clusters;
-  const filled = Object.entries(runbook.inputs).map(([name, input]): [string, string | undefined] => {
-    const single = input.type === "cluster" && others.length === 0 ? only?.name : undefined;
-    return [name, (Object.hasOwn(given, name) ? given[name] : undefined) ?? defaultText(input) ?? single];
-  });
-  return {
-    ...given,
-    ...Object.fromEntries(filled.filter((entry): entry is [string, string] => entry[1] !== undefined)),
-  };
-}
-
-export function missingInputs(runbook: Runbook, given: Inputs): readonly string[] {
-  return Object.keys(runbook.inputs).filter((name) => !Object.hasOwn(given, name));
-}
 
 /** The values that alerts have for one input, split by whether the runbook has been run for them. */
 export type Choice = { readonly withoutRun: readonly string[]; readonly withRun: readonly string[] };

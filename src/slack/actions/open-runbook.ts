@@ -1,5 +1,6 @@
 import { covers } from "../../people/access/person.ts";
 import type { BrokenRunbook } from "../../runbook/broken-runbook.ts";
+import { missingInputs } from "../../runbook/request/defaults.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { AlertGroup } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
@@ -7,7 +8,7 @@ import type { AlertCard } from "../draw/alert-card.ts";
 import { brokenWords } from "../draw/broken-runbooks.ts";
 import { refusalOf, type ButtonHandler, type Click } from "./button.ts";
 import { openForm } from "./form.ts";
-import { missingInputs, readChoices, settledInputs, type Choices, type Inputs } from "./inputs.ts";
+import { readChoices, settledInputs, type Choices, type Inputs } from "./inputs.ts";
 import { START_TITLE, startRunModal, type StartRunForm } from "./start-form.ts";
 import { openAlready, openStartForm, startedWords, startRun } from "./start-run.ts";
 

@@ -1,6 +1,6 @@
 import type { types } from "@slack/bolt";
 import { covers, type Actor } from "../../people/access/person.ts";
-import type { Runbook } from "../../runbook/schema.ts";
+import { searchRunbooks, usualFirst } from "../../runbook/request/search.ts";
 import type { Bot } from "../bot.ts";
 import { ACTIONS, VIEWS } from "../ids.ts";
 import { SuggestBody } from "../payloads.ts";
@@ -44,7 +44,11 @@ function optionsFor(bot: Bot, body: SuggestBody): types.PlainTextOption[] {
 /** The option's value is the runbook's id, so a runbook whose id is too long for a value is left out. */
 function runbookOptions(bot: Bot, typed: string): types.PlainTextOption[] {
   const runbooks = [...bot.catalog().values()].map(({ runbook }) => runbook);
-  return searchRunbooks(runbooks, wordsOf(typed))
+  // The last word may be unfinished, so a part of a name counts too.
+  const containing = usualFirst(runbooks).filter(({ id, title, alerts }) =>
+    wordsOf(typed).every((word) => [id, title, ...alerts].join(" ").toLowerCase().includes(word)),
+  );
+  return [...new Set([...searchRunbooks(runbooks, typed).hits, ...containing])]
     .filter(({ id }) => id.length <= LONGEST_ID)
     .map(({ id, title }) => ({ ...optionOf(`${id}: ${title}`), value: id }));
 }
@@ -77,27 +81,4 @@ function wordsOf(typed: string): readonly string[] {
     .toLowerCase()
     .split(/\s+/u)
     .filter((word) => word !== "");
-}
-
-/**
- * Finds the runbooks that have every word in their id, title, alerts or meaning, and ranks them in that order. Without
- * words it returns all.
- */
-export function searchRunbooks(runbooks: readonly Runbook[], words: readonly string[]): readonly Runbook[] {
-  const wanted = words.map((word) => word.toLowerCase());
-  return runbooks
-    .flatMap((runbook) => {
-      const rank = rankOf(runbook, wanted);
-      return rank === undefined ? [] : [{ runbook, rank }];
-    })
-    .sort((left, right) => left.rank - right.rank || (left.runbook.id < right.runbook.id ? -1 : 1))
-    .map(({ runbook }) => runbook);
-}
-
-/** Lower is better; undefined if a word is not found. */
-function rankOf({ id, title, alerts, meaning }: Runbook, words: readonly string[]): number | undefined {
-  const places = [id, title, alerts.join(" "), meaning].map((text) => text.toLowerCase());
-  const ranks = words.map((word) => (id === word ? -1 : places.findIndex((place) => place.includes(word))));
-  const isMissing = words.some((_word, index) => ranks[index] === -1 && id !== words[index]);
-  return isMissing ? undefined : Math.max(-1, ...ranks);
 }

@@ -1,4 +1,5 @@
 import type { types } from "@slack/bolt";
+import { missingInputs, withDefaults } from "../../runbook/request/defaults.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import { DRILL_WARNING } from "../../runs/engine/drill-warning.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
@@ -10,7 +11,7 @@ import type { Place } from "../outgoing.ts";
 import { inputValue, type Filled } from "../payloads.ts";
 import { namedBy, runField, type Group } from "./fields.ts";
 import { metadataOf, modal, NO_METADATA, writePlan, type FormMetadata } from "./form.ts";
-import { missingInputs, withDefaults, type Choice, type Choices, type Inputs } from "./inputs.ts";
+import type { Choice, Choices, Inputs } from "./inputs.ts";
 
 /** `alertGroup` is the button's value if the form was opened from an alert's card. */
 export type StartRunForm = {
@@ -19,6 +20,8 @@ export type StartRunForm = {
   readonly inputs: Inputs;
   /** Initial values of the fields. */
   readonly filled?: Inputs;
+  /** What was typed and not used, as mrkdwn. */
+  readonly warning?: string | undefined;
   /** Inputs on which the alerts of the group disagree. */
   readonly choices?: Choices | undefined;
   readonly clusters: readonly VaultCluster[];
@@ -55,6 +58,7 @@ export function startRunModal(form: StartRunForm): types.ModalView {
   };
   return modal(VIEWS.startRun, { title: START_TITLE, submit: "Start" }, metadata, [
     ...introBlocks(runbook, inputs),
+    ...(form.warning === undefined ? [] : [section(`:warning: ${form.warning}`)]),
     ...[...(choices ?? [])].map(([name, choice]) => choiceWords(name, choice)),
     ...fields(runbook, { inputs, filled, clusters, choices }),
     howBlock(form.how),

@@ -2,14 +2,17 @@ import { suggestion } from "../../lib/nearest.ts";
 import { findSecret } from "../../lib/secret.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
 import { readInputText } from "../../runbook/input-value.ts";
+import { missingInputs } from "../../runbook/request/defaults.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { LoadedRun, RunAnswer, StartRequest } from "../../runs/runner/ports.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { Bot } from "../bot.ts";
+import { currentFixes } from "../current-fixes.ts";
 import { missingWords } from "../draw/broken-runbooks.ts";
 import { section } from "../draw/content.ts";
 import { code, escape, link } from "../draw/mrkdwn.ts";
 import { pageOf } from "../draw/run-card.ts";
+import { readPrefill } from "../draw/start-button.ts";
 import { BLOCKS } from "../ids.ts";
 import { secretRefusal } from "../secrets.ts";
 import { needsRole, type ButtonHandler } from "./button.ts";
@@ -30,14 +33,15 @@ import {
 
 /** Opens the form of a chosen runbook. It never starts the run directly, because the choice may be a slip. */
 export const pickRunbook: ButtonHandler = async (bot, { value, triggerId, slackId, place }) => {
-  const found = bot.catalog().get(value);
+  const { id, inputs: filled, how } = readPrefill(value);
+  const found = bot.catalog().get(id);
   if (found === undefined) {
-    const why = missingWords(value, bot.files);
+    const why = missingWords(id, bot.files);
     if (why !== undefined) return why;
-    return `The runbook ${code(value, 80)} is gone. \`/vault runbook\` lists what can be started.`;
+    return `The runbook ${code(id, 80)} is gone. \`/vault runbook\` lists what can be started.`;
   }
   const { runbook, digest } = found;
-  const form = { runbook, digest, inputs: {}, clusters: bot.clusters, place, alertGroup: undefined };
+  const form = { runbook, digest, inputs: {}, filled, how, clusters: bot.clusters, place, alertGroup: undefined };
   return await openStartForm(bot, { triggerId, slackId }, form);
 };
 
@@ -50,9 +54,21 @@ export async function openStartForm(
   { triggerId, slackId }: FormAsker,
   form: StartRunForm,
 ): Promise<string | undefined> {
-  return await openForm(bot, { triggerId, title: START_TITLE }, async () =>
-    viewFor(bot, await bot.identify(slackId), form),
-  );
+  return await openForm(bot, { triggerId, title: START_TITLE }, async () => {
+    const actor = await bot.identify(slackId);
+    return viewFor(bot, actor, covers(actor.role, "viewer") ? await withAffectedNode(bot, form) : form);
+  });
+}
+
+/** Preselects the node if exactly one has the problem that the runbook fixes. An alert's form has its own choices. */
+async function withAffectedNode(bot: Bot, form: StartRunForm): Promise<StartRunForm> {
+  const { runbook, alertGroup } = form;
+  const known = { ...form.filled, ...form.inputs };
+  const needsNode = missingInputs(runbook, known).some((name) => runbook.inputs[name]?.type === "node");
+  if (!needsNode || alertGroup !== undefined) return form;
+  const { fixes } = await currentFixes(bot, chosenClusters(runbook, known));
+  const [only, other] = fixes.filter(({ id }) => id === runbook.id);
+  return only === undefined || other !== undefined ? form : { ...form, filled: { ...only.inputs, ...form.filled } };
 }
 
 function viewFor(bot: Bot, { role }: Actor, form: StartRunForm): ReturnType<typeof startRunModal> | string {

@@ -1,49 +1,122 @@
 import { covers, type Actor } from "../../people/access/person.ts";
+import { readInputs } from "../../runbook/request/read-inputs.ts";
+import { usualFirst, usualRunbooks } from "../../runbook/request/search.ts";
+import { findTarget } from "../../runbook/request/targets.ts";
 import type { Runbook } from "../../runbook/schema.ts";
+import type { AlertGroup } from "../../runs/runner/ports.ts";
+import type { StartHow } from "../actions/start-form.ts";
 import type { Bot } from "../bot.ts";
+import { currentFixes, type Fix } from "../current-fixes.ts";
+import { alertCardText } from "../draw/alert-card.ts";
 import { brokenRunbooks } from "../draw/broken-runbooks.ts";
-import { buttons, context, say, section, type Block, type Content } from "../draw/content.ts";
-import { code, line } from "../draw/mrkdwn.ts";
+import { problemLine } from "../draw/cluster-words.ts";
+import { context, say, section, type Block, type Content } from "../draw/content.ts";
+import { bold, code, line } from "../draw/mrkdwn.ts";
+import { startRow } from "../draw/start-button.ts";
 import { ACTIONS } from "../ids.ts";
-import { fitLines, names, webPage } from "./subcommand.ts";
+import { names, webPage } from "./subcommand.ts";
 
-type Listing = { readonly runbooks: readonly Runbook[]; readonly words: readonly string[] };
+/** `words` may name a cluster or node for the buttons' forms. */
+type Asked = { readonly actor: Actor; readonly words: readonly string[]; readonly how: StartHow };
 
-const BUDGET = 7000;
-/** Limit for the start buttons of runbooks whose alert is firing. */
-const MOST_BUTTONS = 5;
-const BUTTON_TEXT = 70;
+const MOST_CURRENT = 3;
+const MOST_HITS = 8;
+/** Slack allows 50 blocks in a message. */
+const MOST_ROWS = 40;
+const FEW = 5;
 
-/** Runbooks for firing alerts come first, then those for other alerts, then the rest; a search field follows. */
-export async function listRunbooks(bot: Bot, actor: Actor, { runbooks, words }: Listing): Promise<Content> {
+/** What fits the current problems, then the usual runbooks, then a search field. `head` is mrkdwn. */
+export async function runbookMenu(bot: Bot, asked: Asked, head?: string): Promise<Content> {
+  const all = runbooksOf(bot);
+  const usual = usualRunbooks(all);
+  const shown = usual.length === 0 || all.length <= FEW ? usualFirst(all).slice(0, FEW) : usual;
+  const current = await currentRows(bot, asked);
+  return framed(bot, asked, [
+    ...(head === undefined ? [] : [section(head)]),
+    ...(current.length === 0 ? [] : [...current, { type: "divider" } as const]),
+    ...shown.map((runbook) => row(bot, asked, runbook, bold(runbook.title))),
+  ]);
+}
+
+export function listAll(bot: Bot, asked: Asked): Content {
+  return framed(bot, asked, rows(bot, asked, usualFirst(runbooksOf(bot)), MOST_ROWS));
+}
+
+export function listHits(bot: Bot, asked: Asked, hits: readonly Runbook[], searched: readonly string[]): Content {
+  const count = hits.length === 1 ? "1 runbook matches" : `${hits.length} runbooks match`;
+  return framed(bot, asked, [
+    section(`${count} ${code(searched.join(" "), 80)}:`),
+    ...rows(bot, asked, hits, MOST_HITS),
+  ]);
+}
+
+export function runbooksOf({ catalog }: Pick<Bot, "catalog">): readonly Runbook[] {
+  return [...catalog().values()].map(({ runbook }) => runbook);
+}
+
+function framed(bot: Bot, { actor }: Asked, blocks: readonly Block[]): Content {
   const broken = brokenRunbooks(bot.files, bot.catalog);
-  if (runbooks.length === 0) {
+  if (bot.catalog().size === 0) {
     const why = bot.files?.isLoaded() === false ? "The runbooks are not loaded yet." : "There are no runbooks.";
     return broken.length === 0 ? say(why) : { text: why, blocks: broken };
   }
-  const firing = await firingRunbooks(bot);
-  const answers = runbooks.filter(({ id }) => firing.has(id));
-  const others = runbooks.filter(({ id }) => !firing.has(id));
-  const groups = [
-    { title: ":rotating_light: *For alerts that are firing now*", held: answers },
-    { title: "*For alerts*", held: others.filter(({ alerts }) => alerts.length > 0) },
-    { title: "*Other procedures*", held: others.filter(({ alerts }) => alerts.length === 0) },
-  ];
-  const lineOf = (runbook: Runbook): string => runbookLine(runbook, bot.catalog().get(runbook.id)?.replaces);
-  const lines = groups.flatMap(({ title, held }) => (held.length === 0 ? [] : [title, ...held.map(lineOf)]));
-  const page = webPage(bot.externalUrl);
-  const head = words.length === 0 ? [] : [section(`${runbooks.length} runbooks match ${names(words)}:`)];
+  const limit = covers(actor.role, "responder") ? undefined : "Your role allows only a dry run.";
   return {
     text: "Runbooks",
-    blocks: [
-      ...head,
-      ...fitLines(lines, BUDGET, (left) => `_and ${left} more: search below, or see ${page}_`),
-      ...broken,
-      ...answers.slice(0, MOST_BUTTONS).map(startButton),
-      picker(),
-      context(howTo(actor)),
-    ],
+    blocks: [...blocks, picker(), ...broken, context("`/vault runbook list` shows all.", limit)],
   };
+}
+
+function rows(bot: Bot, asked: Asked, runbooks: readonly Runbook[], most: number): readonly Block[] {
+  const left = runbooks.length - most;
+  return [
+    ...runbooks.slice(0, most).map((runbook) => {
+      const { replaces } = bot.catalog().get(runbook.id) ?? {};
+      const origin = replaces === undefined ? "" : ` · replaces ${code(replaces, 200)}`;
+      return row(bot, asked, runbook, `*${line(runbook.title, 80)}* ${code(runbook.id, 80)}${origin}`);
+    }),
+    ...(left > 0 ? [section(`_and ${left} more: search below, or see ${webPage(bot.externalUrl)}_`)] : []),
+  ];
+}
+
+/** Only clusters, nodes and `input=value` carry over: a search word may happen to fit an input. */
+function row({ clusters }: Bot, { words, how }: Asked, runbook: Runbook, text: string): Block {
+  const given = words.filter((word) => word.includes("=") || findTarget(word, clusters) !== undefined);
+  return startRow(text, { id: runbook.id, inputs: readInputs(runbook, given, clusters).inputs, how });
+}
+
+/** An alert adds a row only where the diagnosis finds nothing critical, so that it cannot advise against it. */
+async function currentRows(bot: Bot, { words, how }: Asked): Promise<readonly Block[]> {
+  const named = words.flatMap((word) => findTarget(word, bot.clusters, "cluster")?.name ?? []);
+  const [{ fixes, unread }, groups] = await Promise.all([currentFixes(bot, named), bot.alerts.firing()]);
+  const found = fixes.map((fix) => ({ ...fix, why: problemLine(fix.problem) }));
+  const critical = found.filter(({ problem }) => problem.severity === "critical");
+  const alerted = groups
+    .flatMap((group) => alertFixes(bot, group))
+    .filter(
+      ({ inputs: { cluster } }) =>
+        cluster === undefined ||
+        ((named.length === 0 || named.includes(cluster)) &&
+          critical.every(({ inputs }) => inputs["cluster"] !== cluster)),
+    );
+  const byRunbook = Map.groupBy([...critical, ...alerted, ...found], ({ id, inputs }) => `${id} ${inputs["cluster"]}`);
+  const all = [...byRunbook.values()].flatMap((same) => same.slice(0, 1));
+  return [
+    ...all.slice(0, MOST_CURRENT).map((fix) => startRow(`${fix.why}\n${bold(fix.title)}`, { ...fix, how })),
+    ...(all.length > MOST_CURRENT ? [context(`${all.length - MOST_CURRENT} more in \`/vault status\``)] : []),
+    ...(unread.length > 0
+      ? [context(`:grey_question: No answer yet from ${names(unread)}: see \`/vault status\``)]
+      : []),
+  ];
+}
+
+function alertFixes({ match, catalog }: Bot, group: AlertGroup): readonly (Fix & { readonly why: string })[] {
+  const matched = match(group);
+  return (matched === undefined ? [] : [matched.runbook, ...(matched.others ?? [])]).flatMap((id) => {
+    const title = catalog().get(id)?.runbook.title;
+    const why = `:bell: ${alertCardText(group)}`;
+    return title === undefined ? [] : [{ id, title, inputs: match(group, id)?.inputs ?? {}, why }];
+  });
 }
 
 function picker(): Block {
@@ -58,31 +131,4 @@ function picker(): Block {
       },
     ],
   };
-}
-
-function startButton({ id, title }: Runbook): Block {
-  return buttons({
-    action: ACTIONS.pickRunbook,
-    text: `Start: ${title}`.slice(0, BUTTON_TEXT),
-    value: id,
-    style: "primary",
-  });
-}
-
-function howTo({ role }: Actor): string {
-  const command = "`/vault runbook <id> [cluster] [node] [input=value …]`";
-  return covers(role, "responder")
-    ? `start one with ${command}`
-    : `your role allows only a dry run: ${command} \`--dry-run\``;
-}
-
-async function firingRunbooks({ alerts, match }: Bot): Promise<ReadonlySet<string>> {
-  const groups = await alerts.firing();
-  const matches = groups.flatMap((group) => match(group) ?? []);
-  return new Set(matches.flatMap(({ runbook, others = [] }) => [runbook, ...others]));
-}
-
-function runbookLine({ id, title, alerts }: Runbook, replaces: string | undefined): string {
-  const answers = alerts.length === 0 ? "" : ` · answers ${names(alerts, 3)}`;
-  return `• ${code(id, 80)} ${line(title, 150)}${answers}${replaces === undefined ? "" : ` · replaces ${code(replaces, 200)}`}`;
 }

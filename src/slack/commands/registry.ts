@@ -1,3 +1,4 @@
+import { isTypo } from "../../lib/nearest.ts";
 import { findSecret } from "../../lib/secret.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
 import { needsRole } from "../actions/button.ts";
@@ -11,7 +12,7 @@ import { leases } from "./leases.ts";
 import { runs } from "./list-runs.ts";
 import { readWords } from "./read-words.ts";
 import { run } from "./run.ts";
-import { runbook } from "./runbook.ts";
+import { guessedRunbook, requestOf, runbook } from "./runbook.ts";
 import { silence } from "./silence.ts";
 import { status } from "./status.ts";
 import { meant, shown, type Subcommand, type Typed } from "./subcommand.ts";
@@ -55,8 +56,10 @@ export async function answerSlash(bot: Bot, text: string, asker: SlashAsker): Pr
     bot.observer.refused("secret");
     return say(secretRefusal(secret));
   }
-  const [typedName = "help", ...words] = all;
-  const found = find(typedName);
+  const [typedName = "help", ...rest] = all;
+  const guessed = runbookWords(bot, typedName, rest);
+  const found = guessed === undefined ? find(typedName) : guessedRunbook;
+  const words = guessed ?? rest;
   if (found === undefined) return unknownSubcommand(typedName, await asker.identify());
   const form = found.formFor?.(bot, words);
   if (form !== undefined) {
@@ -83,6 +86,34 @@ function find(typedName: string): Subcommand | undefined {
   const lower = typedName.toLowerCase();
   const name = Object.hasOwn(ALIASES, lower) ? ALIASES[lower] : lower;
   return name !== undefined && Object.hasOwn(SUBCOMMANDS, name) ? SUBCOMMANDS[name] : undefined;
+}
+
+/** The words that ask for a runbook in `seal prod`, `runbok upgrade`, `run sealed-node` or `lease explosion`. */
+function runbookWords(bot: Bot, name: string, rest: readonly string[]): readonly string[] | undefined {
+  const found = find(name);
+  const all = [name, ...rest];
+  if (found === run) return isRunbook(bot, rest) ? rest : undefined;
+  if (found === backup || found === leases || found === help) {
+    const request = requestOf(bot, all);
+    const isPhrase = request.kind === "one" && request.mistakes.length === 0;
+    return isPhrase && request.searched.some((word) => word !== name) ? all : undefined;
+  }
+  return found === undefined ? wordsWithoutSubcommand(bot, name, rest) : undefined;
+}
+
+/** The id of a run may contain that of its runbook, but also has a number or a prefix. */
+function isRunbook(bot: Bot, words: readonly string[]): boolean {
+  const [first = ""] = words;
+  if (words.length === 1 && /^run-|[\d/]/iu.test(first)) return bot.catalog().has(first);
+  return requestOf(bot, words).kind === "one";
+}
+
+function wordsWithoutSubcommand(bot: Bot, name: string, rest: readonly string[]): readonly string[] | undefined {
+  const lower = name.toLowerCase();
+  if (isTypo(lower, "runbook") || ["start", "playbook", "rb"].includes(lower)) return rest;
+  if (Object.keys(SUBCOMMANDS).some((known) => isTypo(lower, known))) return undefined;
+  const request = requestOf(bot, [name, ...rest]);
+  return request.kind === "one" || request.hits.length > 0 ? [name, ...rest] : undefined;
 }
 
 function unknownSubcommand(name: string, actor: Actor): Content {

@@ -2,9 +2,11 @@ import type { ToldCluster, ToldNode } from "../../diagnosis/told-cluster.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { Bot } from "../bot.ts";
+import { fixFor, type Fix } from "../current-fixes.ts";
 import { clusterState, firingLines, isServing, problemLine, upgradeLines } from "../draw/cluster-words.ts";
-import { context, type Content } from "../draw/content.ts";
+import { type Block, context, type Content } from "../draw/content.ts";
 import { bold, code, line } from "../draw/mrkdwn.ts";
+import { startRow } from "../draw/start-button.ts";
 import { refusalLines } from "../refused-channels.ts";
 import { within } from "../timing.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
@@ -29,7 +31,7 @@ export const status: Subcommand = {
       named.clusters.map(async ({ name }) => ({ name, told: await insight.cluster(name) })),
     );
     const inFull = named.clusters.length <= IN_FULL;
-    const lines = found.flatMap(({ name, told }) => clusterLines(name, told, inFull));
+    const lines = found.flatMap(({ name, told }) => clusterLines(bot, name, told, inFull));
     return draw([...(await refusals), ...lines], { oldest: oldestOf(found), now: clock.now(), externalUrl });
   },
 };
@@ -42,11 +44,34 @@ async function readRefusals({ messages, clock }: Bot): Promise<readonly string[]
 
 type Looked = { readonly oldest: Timestamp | undefined; readonly now: Timestamp; readonly externalUrl: string };
 
-function draw(lines: readonly string[], { oldest, now, externalUrl }: Looked): Content {
+/** A problem's lines, with the runbook that its button opens. */
+type Row = { readonly lines: readonly string[]; readonly fix: Fix | undefined };
+
+/** Each takes up to two of the 50 blocks that Slack allows. */
+const MOST_BUTTONS = 20;
+
+function toBlocks(all: readonly (string | Row)[], more: (left: number) => string): readonly Block[] {
+  const blocks: Block[] = [];
+  const rows = all.map((each): Row => (typeof each === "string" ? { lines: [each], fix: undefined } : each));
+  let plain: string[] = [];
+  let [budget, buttons] = [BUDGET, 0];
+  for (const { lines, fix } of rows) {
+    const size = [...plain, ...lines].join("\n").length;
+    if (fix === undefined || size > budget || buttons++ >= MOST_BUTTONS) plain.push(...lines);
+    else {
+      blocks.push(...fitLines(plain, Infinity, more), startRow(lines.join("\n"), fix, "Runbook…"));
+      budget -= size;
+      plain = [];
+    }
+  }
+  return [...blocks, ...fitLines(plain, budget, more)];
+}
+
+function draw(lines: readonly (string | Row)[], { oldest, now, externalUrl }: Looked): Content {
   const page = webPage(externalUrl);
   const age =
     oldest === undefined ? "" : now - oldest < 1000 ? "read just now" : `read ${formatDuration(now - oldest)} ago`;
-  const blocks = fitLines(lines, BUDGET, (left) => `_and ${left} more lines: name a cluster, or see ${page}_`);
+  const blocks = toBlocks(lines, (left) => `_and ${left} more lines: name a cluster, or see ${page}_`);
   return { text: "Status of the clusters", blocks: [...blocks, context(age === "" ? undefined : age)] };
 }
 
@@ -55,20 +80,31 @@ function oldestOf(found: readonly { readonly told: ToldCluster | undefined }[]):
   return times.length === 0 ? undefined : Math.min(...times);
 }
 
-function clusterLines(name: string, told: ToldCluster | undefined, inFull: boolean): readonly string[] {
+function clusterLines(
+  bot: Bot,
+  name: string,
+  told: ToldCluster | undefined,
+  inFull: boolean,
+): readonly (string | Row)[] {
   if (told === undefined) return [`${bold(name)} :grey_question: Unknown: could not be checked; see sealwatch's log`];
   const { problems, doNot, gaps, nodes, firing = [] } = told;
   const shown = inFull ? nodes : nodes.filter((node) => !isServing(node));
   return [
     `${bold(name)} ${clusterState(told)}`,
     ...upgradeLines(told),
-    ...problems.flatMap((problem) => [
-      `${problemLine(problem, true)} _${line(problem.age)}_`,
-      ...(inFull ? [`→ ${line(problem.advice, LONGEST)}`] : []),
-    ]),
+    ...problems.map((problem) => ({
+      fix: fixFor(bot, name, problem),
+      lines: [
+        `${problemLine(problem, true)} _${line(problem.age)}_`,
+        ...(inFull ? [`→ ${line(problem.advice, LONGEST)}`] : []),
+      ],
+    })),
     ...doNot.map((text) => `:no_entry: ${line(text, LONGEST)}`),
     ...(inFull && firing.length <= MOST_ALERTS
-      ? firing.map(({ says }) => `:bell: *Firing:* ${line(says, LONGEST)}`)
+      ? firing.map((alert) => ({
+          lines: [`:bell: *Firing:* ${line(alert.says, LONGEST)}`],
+          fix: alert.isOver ? undefined : fixFor(bot, name, alert),
+        }))
       : firingLines(told)),
     ...shown.map(nodeLine),
     ...(inFull && gaps !== undefined ? [`:grey_question: ${line(gaps, LONGEST)}`] : []),

@@ -2,6 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
 import type { RunbookFiles } from "../../runbook/broken-runbook.ts";
+import { usualRunbooks } from "../../runbook/request/search.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { Gate } from "../../runs/engine/run.ts";
 import { viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
@@ -12,6 +13,7 @@ import { buttons, context, header, section, type Block } from "../draw/content.t
 import { bold, code, line, link, mentions, time } from "../draw/mrkdwn.ts";
 import { markWords, stepTitle } from "../draw/run-words.ts";
 import { headerLine } from "../draw/runbook-text.ts";
+import { startRow } from "../draw/start-button.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
 import { isTroubled, worstFirst, type BackupFacts, type DrillFacts } from "../insight.ts";
 import { couldApprove, couldMoveOn, type HomeState, type WaitingRun } from "./home-state.ts";
@@ -221,7 +223,7 @@ function drillLines(drills: readonly DrillFacts[], now: Timestamp): readonly str
     });
 }
 
-/** With more runbooks than this, a search field replaces the buttons. */
+/** With more runbooks than this, only the usual ones get a button, below a search field. */
 const MOST_BUTTONS = 5;
 
 function runbookBlocks(catalog: Catalog): readonly Block[] {
@@ -240,19 +242,13 @@ function runbookBlocks(catalog: Catalog): readonly Block[] {
         placeholder: { type: "plain_text", text: "Search runbooks" },
       },
     } as Block,
+    ...usualRunbooks(runbooks).map(({ id, title }) => startRow(bold(title), { id })),
   ];
 }
 
 /** An `action_id` must be unique within a block, so each button has its own block. */
 function runbookButton({ id, title, meaning }: Runbook): Block {
-  const text = `${bold(title)}\n${headerLine(meaning, 200)}`;
-  const button = {
-    type: "button",
-    action_id: ACTIONS.pickRunbook,
-    text: { type: "plain_text", text: "Start…" },
-    value: id,
-  };
-  return { ...section(text), accessory: button } as Block;
+  return startRow(`${bold(title)}\n${headerLine(meaning, 200)}`, { id });
 }
 
 /** Slack allows 3,000 characters in a section; the rest is room for escaping. */

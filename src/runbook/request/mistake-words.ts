@@ -1,0 +1,20 @@
+import { nearest } from "../../lib/nearest.ts";
+import type { Mistake } from "./read-inputs.ts";
+
+/** How a surface shows a name, and other text that it did not write. */
+type Markup = { readonly quote: (name: string) => string; readonly escape: (text: string) => string };
+
+const LONGEST_NAME = 100;
+const MOST_KNOWN = 10;
+
+export function mistakeWords(mistake: Mistake, { quote, escape }: Markup): string {
+  if (mistake.kind === "value") return `Input ${quote(mistake.input)} ${escape(mistake.why)}.`;
+  if (mistake.kind === "extra")
+    return `${quote(mistake.word)} is one word too many. Write other inputs as ${quote("input=value")}.`;
+  const { kind, word, known, within } = mistake;
+  const none = `${kind === "input" ? "The runbook has" : "There is"} no ${kind} ${quote(word)}${within === undefined ? "" : ` in ${quote(within)}`}.`;
+  const near = word.length > LONGEST_NAME ? undefined : nearest(word, known);
+  if (near !== undefined) return `${none} Did you mean ${quote(near)}?`;
+  const more = known.length > MOST_KNOWN ? ` and ${known.length - MOST_KNOWN} more` : "";
+  return known.length === 0 ? none : `${none} Known: ${known.slice(0, MOST_KNOWN).map(quote).join(", ")}${more}.`;
+}

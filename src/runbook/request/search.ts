@@ -1,0 +1,113 @@
+import { isTypo } from "../../lib/nearest.ts";
+import type { Runbook } from "../schema.ts";
+
+/** What it takes to find a runbook and fill in its inputs. */
+export type Findable = Pick<Runbook, "id" | "title" | "aliases" | "alerts" | "meaning" | "inputs">;
+
+const USUAL: readonly string[] = ["sealed-node", "no-leader", "high-latency", "emergency-seal", "upgrade"];
+
+/** The runbooks that every list begins with. */
+export function usualRunbooks<R extends Findable>(runbooks: readonly R[]): readonly R[] {
+  return USUAL.flatMap((id) => runbooks.filter((runbook) => runbook.id === id));
+}
+
+export function usualFirst<R extends Findable>(runbooks: readonly R[]): readonly R[] {
+  return [
+    ...new Set([...usualRunbooks(runbooks), ...runbooks.toSorted((left, right) => left.id.localeCompare(right.id))]),
+  ];
+}
+
+const FILLERS: ReadonlySet<string> = new Set(
+  `a again all an and are asap at bao be been by can cluster do everything fix for from got has have help how i in is it
+  its just looks me my need now of on one open openbao our please pls really run runbook s seems so start that the there
+  this to vault very want was we went what whats why with`.split(/\s+/u),
+);
+
+function split(text: string): readonly string[] {
+  return (
+    text
+      .replaceAll(/(?<=\p{Ll})(?=\p{Lu}\p{Ll})/gu, " ")
+      .toLowerCase()
+      .match(/[\p{L}\p{N}]+/gu) ?? []
+  );
+}
+
+/** The words that tell runbooks apart: `VaultNodeSealed` and "the node is sealed" have the same two. */
+export function termsOf(text: string): readonly string[] {
+  return split(text).filter((term) => !FILLERS.has(term));
+}
+
+function namesOf({ id, title, aliases = [], alerts }: Findable): readonly (readonly string[])[] {
+  return [id, title, ...aliases, ...alerts].flatMap((name) => [termsOf(name), [split(name).join("")]]);
+}
+
+function stem(term: string): string {
+  return term.replace(/(?<=.{3})(?:ing|ness|ure|ion|ed|es|ly|e|s|y)$/u, "");
+}
+
+/** From 0 to 1. Another form of a word counts less than the word itself, because "seal" and "sealed" are opposites. */
+function likeness(typed: string, term: string, mayBeTypo: boolean): number {
+  if (typed === term) return 1;
+  if (stem(typed) === stem(term)) return 0.75;
+  if (!mayBeTypo) return 0;
+  return isTypo(typed, term) || (typed.length >= 3 && term.startsWith(typed)) ? 0.6 : 0;
+}
+
+/** Whether the word is a filler, or a part of what the runbook is called. */
+export function isAbout(runbook: Findable, word: string): boolean {
+  const known = namesOf(runbook).flat();
+  return termsOf(word).every((typed) => known.some((term) => likeness(typed, term, true) > 0));
+}
+
+/** The best hit comes first. `clear` is that hit if no other comes close. */
+type Search<R> = { readonly hits: readonly R[]; readonly clear: R | undefined };
+
+const MOST_TERMS = 20;
+const IN_MEANING = 0.3;
+/** Shares of the best score: above the first a runbook is listed, and above the second it is a rival. */
+const LISTED = 0.3;
+const RIVAL = 0.85;
+
+/** Finds runbooks by id, title, aliases, alerts and meaning, in any order of words and despite typos. */
+export function searchRunbooks<R extends Findable>(runbooks: readonly R[], text: string): Search<R> {
+  const typed = [...new Set(termsOf(text))].slice(0, MOST_TERMS);
+  const vocabulary = new Set(runbooks.flatMap((runbook) => namesOf(runbook).flat()));
+  const ranked = usualFirst(runbooks)
+    .map((runbook) => ({ runbook, ...rate(runbook, typed, vocabulary) }))
+    .sort((left, right) => right.score - left.score);
+  const [best] = ranked;
+  const above = (share: number): readonly R[] =>
+    ranked.filter(({ score }) => score > share * (best?.score ?? 0)).map(({ runbook }) => runbook);
+  const hits = above(LISTED);
+  const isClear = best?.isNamed === true ? above(RIVAL).length === 1 : hits.length === 1 && best?.hasAll === true;
+  return { hits, clear: isClear ? hits[0] : undefined };
+}
+
+type Rating = {
+  readonly score: number;
+  /** One of its names was typed in full. */
+  readonly isNamed: boolean;
+  /** It has every word that was typed. */
+  readonly hasAll: boolean;
+};
+
+/** A word that some runbook is called by is never taken for a typo of another. */
+function rate(runbook: Findable, typed: readonly string[], vocabulary: ReadonlySet<string>): Rating {
+  const like = (word: string, term: string): number => likeness(word, term, !vocabulary.has(word));
+  const names = namesOf(runbook);
+  const meaning = new Set(split(runbook.meaning).map(stem));
+  const found = typed.map((word) =>
+    Math.max(meaning.has(stem(word)) ? IN_MEANING : 0, ...names.flat().map((term) => like(word, term))),
+  );
+  const inFull = names
+    .map((name) => name.map((term) => Math.max(0, ...typed.map((word) => like(word, term)))))
+    .filter((each) => !each.includes(0));
+  const named = Math.max(0, ...inFull.map(sum));
+  const hasAll = !found.includes(0);
+  const isHit = hasAll || found.some((each) => each > IN_MEANING);
+  return { score: isHit ? sum(found) + named : 0, isNamed: named > 0, hasAll };
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, each) => total + each, 0);
+}

@@ -1,0 +1,47 @@
+import type { ToldCluster, ToldProblem } from "../diagnosis/told-cluster.ts";
+import { within } from "./timing.ts";
+import { inputsFor } from "../runbook/request/targets.ts";
+import type { Bot } from "./bot.ts";
+import type { Prefill } from "./draw/start-button.ts";
+
+/** A runbook, aimed at the place of a problem. */
+export type Fix = Required<Pick<Prefill, "id" | "inputs">> & { readonly title: string };
+
+type Trouble = { readonly runbook?: string | undefined; readonly node?: string | undefined };
+
+/** A problem without a runbook of its own gets the general one. */
+export function fixFor({ catalog }: Pick<Bot, "catalog">, cluster: string, trouble: Trouble): Fix | undefined {
+  const { runbook } = catalog().get(trouble.runbook ?? "") ?? catalog().get("diagnose") ?? {};
+  if (runbook === undefined) return undefined;
+  return { id: runbook.id, title: runbook.title, inputs: inputsFor(runbook.inputs, { cluster, node: trouble.node }) };
+}
+
+type CurrentFixes = {
+  /** Those for critical problems first. */
+  readonly fixes: readonly (Fix & { readonly problem: ToldProblem })[];
+  /** The clusters that did not answer in time. */
+  readonly unread: readonly string[];
+};
+
+/** A cluster that hangs must not keep people from its runbooks. */
+const WITHIN_MS = 1500;
+
+/** For the problems of the named clusters, or of all if none is named. */
+export async function currentFixes(bot: Bot, named: readonly string[]): Promise<CurrentFixes> {
+  const names = named.length > 0 ? named : bot.clusters.map(({ name }) => name);
+  const read = async (name: string): Promise<ToldCluster | undefined> => {
+    const reading = bot.insight.cluster(name);
+    return (await within(WITHIN_MS, reading)) ? await reading : undefined;
+  };
+  const told = await Promise.all(names.map(read));
+  const fixes = names.flatMap((name, index) =>
+    (told[index]?.problems ?? []).flatMap((problem) => {
+      const fix = fixFor(bot, name, problem);
+      return fix === undefined ? [] : [{ ...fix, problem }];
+    }),
+  );
+  return {
+    fixes: ["critical", "warning"].flatMap((severity) => fixes.filter(({ problem }) => problem.severity === severity)),
+    unread: names.filter((_name, index) => told[index] === undefined),
+  };
+}
