@@ -71,10 +71,12 @@ export function nextGroup(known: AlertGroup | undefined, told: AlertGroup, trunc
   if (isEarlierEnd(known, told)) return known;
   if (isSameEnd(known, told)) return known.lateFiringAt === undefined ? known : { ...known, lateFiringAt: undefined };
   const { earlier, ...last } = known;
-  if (isNewIncident(known, told, truncated))
+  const isNext = isNextIncident(known, told);
+  if (isNext || isNewIncident(known, told, truncated))
     return {
       ...withTruncated(told, [], truncated),
-      incidentAt: Math.min(told.startsAt, told.receivedAt),
+      // An alert can come back with its old start time, which must not claim the runs of the earlier card.
+      incidentAt: Math.max(Math.min(told.startsAt, told.receivedAt), isNext ? known.receivedAt : 0),
       earlier: [...(earlier ?? []), last].slice(-EARLIER_KEPT),
     };
   return {
@@ -115,6 +117,19 @@ function isEarlierEnd(known: AlertGroup, told: AlertGroup): boolean {
   if (known.status !== "firing" || told.status !== "resolved") return false;
   const last = Math.max(...told.alerts.map(({ startsAt, endsAt = Infinity }) => Math.max(startsAt, endsAt)));
   return firingOf(known.alerts).some(({ startsAt }) => startsAt > last);
+}
+
+/** An alert that flaps within this time stays on its card. */
+const QUIET_MS = 30 * 60_000;
+
+/** True if a resolved group fires again after a quiet time, or for another node or cluster. */
+function isNextIncident(known: AlertGroup, told: AlertGroup): boolean {
+  if (known.status !== "resolved" || told.status !== "firing") return false;
+  const placeOf = ({ labels }: AlertFact): string => `${labels["vault_cluster"]} ${labels["vault_node"]}`;
+  const places = new Set(known.alerts.map(placeOf));
+  return (
+    told.receivedAt - known.receivedAt >= QUIET_MS || firingOf(told.alerts).some((alert) => !places.has(placeOf(alert)))
+  );
 }
 
 /**

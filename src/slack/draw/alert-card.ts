@@ -21,7 +21,7 @@ import { mutingBlocks } from "./silences.ts";
 
 const SHOWN_NODES = 6;
 const SHOWN_ALERTS = 4;
-const SHOWN_RUNS = 5;
+export const SHOWN_RUNS = 5;
 const SHOWN_RUNBOOKS = 3;
 const SHOWN_PAGES = 3;
 const SUMMARY = 400;
@@ -124,23 +124,6 @@ export function alertCardText(group: Incident, state = stateOf(group, mutingOf(g
   return `${state}: ${line(alertNames(group))} ${where(group)}`;
 }
 
-/**
- * The card of an incident that a newer one has replaced. Alertmanager never reported its end, so the card says neither
- * that it is firing nor that it is resolved.
- */
-export function earlierCard({ group, runs, externalUrl }: Pick<AlertCard, "group" | "runs" | "externalUrl">): Content {
-  const state = `:grey_question: *No longer reported*: began ${time(group.startsAt)}, last reported ${time(group.receivedAt)}`;
-  const blocks = [
-    header(alertNames(group)),
-    section(`${state}\n${where(group)}`),
-    ...runs.slice(0, SHOWN_RUNS).map((run) => runLine(run, externalUrl)),
-    context(
-      "Alertmanager never reported it as resolved, as happens under a silence or an inhibition. A newer card shows what fired later.",
-    ),
-  ];
-  return { text: `No longer reported: ${line(alertNames(group))} ${where(group)}`, blocks };
-}
-
 /** True if all listed alerts are resolved but Alertmanager cut off others, which may still be firing. */
 function isUnknown({ alerts, notShown = 0 }: Incident): boolean {
   return notShown > 0 && firingOf(alerts) === 0;
@@ -177,7 +160,7 @@ function stateWords(group: Incident, state: State, { unknown }: Muting): string 
 }
 
 /** One row per button, because Slack refuses the same action id twice in a row. */
-function openButtons(card: AlertCard, runbook: OfferedRunbook): readonly Block[] {
+export function openButtons(card: AlertCard, runbook: OfferedRunbook): readonly Block[] {
   const value = `alert:${card.id}`;
   const asks = runbook.asks === true;
   const action = asks ? ACTIONS.openRunbookForm : ACTIONS.openRunbook;
@@ -197,7 +180,7 @@ const WHERE: readonly (readonly [label: string, word: string])[] = [
   ["vault_node", "node"],
 ];
 
-function where(group: Incident): string {
+export function where(group: Incident): string {
   const parts = WHERE.map(([label, word]) => [word, valuesOf(group, label)] as const).filter(
     ([, values]) => values.length > 0,
   );
@@ -286,7 +269,7 @@ function hostOf(address: string | undefined): string | undefined {
   return address !== undefined && URL.canParse(address) ? new URL(address).host : undefined;
 }
 
-function runLine(run: AnyRun, externalUrl: string): Block {
+export function runLine(run: AnyRun, externalUrl: string): Block {
   const who = run.status === "open" ? `${bold(run.assignee.name)} is on it` : `by ${bold(run.startedBy.name)}`;
   return context(`:book: ${line(run.runbook.title)}: ${nowWords(run)}`, who, link(pageOf(run, externalUrl), "web"));
 }

@@ -8,9 +8,9 @@ import type {
   RunService,
   SentMessage,
 } from "../../runs/runner/ports.ts";
-import { alertMessages, alertNames, earlierCard, firingSign, type AlertCard } from "../draw/alert-card.ts";
-import { say, type Wanted } from "../draw/content.ts";
-import { line, time } from "../draw/mrkdwn.ts";
+import { alertMessages, type AlertCard } from "../draw/alert-card.ts";
+import { type Wanted } from "../draw/content.ts";
+import { earlierCard, firingAgain } from "../draw/repeated-alert.ts";
 import { alertId, KEYS } from "../ids.ts";
 import type { Insight } from "../insight.ts";
 import { findIncident, INFO_SEVERITIES, valuesOf } from "../read-alerts.ts";
@@ -90,13 +90,18 @@ function currentMessages(
   notices: readonly string[],
 ): readonly Wanted[] {
   const { group, id, records, silences } = drawing;
-  const runs = drawing.runs.filter((run) => run.status === "open" || findIncident(group, run.startedAt) === group);
+  // "Resolved" from before the alert came back must not stand beside "Firing".
+  const since = group.status === "firing" ? group.startsAt : 0;
+  const runs = drawing.runs.filter(
+    (run) => run.status === "open" || (findIncident(group, run.startedAt) === group && run.finishedAt >= since),
+  );
   const isKnown = records.has(KEYS.alertCard(id, group.incidentAt));
   if (!isKnown && group.status === "resolved" && runs.length === 0) return [];
-  const again = againMessages(group, id, records);
+  const card = { group, id, ...offered(group), runs, silences, notices, externalUrl };
+  const again = againMessages(card, records);
   // Post "fires again" before editing the card: only the card's "resolved" shows that this reply is still due.
   if (again.some(({ key }) => records.get(key)?.ts === undefined)) return again;
-  return [...again, ...alertMessages({ group, id, ...offered(group), runs, silences, notices, externalUrl })];
+  return [...again, ...alertMessages(card)];
 }
 
 /** Earlier cards are only edited: one that was never sent, or was deleted, is not posted. */
@@ -120,15 +125,12 @@ function threadOf({ channelOf, match }: AlertPlanner, group: AlertGroup, root: S
 }
 
 /** An edit notifies no one, so an alert that fires again under its old card gets a reply, also sent to the channel. */
-function againMessages(group: AlertGroup, id: string, records: Records): readonly Wanted[] {
+function againMessages(drawn: AlertCard, records: Records): readonly Wanted[] {
+  const { group, id } = drawn;
   const card = records.get(KEYS.alertCard(id, group.incidentAt));
   if (card?.ts === undefined || group.status !== "firing" || !card.digest.startsWith("resolved")) return [];
-  const firing = group.alerts.filter(({ status }) => status === "firing");
-  const name = line(alertNames(firing.length === 0 ? group : { ...group, alerts: firing }));
-  const fires = firing.length === 0 ? "may be firing again" : "is firing again";
-  const content = say(`${firingSign(group)} *${name}* ${fires} since ${time(group.startsAt)}`);
   const key = KEYS.alertAgain(id, group.startsAt);
-  return [{ ...content, key, mode: "once", urgent: true, broadcast: true }];
+  return [{ ...firingAgain(drawn), key, mode: "once", urgent: true, broadcast: true }];
 }
 
 /** Newest first. A run that cannot be read is left off the card. */
