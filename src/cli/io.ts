@@ -22,6 +22,8 @@ export type Io = {
   readonly interactive: boolean;
   /** Whether `out` may have ANSI codes: it goes to a terminal, and NO_COLOR is not set. */
   readonly styled?: boolean;
+  /** The width of the terminal that a stream goes to; undefined if it is piped. */
+  readonly columns?: (stream: "out" | "err") => number | undefined;
 };
 
 export const EXIT = { fine: 0, failed: 1, badInput: 2 } as const;
@@ -34,6 +36,7 @@ export function createTerminal(): Io {
     ...(process.stderr.isTTY && { rewrite }),
     ask: createLineReader(process.stdin, process.stderr).ask,
     interactive: process.stdin.isTTY && process.stderr.isTTY,
+    columns: (stream) => (stream === "out" ? process.stdout : process.stderr).columns,
     styled: process.stdout.isTTY && process.stdout.hasColors(),
   };
 }

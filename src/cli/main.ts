@@ -6,7 +6,8 @@ import type { ChannelKinds } from "../slack/setup/needs.ts";
 import type { SearchFlags } from "./audit-log/parse-search.ts";
 import { addDoctorCommand } from "./doctor-command.ts";
 import { addDrillCommands } from "./drill-commands.ts";
-import { EXIT, reportFailure } from "./io.ts";
+import { overview } from "./help.ts";
+import { type Io, EXIT, reportFailure } from "./io.ts";
 import type { LoginFlags } from "./login-script.ts";
 import { collect, configOption, jsonOption, type Cli, type WithConfig } from "./options.ts";
 import { addPeopleCommands } from "./people-commands.ts";
@@ -17,11 +18,16 @@ import { addSnapshotCommands } from "./snapshot-commands.ts";
 import { addStoreCommands } from "./store-commands.ts";
 import type { AlertsFlags } from "./subcommands/alerts.ts";
 import type { SlackManifestOptions } from "./subcommands/slack-manifest.ts";
+import { wrapping } from "./wrap.ts";
 
 /** Runs one subcommand and returns the exit code: 0 success, 1 failure, 2 invalid input. Never throws. */
-export async function main(args: readonly string[], { io, env, signal }: Omit<Cli, "done">): Promise<number> {
+export async function main(args: readonly string[], { io: plain, env, signal }: Omit<Cli, "done">): Promise<number> {
+  const { out, err } = wrapping(plain);
+  let isDocument = false;
+  const io: Io = { ...plain, err, out: (line) => (isDocument ? plain.out : out)(line) };
   let code: number = EXIT.fine;
   const program = createProgram({ io, env, signal, done: (given) => void (code = given) });
+  program.hook("preAction", (_program, command) => void (isDocument = printsDocument(command)));
   try {
     await program.parseAsync(args, { from: "user" });
     return code;
@@ -32,11 +38,13 @@ export async function main(args: readonly string[], { io, env, signal }: Omit<Cl
   }
 }
 
-const EXIT_CODES = `
-Exit codes:
-  0  it did what was asked, and what it looked at is well
-  1  it failed, or found something that is not well
-  2  the command line or a file is wrong, or the request was refused`;
+const DOCUMENT_COMMANDS: ReadonlySet<string> = new Set(["alerts", "completion", "export", "manifest", "mcp", "policy"]);
+
+/** People copy these from the screen into files, where a line break would change them. */
+function printsDocument(command: Command): boolean {
+  const { json, sarif, print, list } = command.optsWithGlobals();
+  return [json, sarif, print].includes(true) || (DOCUMENT_COMMANDS.has(command.name()) && list !== true);
+}
 
 // Subcommands are imported only when they run, so that `config check`, say, loads neither Slack nor a database.
 export function createProgram(cli: Cli): Command {
@@ -46,8 +54,8 @@ export function createProgram(cli: Cli): Command {
     .exitOverride()
     .configureOutput({ writeOut: (text) => cli.io.out(text.trimEnd()), writeErr: (text) => cli.io.err(text.trimEnd()) })
     .showHelpAfterError("(see sealwatch --help)")
-    .showSuggestionAfterError()
-    .addHelpText("after", EXIT_CODES);
+    .showSuggestionAfterError();
+  program.helpInformation = overview;
   addServerCommands(program, cli);
   addRunCommands(program, cli);
   addPeopleCommands(program, cli);
@@ -85,7 +93,7 @@ function addServerCommands(program: Command, cli: Cli): void {
   program
     .command("status [cluster]")
     .description(
-      "show each cluster's problems, what to do about them, and the state of its nodes; exit code 1 if a cluster is not well",
+      "show each cluster's problems, what to do about them, and the state of its nodes; exit code 1 if a node is unavailable or a problem is critical",
     )
     .addOption(configOption(env))
     .addOption(jsonOption())

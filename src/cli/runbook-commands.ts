@@ -7,7 +7,8 @@ import type { RunbookTestOptions } from "./subcommands/runbook-test.ts";
 
 export function addRunbookCommands(program: Command, cli: Cli): void {
   const { io, env, done } = cli;
-  const runbook = program.command("runbook").description("write, read, lint, test and upgrade runbooks");
+  const runbook = program.command("runbook").description("list, read, write, lint, test and upgrade runbooks");
+  addList(runbook, cli);
   addNewAndShow(runbook, cli);
   runbook
     .command("lint [paths...]")
@@ -48,6 +49,18 @@ export function addRunbookCommands(program: Command, cli: Cli): void {
     .action(async (paths: readonly string[], { check, print, json }: Record<"check" | "print" | "json", boolean>) => {
       const { runbookUpgrade } = await import("./subcommands/runbook-upgrade.ts");
       done(await runbookUpgrade(io, paths, check ? "check" : print ? "print" : "write", json));
+    });
+}
+
+function addList(runbook: Command, { io, env, done }: Cli): void {
+  runbook
+    .command("list [words...]")
+    .description("list the runbooks, or those that match the words; exit code 1 if there are none")
+    .option("-c, --config <file>", "configuration with your runbooks (default: sealwatch.yaml, if it is there)")
+    .addOption(jsonOption())
+    .action(async (words: readonly string[], options: Omit<ShowOptions, "full">) => {
+      const { runbookList } = await import("./subcommands/runbook-list.ts");
+      done(await runbookList(io, env, words, options));
     });
 }
 

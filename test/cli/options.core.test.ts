@@ -240,6 +240,8 @@ const cases: Readonly<Record<string, Case>> = {
   "runbook new --example": { with: "runbook new a --title t --kind look --example a=b", shows: /--example is only/u },
   "runbook new --config": { with: "runbook new a --config missing.yaml", shows: /missing\.yaml/u },
   "runbook new --directory": { with: "runbook new b --title t --kind look --directory new", shows: /new.b\.yaml/u },
+  "runbook list --config": { with: "runbook list --config missing.yaml", shows: /missing\.yaml/u },
+  "runbook list --json": { without: "runbook list", with: "runbook list --json", shows: isJson },
   "runbook show --config": { with: "runbook show stale-backup --config missing.yaml", shows: /missing\.yaml/u },
   "runbook show --full": {
     without: "runbook show stale-backup",
