@@ -14,6 +14,11 @@ verify: >-
   Every node answers a small audited read in less than a second, several times. The count of failures does not grow.
   Each device's file or receiver has new records. A person must look at that, because Vault also counts a device whose
   disk is full.
+byHand:
+  - Find the failing device in the active node's log.
+  - "File: check its disk with `df -h`. Socket or pipe: bring back its reader."
+  - Do not restart a node or send SIGHUP while a device blocks.
+  - Check that every device gets new records.
 escalate: >-
   Wake the owner of the disk or the receiver of the audit log (the log shipper, the SIEM). If records were lost, tell
   security: there is a gap in the evidence.

@@ -12,6 +12,11 @@ impact: >-
 verify: >-
   In a new connection each node shows a certificate that sealwatch trusts, that has the old names and does not end soon.
   No node is sealed. sealwatch needs no token for this.
+byHand:
+  - "Check the new certificate: `openssl x509 -in CERT_FILE -noout -dates -ext subjectAltName`"
+  - Put it and its key in place of the old files.
+  - Send SIGHUP to one server at a time, and check which certificate it serves.
+  - "Do not restart: that seals a Shamir node."
 escalate: >-
   If you cannot get a certificate before the end, wake the owner of the certificate authority. If this cluster is that
   authority and has ended certificates on every node, wake the owner of the cluster.

@@ -15,6 +15,10 @@ verify: >-
   The run ends by itself when the alert's problem and all critical ones are gone. Without either, it waits until all
   problems are gone. For an alert that this look does not judge, it waits until you confirm that the alert has ended.
   It does not end as resolved while the alert's problem is present or cannot be checked.
+byHand:
+  - "Read the alert's description: it names the first step."
+  - Run `sealwatch status <cluster>`, and begin with the first problem.
+  - "Ask each node yourself: `vault status -address=NODE_ADDRESS`"
 escalate: >-
   If the advice does not help, or needs a right that you do not have, wake the owner of the cluster.
 owner: the maintainers of sealwatch

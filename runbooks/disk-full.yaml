@@ -12,6 +12,11 @@ impact: >-
 verify: >-
   The disk has room, the node is unsealed and has applied what the leader had committed, and audited reads are answered.
   A person looks at each audit file, and reads `df` on a node that gives no figure, such as a standby of Vault.
+byHand:
+  - "Find what fills it: `df -h`, `df -i`, `lsof -nP +L1`"
+  - Grow the volume, or move rotated logs to another disk.
+  - Do not delete Vault's data, or a file that the server has open.
+  - Check that every audit file gets new records.
 escalate: >-
   If nothing can be moved and the volume cannot grow, wake the owner of the machine. If audit records were lost, tell
   security: there is a gap in the evidence.

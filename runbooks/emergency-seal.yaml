@@ -13,6 +13,12 @@ verify: >-
   Every node says in its own sys/seal-status that it is sealed, or a person saw on its machine that its process is
   stopped, or Kubernetes says that the StatefulSet has no pod. A read with a valid token gets nothing on any node,
   standbys included.
+byHand:
+  - Would revoking the leaked token be enough? A seal stops every client.
+  - Make sure that the key holders can reopen the cluster.
+  - "Auto-unseal: switch off whatever restarts nodes."
+  - "Seal each active node in turn: `vault operator seal -address=NODE_ADDRESS`"
+  - Ask every node with `vault status`. Stop those that are still unsealed.
 escalate: >-
   Wake two approvers for the seal, and the person who leads the incident. Before you seal, reach enough holders of key
   shares, or the owner of the KMS key: without them the cluster cannot be opened again.

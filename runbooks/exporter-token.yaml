@@ -12,6 +12,10 @@ impact: >-
 verify: >-
   The leader accepts sealwatch's token, it may read all that the collectors need, and it lasts a week or is renewed.
   `sealwatch doctor` says the same.
+byHand:
+  - "Run `sealwatch doctor`: it says whether the token has expired or lacks a permission."
+  - Write the policy that `sealwatch policy` prints.
+  - Give sealwatch a new token with that policy, or fix its login.
 escalate: >-
   To an administrator of the cluster, in working hours. If the token was revoked and no administrator did that, tell
   security. If no administrator can log in, start the runbook break-glass-root.

@@ -12,6 +12,11 @@ impact: >-
 verify: >-
   Three measurements in a row find fast requests. The queue of revocations and the number of concurrent requests are
   back to normal.
+byHand:
+  - "Do not restart the active node: the load only moves."
+  - "On it, check disks and memory: `iostat -x 5 3`, `df -h`, `vmstat 1 5`"
+  - Check the storage backend and each audit device's target.
+  - Find the busiest client in the audit log, and limit its mount with a rate limit quota.
 escalate: >-
   For a slow disk or network, wake its owner. For one noisy client, wake the client's owner. Wake the owner of the
   cluster when no request is answered, or when no cause is found.

@@ -10,6 +10,11 @@ impact: >-
   These credentials are still valid in the backend, unless it lets them expire by itself. That includes credentials that
   were revoked because they had leaked. Vault and its clients work as usual.
 verify: "`vault read sys/leases/count type=irrevocable` counts none for the mount."
+byHand:
+  - "Read their errors: `vault read -format=json sys/leases type=irrevocable`"
+  - Fix the backend that the errors name.
+  - "Revoke each again: `vault lease revoke -sync LEASE_ID`"
+  - Do not use `-force` while the credentials still work.
 escalate: >-
   Ask the owner of the database or the cloud account behind the mount. If the leases were revoked because of a leak, wake
   them and your security contact now.

@@ -14,6 +14,11 @@ verify: >-
   vault_seal_unreachable_time is 0 again: it tries the key service once a minute while that fails, and otherwise every
   10 minutes. sealwatch sees no fault in a key of `kmsKeys`. With several seals, read sys/seal-backend-status yourself:
   it must call each of them healthy.
+byHand:
+  - Do not restart any unsealed node. Pause rollouts and node drains.
+  - Read the KMS error in a node's log, and call the key's owner.
+  - Enable the key, cancel its deletion, or restore Vault's access to it.
+  - "Do not wake the holders of recovery keys: those cannot unseal."
 escalate: >-
   Wake the owner of the key: of the cloud account, the HSM, or the other cluster. If the key is destroyed or about to be
   deleted, also wake the owner of this cluster at once: the nodes that are still unsealed then hold the only copy of the

@@ -12,6 +12,11 @@ impact: >-
 verify: >-
   The number of leases on the active node falls, or at least stops rising. The leases of the largest prefix are revoked,
   or end by themselves. The number of irrevocable leases has not risen. No quota of this runbook is left.
+byHand:
+  - Find the path and the client that create the leases in the audit log.
+  - Stop that client, or set a rate limit quota on the path.
+  - Let the leases expire.
+  - "Do not revoke a whole mount or `auth/`: every client would fail."
 escalate: >-
   Wake the owner of the client that makes the leases: only they can repair it. Before you revoke leases, wake the owner
   of the database or the cloud account behind their mount.

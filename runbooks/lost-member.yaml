@@ -11,6 +11,10 @@ impact: >-
   needed: the next loss stops the cluster.
 verify: >-
   Raft's configuration, read from the active node, does not list the member any more.
+byHand:
+  - Compare `vault operator raft list-peers` with your machines.
+  - Have the machine's owner confirm that it is gone for good.
+  - "Only then, and with all other voters healthy, remove it: `vault operator raft remove-peer NODE_ID`"
 escalate: >-
   When you do not know the member's address, wake the owner of the cluster: it may be a node that is missing in sealwatch's
   configuration.

@@ -12,6 +12,10 @@ impact: >-
 verify: >-
   Raft's configuration, read from the active node, does not list the removed node any more. Once the replacement votes,
   the cluster can lose as many nodes as before.
+byHand:
+  - "Ask it from another machine: `vault status -address=<address>`"
+  - Check the process, log, disk and network of <node>. Bring it back with its data.
+  - Do not remove it from raft before its machine is gone for good and the other voters are healthy.
 escalate: >-
   Wake the owner of the cluster if no node leads, or if the removal would leave too few healthy voters. Do not wipe,
   remove or reinitialise a surviving node: its data directory may be the only copy.

@@ -13,6 +13,11 @@ impact: >-
 verify: >-
   The same node has called itself active for at least half a minute, and all unsealed nodes name it. This runbook reads
   that from every node's own sys/leader, several times.
+byHand:
+  - Do not wipe, remove or initialize any node.
+  - "Ask every node: `vault status -address=NODE_ADDRESS`"
+  - Start stopped nodes with their data, and unseal sealed ones, unless they were sealed on purpose.
+  - All unsealed? Check their logs, storage, clocks and port 8201 between them.
 escalate: >-
   When fewer than a majority of the data directories are left, wake the owner of the cluster before you touch one. Going
   on with the survivors alone may lose what was committed last, and the owner must decide that.

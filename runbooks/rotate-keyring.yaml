@@ -10,6 +10,10 @@ impact: >-
   None. Nothing fails because a key is old, and the cluster serves throughout the rotation.
 verify: >-
   The term in sys/key-status has risen, and every node has the new key.
+byHand:
+  - "Note the term: `vault operator key-status`"
+  - "Rotate: `vault operator rotate`"
+  - Check that the term has gone up. Key shares stay the same.
 escalate: >-
   This can wait until morning. If key shares or a copy of the storage were stolen, tell security: a rotation does not
   protect what the thief already has.

@@ -12,6 +12,12 @@ impact: >-
 verify: >-
   The node's own sys/health says unsealed, autopilot calls it healthy, and its index has caught up with the leader's.
   This runbook checks all three.
+byHand:
+  - Ask whether it was sealed on purpose. Do not unseal it until you know.
+  - "Read the seal type: `vault status -address=<address>`"
+  - "Shamir seal: each key holder runs `vault operator unseal -address=<address>`"
+  - "Auto-unseal: look for the KMS error in the log of <node>, and fix that first."
+  - Check that `vault status` shows `Sealed false`.
 escalate: >-
   With a Shamir seal, wake the holders of key shares: as many different people as the threshold says. With auto-unseal,
   wake the owner of the KMS key. If the key service says that the key is gone, wake the owner of the cluster at once:

@@ -10,6 +10,10 @@ impact: >-
   Credentials handed out since then stay valid in databases and clouds, and nothing will ever revoke them.
 verify: >-
   A new backup is there, its archive ends with SHA256SUMS.sealed, and the alert is resolved by itself.
+byHand:
+  - Read the backup job's log, and check the space at its destination.
+  - "On raft, take one now: `vault operator raft snapshot save FILE.snap`"
+  - "Verify it: `sealwatch snapshot inspect FILE.snap`"
 escalate: >-
   A single missed backup of a healthy cluster can wait until morning. If two or more are missed, or if the cluster
   cannot lose a node, wake the owner of the backup job.

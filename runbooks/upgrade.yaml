@@ -11,6 +11,10 @@ impact: >-
 verify: >-
   Every node reports the new version, is unsealed and is a healthy voter, and a node with the new version leads. This
   runbook checks each node before it goes on to the next.
+byHand:
+  - Read the upgrade notes. Back up the storage, and check that every node is healthy.
+  - "One standby at a time: install, restart, unseal, and wait until it is healthy."
+  - Do the active node last, with SIGTERM. From then on, only the backup leads back.
 escalate: >-
   If an upgraded node does not come back, or autopilot does not call it healthy, stop and wake the owner of the cluster.
   Do not take a second node away. While an old node leads, you can replace an upgraded standby without any loss (runbook

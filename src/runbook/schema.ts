@@ -282,6 +282,12 @@ export const Runbook = z.strictObject({
   meaning: z.string().min(1).describe("What the alert means."),
   impact: z.string().min(1).describe("What it does to users."),
   verify: z.string().min(1).describe("How to confirm the problem, and how to see that it is over."),
+  byHand: z
+    .array(z.string().min(1).max(200))
+    .min(1)
+    .max(6)
+    .optional()
+    .describe("The short manual procedure on the alert's page. `<address>` and inputs such as `<node>` are filled in."),
   escalate: z.string().min(1).describe("Whom to call, and when."),
   departs: z.string().optional().describe("Where this runbook departs from the usual advice, and why."),
   rollback: z.string().min(1).optional().describe("How to go back, or why there is no way back."),

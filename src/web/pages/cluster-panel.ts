@@ -24,12 +24,12 @@ export function clusterPanel({ told, measures }: ShownCluster, reader: Reader, m
 
 const TONES = { Healthy: "ok", Degraded: "warn", Down: "bad", Unknown: "idle" } as const;
 
-function stateChip({ condition, state }: ToldCluster): Html {
+export function stateChip({ condition, state }: ToldCluster): Html {
   return html`<span class="chip ${TONES[condition]}">${condition}</span>${state.slice(condition.length)}`;
 }
 
 /** Without addresses, versions and error messages. Most warnings are left out: they may name a version with a known hole. */
-function summaryOf(told: ToldCluster): ToldCluster {
+export function summaryOf(told: ToldCluster): ToldCluster {
   return {
     ...told,
     problems: told.problems
@@ -44,9 +44,14 @@ function summaryOf(told: ToldCluster): ToldCluster {
   };
 }
 
-function problemText({ node, says, detail, age, helps, runbook }: ToldProblem, cluster: string): Html {
+export function runbookLink({ node, runbook }: ToldProblem, cluster: string): Html | false {
   const query = new URLSearchParams({ cluster, ...(node === undefined ? {} : { node }) }).toString();
-  const link = runbook !== undefined && html` <a href="/runbooks/${encodeURIComponent(runbook)}?${query}">Runbook</a>`;
+  return runbook !== undefined && html` <a href="/runbooks/${encodeURIComponent(runbook)}?${query}">Runbook</a>`;
+}
+
+function problemText(problem: ToldProblem, cluster: string): Html {
+  const { says, detail, age, helps } = problem;
+  const link = runbookLink(problem, cluster);
   return html`<p><b>${inline(says)}</b> <span class="soft">${detail !== undefined && html`${inline(detail)}, `}${age}</span><br />${inline(helps)}${link}</p>`;
 }
 

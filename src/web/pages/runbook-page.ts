@@ -2,9 +2,11 @@ import { html, type Html, type Page } from "../../lib/html.ts";
 import { formatWritten } from "../../runbook/formatting.ts";
 import type { Flow } from "../../runs/engine/flow.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
+import { clusterBrief } from "./cluster-brief.ts";
 import { clusterPanel, type ShownCluster } from "./cluster-panel.ts";
-import { runList, runSection } from "./run-list.ts";
+import { runTarget, runSection } from "./run-list.ts";
 import { flowSections } from "./runbook-flow.ts";
+import { shortProcedure } from "./short-procedure.ts";
 import { startSection, type Start } from "./start-form.ts";
 import { prose, type Read, type Reader } from "./text.ts";
 
@@ -17,7 +19,7 @@ type RunbookContent = {
   readonly past: Read<readonly LoadedRun[]>;
 };
 
-/** The page that an alert links to: what the alert means, the cluster's current state, and how to start the runbook. */
+/** The page that an alert links to: state, Start and a short procedure. Everything else is folded away. */
 export function runbookPage({ start, flow, clusters, open, past }: RunbookContent, reader: Reader): Page {
   const {
     entry: { runbook },
@@ -26,17 +28,38 @@ export function runbookPage({ start, flow, clusters, open, past }: RunbookConten
   } = start;
   const node = Object.keys(runbook.inputs).find((name) => runbook.inputs[name]?.type === "node");
   const marked = node === undefined ? undefined : prepared.inputs[node];
+  const brief = clusterBrief(clusters, reader, { runbook: runbook.id, node: marked });
   const body = html`<h1>${runbook.title}</h1>
-    <p class="soft"><code>${runbook.id}</code>${runbook.alerts.length > 0 && html` for ${runbook.alerts.join(", ")}`} · <a href="#start">go to the start</a></p>
     ${refusal !== undefined && html`<p class="banner bad" role="alert">Nothing was started: ${refusal}.</p>`}
-    ${open.ok && open.value.length > 0 && html`<section class="call"><h2>Already open</h2>${runList(open.value, reader)}</section>`}
-    <section><h2>What it means</h2>${prose(formatWritten(runbook.meaning))}<h3>Impact</h3>${prose(formatWritten(runbook.impact))}</section>
-    ${clusters.map((shown) => html`<section><h2>Cluster ${shown.told.cluster} now</h2>${clusterPanel(shown, reader, marked)}</section>`)}
+    ${brief.state}
+    ${open.ok && openLine(open.value, start, reader)}
     ${startSection(start)}
-    <section><h2>Done when</h2>${prose(formatWritten(runbook.verify))}<h3>Escalate</h3>${prose(formatWritten(runbook.escalate))}</section>
-    ${runSection("Past runs", past, reader)}
-    ${reader.mayRead && procedure(runbook, flow)}`;
+    ${brief.advice}
+    ${reader.mayRead && shortProcedure(start, flow, brief.doNot)}
+    ${fold("Meaning, impact and escalation", about(runbook))}
+    ${fold("Nodes and all problems", html`${clusters.map((shown) => html`<section><h2>Cluster ${shown.told.cluster} now</h2>${clusterPanel(shown, reader, marked)}</section>`)}`)}
+    ${fold("Runs", html`${runSection("Open runs", open, reader)}${runSection("Past runs", past, reader)}`)}
+    ${reader.mayRead && fold("All steps", procedure(runbook, flow))}`;
   return { title: runbook.title, body, ...(refusal !== undefined && { status: 409 }) };
+}
+
+function fold(summary: string, content: Html): Html {
+  return html`<details class="choice"><summary>${summary}</summary>${content}</details>`;
+}
+
+function openLine(open: readonly LoadedRun[], { prepared: { cluster } }: Start, { mayRead }: Reader): Html | undefined {
+  const [first, ...others] = open.filter(
+    ({ run }) => !run.dryRun && (cluster === undefined || run.cluster === cluster.name),
+  );
+  if (first === undefined) return undefined;
+  const { run } = first;
+  return html`<p class="banner warn">Already open: <a href="/runs/${encodeURIComponent(run.id)}">${mayRead ? `${runTarget(run)}, by ${run.startedBy.name}` : run.cluster}</a>${others.length > 0 && ` and ${others.length} more`}</p>`;
+}
+
+function about({ id, alerts, meaning, impact, verify, escalate }: Start["entry"]["runbook"]): Html {
+  return html`<section><p class="soft"><code>${id}</code>${alerts.length > 0 && html` for ${alerts.join(", ")}`}</p>
+    <h2>What it means</h2>${prose(formatWritten(meaning))}<h3>Impact</h3>${prose(formatWritten(impact))}
+    <h3>Done when</h3>${prose(formatWritten(verify))}<h3>Escalate</h3>${prose(formatWritten(escalate))}</section>`;
 }
 
 function procedure({ rollback, departs }: Start["entry"]["runbook"], flow: Flow): Html {

@@ -1,5 +1,7 @@
 import { html, type Html } from "../../lib/html.ts";
 import { covers, whyNot, type Actor } from "../../people/access/person.ts";
+import { defaultText } from "../../runbook/input-value.ts";
+import { DRILL_WARNING } from "../../runs/engine/drill-warning.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { startCommands, type PreparedStart } from "../prepare-start.ts";
 import type { OfferedRunbook } from "../sources.ts";
@@ -31,16 +33,18 @@ export function startSection(start: Start): Html {
   } = start;
   const { slack, terminal } = startCommands(runbook, prepared.inputs);
   const problems = refusal === undefined ? prepared.problems : [];
-  return html`<section id="start" ${problems.length > 0 && html`class="alarm"`}><h2>Start it</h2>
+  const hasForm = actor !== undefined && covers(actor.role, "viewer");
+  const commands = html`<p>In Slack${slackUrl !== undefined && html` (<a href="${slackUrl}" rel="noreferrer">Open in Slack</a>)`}:</p><pre>${slack}</pre><p>In a terminal:</p><pre>${terminal}</pre>
+    ${prepared.missing.length > 0 && html`<p class="soft">Fill in ${prepared.missing.map((name) => `<${name}>`).join(" and ")} first.</p>`}`;
+  return html`<section id="start" ${problems.length > 0 && html`class="alarm"`}><h2 ${hasForm && html`class="unseen"`}>Start it</h2>
     ${problems.map((problem) => html`<p><b>The link is wrong:</b> ${problem}.</p>`)}
-    ${actor !== undefined && covers(actor.role, "viewer") ? startForm(start, actor) : html`<dl>${Object.keys(runbook.inputs).map((name) => inputRow(start, name))}</dl>`}
     ${signInUrl !== undefined && html`<p><a class="button go" href="${signInUrl}">Sign in to start here</a></p>`}
-    <p>In Slack${slackUrl !== undefined && html` (<a href="${slackUrl}" rel="noreferrer">Open in Slack</a>)`}:</p><pre>${slack}</pre><p>In a terminal:</p><pre>${terminal}</pre>
-    ${prepared.missing.length > 0 && html`<p class="soft">Fill in ${prepared.missing.map((name) => `<${name}>`).join(" and ")} first.</p>`}
+    ${hasForm ? startForm(start, actor, commands) : html`${commands}<details class="choice"><summary>Inputs</summary><dl>${Object.keys(runbook.inputs).map((name) => inputRow(start, name))}</dl></details>`}
   </section>`;
 }
 
-function startForm({ entry: { runbook, digest }, prepared, clusters }: Start, actor: Actor): Html {
+/** Only missing inputs are asked for above Start. What a link has set is named there, so that nothing starts unseen. */
+function startForm({ entry: { runbook, digest }, prepared, clusters }: Start, actor: Actor, commands: Html): Html {
   const nodes = (prepared.cluster === undefined ? clusters : [prepared.cluster]).flatMap((cluster) =>
     cluster.nodes.map(({ name }) => name),
   );
@@ -48,7 +52,7 @@ function startForm({ entry: { runbook, digest }, prepared, clusters }: Start, ac
   const fields = Object.entries(runbook.inputs).map(([name, input]) => {
     const only = input.type === "cluster" && clusters.length === 1 ? known.clusters[0] : undefined;
     const value = Object.hasOwn(prepared.inputs, name) ? prepared.inputs[name] : only;
-    return valueField(input, {
+    const drawn = valueField(input, {
       ...known,
       id: `input-${name}`,
       name: INPUT_FIELD + name,
@@ -56,12 +60,19 @@ function startForm({ entry: { runbook, digest }, prepared, clusters }: Start, ac
       help: input.description,
       value,
     });
+    const isTarget = input.type === "cluster" || input.type === "node";
+    return { name, value, drawn, isNamed: value !== undefined && (isTarget || value !== defaultText(input)) };
   });
+  const named = fields
+    .filter(({ isNamed }) => isNamed)
+    .map(({ name, value }, index) => html`${index > 0 && " · "}${name} <b>${value}</b>`);
   const why = whyNot(actor, { verb: "start runs", role: "responder" });
   return html`<form method="post" action="/runbooks/${encodeURIComponent(runbook.id)}">
-    <input type="hidden" name="digest" value="${digest}" />${fields}
-    ${why === undefined && html`<button class="go" name="how" value="run">Start here</button>`}<button name="how" value="dry">Dry run</button>${why === undefined && html`<button name="how" value="drill">Drill</button>`}
-    <p class="soft">${why === undefined ? "Every change waits for an approval. A dry run only reads and plans. A drill is marked as practice, but its calls are real." : `${why}.`}</p></form>`;
+    <input type="hidden" name="digest" value="${digest}" /><p>${named}</p>${fields.map(({ value, drawn }) => value === undefined && drawn)}
+    ${why === undefined && html`<button class="go" name="how" value="run">Start here</button>`}<button name="how" value="dry">Dry run</button>
+    <p class="soft">${why === undefined ? "Every change waits for an approval. A dry run only reads and plans." : `${why}.`}</p>
+    <details class="choice"><summary>More options</summary>${fields.map(({ value, drawn }) => value !== undefined && drawn)}
+      ${why === undefined && html`<p>${DRILL_WARNING}</p><button name="how" value="drill">Drill</button>`}${commands}</details></form>`;
 }
 
 function inputRow({ entry: { runbook }, prepared: { inputs } }: Start, name: string): Html {

@@ -1,0 +1,39 @@
+import type { ToldCluster, ToldProblem } from "../../diagnosis/told-cluster.ts";
+import { html, type Html } from "../../lib/html.ts";
+import { runbookLink, stateChip, summaryOf, type ShownCluster } from "./cluster-panel.ts";
+import { inline, type Reader } from "./text.ts";
+
+type Brief = { readonly state: Html; readonly advice: Html | false; readonly doNot: readonly string[] };
+
+type Subject = { readonly runbook: string; readonly node: string | undefined };
+
+const WORST_FIRST: readonly ToldCluster["condition"][] = ["Down", "Degraded", "Unknown", "Healthy"];
+const MOST_CLUSTERS = 3;
+
+/** For the top of a runbook's page: the clusters' conditions, and one problem of the worst with its advice. */
+export function clusterBrief(clusters: readonly ShownCluster[], { mayRead }: Reader, subject: Subject): Brief {
+  const all = clusters
+    .map(({ told }) => (mayRead ? told : summaryOf(told)))
+    .toSorted((left, right) => WORST_FIRST.indexOf(left.condition) - WORST_FIRST.indexOf(right.condition));
+  const [worst] = all;
+  if (worst === undefined) return { state: html``, advice: false, doNot: [] };
+  const problem = mainProblem(worst, subject);
+  const { cluster, doNot, problems, upgrade } = worst;
+  const state = html`<p id="state">${all.slice(0, MOST_CLUSTERS).map((told) => html`<b>${told.cluster}</b> ${stateChip(told)} `)}${all.length > MOST_CLUSTERS && `and ${all.length - MOST_CLUSTERS} more`}</p>
+    ${problem && html`<p><b>${inline(problem.says)}</b>${problem.runbook !== subject.runbook && runbookLink(problem, cluster)}${problems.length > 1 && html` <span class="soft">And ${problems.length - 1} more below.</span>`}</p>`}
+    ${upgrade !== undefined && html`<p>${upgrade}</p>`}`;
+  // With several prohibitions, their reasons would fill the screen. The list of all problems has them.
+  const warnings = doNot.length > 1 ? doNot.map((line) => line.replace(/: .*/su, ".")) : doNot;
+  const advice =
+    problem !== undefined &&
+    html`<p>${inline(problem.helps)}</p>${warnings.length > 0 && html`<p><b>${inline(warnings.join(" "))}</b></p>`}`;
+  return { state, advice, doNot: all.flatMap((told) => told.doNot) };
+}
+
+/** The page's own problem, unless another runbook has a critical one that comes first. */
+function mainProblem({ problems }: ToldCluster, { runbook, node }: Subject): ToldProblem | undefined {
+  const [first] = problems;
+  if (first?.severity === "critical" && first.runbook !== runbook) return first;
+  const own = problems.filter((each) => each.runbook === runbook);
+  return own.find((each) => each.node === node) ?? own[0] ?? first;
+}
