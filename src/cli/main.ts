@@ -109,8 +109,9 @@ function addServerCommands(program: Command, cli: Cli): void {
     .description("try sealwatch on this machine: starts a cluster, the exporter, the bot and a stand-in for Slack")
     .option("--tour", "play two incidents automatically in the terminal, then exit", false)
     .option("--vault-bin <path>", "start a real cluster with this bao or vault binary instead of the simulated one")
+    .option("--upgrade-bin <path>", "with --vault-bin: the newer binary, for playing the upgrade")
     .option("--port <number>", "port for the metrics and web pages; 0 picks a free one", "9410")
-    .action(async (options: { tour: boolean; vaultBin?: string; port: string }) => {
+    .action(async (options: { tour: boolean; vaultBin?: string; upgradeBin?: string; port: string }) => {
       const { demo } = await import("./subcommands/demo.ts");
       done(await demo(io, options, signal));
     });

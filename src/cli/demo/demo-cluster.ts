@@ -1,6 +1,7 @@
 import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { systemClock } from "../../app/system.ts";
+import { FailureError } from "../../lib/failure.ts";
 import { renderPolicy, type PolicyRule } from "../../lib/vault-policy.ts";
 import { startOpenBao } from "../../sandbox/openbao/start-openbao.ts";
 import { startSimulatedCluster, type SimulatedCluster } from "../../sandbox/vault/simulated-cluster.ts";
@@ -27,6 +28,9 @@ export type DemoCluster = AsyncDisposable & {
   readonly kill: (node: string) => Promise<void>;
   /** The node comes back sealed. */
   readonly start: (node: string) => Promise<void>;
+  /** Installs the newer version, which runs from the node's next start. */
+  readonly install: (node: string) => void;
+  readonly newVersion: string;
   readonly freeze: (node: string, isFrozen: boolean) => void;
   /** From the other nodes; sealwatch still reaches it. */
   readonly cutOff: (node: string, isCut: boolean) => void;
@@ -39,6 +43,7 @@ export type DemoCluster = AsyncDisposable & {
 const NODES = 3;
 const SHARES = 3;
 const THRESHOLD = 2;
+const NEW_VERSION = "2.8.0";
 
 /** Three simulated nodes with a Shamir seal. */
 export async function startDemoSimulation(policy: readonly PolicyRule[]): Promise<DemoCluster> {
@@ -52,6 +57,7 @@ export async function startDemoSimulation(policy: readonly PolicyRule[]): Promis
   });
   const token = `s.${"demo".repeat(6)}`;
   cluster.policy(token, policy);
+  const installed = new Set<string>();
   return {
     what: "a simulated cluster of three nodes",
     nodes: cluster.nodes,
@@ -62,7 +68,12 @@ export async function startDemoSimulation(policy: readonly PolicyRule[]): Promis
     seal: async (node) => cluster.seal(node),
     enterShare: async (node, holder) => cluster.unsealShare(node, cluster.unsealKeys[holder] ?? ""),
     kill: cluster.stop,
-    start: cluster.start,
+    start: async (node) => {
+      if (installed.has(node)) cluster.setVersion(node, NEW_VERSION);
+      await cluster.start(node);
+    },
+    install: (node) => void installed.add(node),
+    newVersion: NEW_VERSION,
     freeze: (node, isFrozen) => (isFrozen ? cluster.freeze(node) : cluster.thaw(node)),
     cutOff: cluster.sever,
     destroy: async (node) => {
@@ -95,12 +106,12 @@ export async function startDemoOpenBao(
   binary: string,
   directory: string,
   policy: readonly PolicyRule[],
+  newBinary?: string,
 ): Promise<DemoCluster> {
   const home = join(directory, "vault");
   await mkdir(home, { recursive: true });
   const cluster = await startOpenBao({
-    // The servers run in their own directories, so a relative path is resolved here. A bare name is looked up in PATH.
-    binary: binary.includes("/") ? resolve(binary) : binary,
+    binary: locate(binary),
     directory: home,
     nodes: NODES,
     seal: { type: "shamir", shares: SHARES, threshold: THRESHOLD },
@@ -118,6 +129,12 @@ export async function startDemoOpenBao(
     enterShare: async (node, holder) => await cluster.node(node).unsealWith(cluster.unsealKeys[holder] ?? ""),
     kill: async (node) => await cluster.node(node).kill(),
     start: async (node) => await cluster.node(node).start(),
+    install: (node) => {
+      const message = "cannot install a newer version: the demo has no second binary; start it with --upgrade-bin";
+      if (newBinary === undefined) throw new FailureError({ reason: "refused", retryable: false, message });
+      cluster.node(node).useBinary(locate(newBinary));
+    },
+    newVersion: "new version",
     freeze: (node, isFrozen) => (isFrozen ? cluster.node(node).suspend() : cluster.node(node).resume()),
     cutOff: (node, isCut) => (isCut ? cluster.node(node).link?.cut() : cluster.node(node).link?.mend()),
     destroy: async (node) => {
@@ -130,6 +147,11 @@ export async function startDemoOpenBao(
     },
     [Symbol.asyncDispose]: async () => await cluster[Symbol.asyncDispose](),
   };
+}
+
+/** The servers run in their own directories, so a relative path is resolved here. A bare name is looked up in PATH. */
+function locate(binary: string): string {
+  return binary.includes("/") ? resolve(binary) : binary;
 }
 
 async function readMembers(nodes: DemoCluster["nodes"], leader: string, token: string): Promise<readonly string[]> {

@@ -46,6 +46,7 @@ export type DemoWorld = AsyncDisposable & {
 /** Starts two clusters, sealwatch itself, stand-ins for Slack, Prometheus and Alertmanager, and the page for them all. */
 export async function startDemoWorld(options: {
   readonly vaultBin: string | undefined;
+  readonly upgradeBin?: string | undefined;
   readonly port: number;
   readonly logger: Logger;
 }): Promise<DemoWorld> {
@@ -57,7 +58,7 @@ export async function startDemoWorld(options: {
     const cluster =
       options.vaultBin === undefined
         ? await startDemoSimulation(policy)
-        : await startDemoOpenBao(options.vaultBin, directory.path, policy);
+        : await startDemoOpenBao(options.vaultBin, directory.path, policy, options.upgradeBin);
     cleanup.add(async () => await cluster[Symbol.asyncDispose]());
     const secrets = {
       SLACK_BOT: `xoxb-${systemIds.next("demo")}`,

@@ -69,6 +69,7 @@ function nodeFaults(cluster: DemoCluster, node: string): readonly Fault[] {
       make: () => cluster.cutOff(node, true),
       undo: { name: "Reconnect", make: () => cluster.cutOff(node, false) },
     },
+    { name: `Install ${cluster.newVersion}`, make: () => cluster.install(node) },
     { name: "Destroy", make: async () => await cluster.destroy(node) },
   ];
   return faults.map((fault) => ({ ...fault, cluster: CLUSTER, node }));

@@ -7,7 +7,7 @@ import { startDemoWorld, type DemoWorld } from "../demo/demo-world.ts";
 import { playTour } from "../demo/tour.ts";
 import { EXIT, reportFailure, type Io } from "../io.ts";
 
-export type DemoOptions = { readonly tour: boolean; readonly vaultBin?: string; readonly port: string };
+export type DemoOptions = { readonly tour: boolean; readonly vaultBin?: string; readonly upgradeBin?: string; readonly port: string };
 
 /** The shell's exit code for a program ended by Ctrl-C. */
 const INTERRUPTED = 130;
@@ -26,10 +26,15 @@ export async function demo(
     io.err(`sealwatch demo: --port takes a number from 0 to 65535, not "${options.port}"`);
     return EXIT.badInput;
   }
+  if (options.upgradeBin !== undefined && options.vaultBin === undefined) {
+    io.err("sealwatch demo: --upgrade-bin needs --vault-bin, the binary to upgrade from");
+    return EXIT.badInput;
+  }
   const begun = performance.now();
   io.err("starting a cluster, sealwatch, and stand-ins for Slack and Prometheus …");
   const world = await startWorld({
     vaultBin: options.vaultBin,
+ upgradeBin: options.upgradeBin,
     port: options.tour ? 0 : port,
     logger: createLogger("error"),
   });
