@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: emergency-seal
-aliases: [seal, emergency, lockdown, lock down, breach, compromised, hacked, attack, token leaked, panic]
+aliases:
+  [seal, emergency, lockdown, lock down, breach, compromised, hacked, attack, token leaked, root token leaked, panic]
 title: Emergency seal
 meaning: >-
   An intruder gets secrets: a token leaked, a machine was taken over, or it is not yet known how far it goes. This

@@ -1,6 +1,19 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: no-leader
-aliases: [leader, leader lost, leader down, leaderless, no active node, quorum, quorum lost, election, outage, down]
+aliases:
+  [
+    leader,
+    leader lost,
+    leader down,
+    leaderless,
+    leadership,
+    no active node,
+    quorum,
+    quorum lost,
+    election,
+    outage,
+    down,
+  ]
 title: Leader loss
 alerts: [VaultNoActiveNode]
 meaning: >-

@@ -12,7 +12,8 @@ export function wrapping(io: Io): Pick<Io, "out" | "err"> {
       return isInBlock ? [line] : wrapLine(line, width);
     };
     return (text) => {
-      const width = io.columns?.(stream) ?? 0;
+      // A command may have several lines.
+      const width = /^ *\$ /u.test(text) ? 0 : (io.columns?.(stream) ?? 0);
       // Before wrapping, which could part a secret from the words by which it is recognised.
       io[stream](
         width > 0

@@ -158,7 +158,9 @@ function servingWords(condition: Condition, warnings: number): string {
 /** Gives the first reason that people can do something about. What is never checked here is only named. */
 function gapsLine(judgement: Judgement, notKnown: readonly string[]): string | undefined {
   const { unknown, unchecked = [], alerts, lead } = judgement;
-  const [first, ...others] = notKnown.map((line) => line.replace(/^not known: /u, ""));
+  // Before anything else, people must hear that the seal may be deliberate.
+  const urgent = unknownLines(unknown.filter(({ name }) => name === ON_PURPOSE));
+  const [first, ...others] = [...new Set([...urgent, ...notKnown])].map((line) => line.replace(/^not known: /u, ""));
   if (first !== undefined) {
     const short = first.replace(/^.*?(?=, because )/u, (names) => fewOf(names.split(", ")));
     return `Not checked: ${short}.${others.length === 0 ? "" : " `sealwatch doctor` lists more."}`;

@@ -73,13 +73,21 @@ describe("an alert from a Prometheus whose clock is behind", () => {
 describe("a group that was resolved in minute 10", () => {
   const known = told(10, alert("a", 1, "resolved"));
 
+  it.each([
+    { name: "another node's alert is with it", next: told(10.5, alert("a", 1), alert("b", 1)), minute: 10 },
+    { name: "another node's alert fires", next: told(13, alert("b", 12)), minute: 12 },
+    { name: "it was quiet for 30 minutes", next: told(40, alert("a", 39)), minute: 39 },
+  ])("is a new incident when $name", ({ next, minute }) => {
+    expect(nextGroup(known, next, 0)).toEqual({ ...next, incidentAt: minute * MINUTE, earlier: [known] });
+  });
+
   it("stays resolved when the firing notification of the same alert comes late", () => {
     expect(nextGroup(known, told(10.5, alert("a", 1)), 0)).toEqual({ ...known, lateFiringAt: 10.5 * MINUTE });
   });
 
   it.each([
     { name: "the alert has a new start", next: told(10.5, alert("a", 10.2)) },
-    { name: "another node's alert is with it", next: told(10.5, alert("a", 1), alert("b", 1)) },
+    { name: "it was quiet for 29 minutes", next: told(39, alert("a", 38)) },
     { name: "the same alert is still sent after a minute", next: told(11.5, alert("a", 1)) },
   ])("fires again when $name", ({ next }) => {
     expect(nextGroup({ ...known, lateFiringAt: 10.1 * MINUTE }, next, 0)).toStrictEqual(next);

@@ -35,7 +35,7 @@ it("shows every rule that fires, although the cluster looks healthy", async () =
   );
 
   expect(out.match(/(?<=FIRING +)\w+/gu)).toEqual(rules.map(({ alert }) => alert));
-  expect(out).not.toContain("prod: well");
+  expect(out).not.toContain("prod: Healthy");
 });
 
 it("repeats no problem as an alert, and shows no other cluster's", async () => {

@@ -60,7 +60,7 @@ describe("what a terminal takes from the server's store", () => {
 
   it("is nothing where there is no store, and none is made", async () => {
     await using files = await startClusterFiles();
-    expect((await call(["status", "--config", files.config])).out).toMatch(/^prod: well, as far as is known\n/u);
+    expect((await call(["status", "--config", files.config])).out).toMatch(/^prod: Unknown /u);
     expect(existsSync(files.store)).toBe(false);
   });
 
@@ -70,7 +70,7 @@ describe("what a terminal takes from the server's store", () => {
   ])("is nothing where the store is $name, which stays as it is", async ({ content }) => {
     await using files = await startClusterFiles();
     writeFileSync(files.store, content);
-    expect((await call(["status", "--config", files.config])).out).toMatch(/^prod: well, as far as is known\n/u);
+    expect((await call(["status", "--config", files.config])).out).toMatch(/^prod: Unknown /u);
     expect(readFileSync(files.store).equals(content)).toBe(true);
   });
 });

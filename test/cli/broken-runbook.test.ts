@@ -54,7 +54,7 @@ describe("a half-written runbook in the folder", () => {
       `the runbook half cannot be started until this is corrected: ${files.half}:1:1: "meaning"`,
     );
     const none = await call(["run", "godo", "cluster=prod", "--config", files.config]);
-    expect(none.err).toContain('there is no runbook "godo"; did you mean "good"?');
+    expect(none.err).toContain("nothing was started; did you mean `sealwatch run good cluster=prod");
   });
 
   it("is what doctor finds, with the place to correct, and what config check refuses", async () => {

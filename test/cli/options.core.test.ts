@@ -155,6 +155,7 @@ const cases: Readonly<Record<string, Case>> = {
     shows: ({ out }) => /^metrics: http:\/\/127\.0\.0\.1:(?!9410)\d+/mu.test(out),
   },
   "demo --tour": { without: "demo --port=0", with: "demo --tour", until: "vault: a", shows: /03:0\d {2}/u },
+  "demo --upgrade-bin": { with: "demo --port=0 --upgrade-bin /nowhere/bao", shows: /needs --vault-bin/u },
   "demo --vault-bin": { with: "demo --port=0 --vault-bin /nowhere/bao", shows: /\/nowhere\/bao/u },
 
   "doctor --hardening": { without: "doctor", with: "doctor --hardening", shows: /snapshots-elsewhere/u },

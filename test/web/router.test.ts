@@ -66,9 +66,9 @@ describe("the overview", () => {
     const { status, html } = await get("/");
     const text = seen(html);
     expect(status).toBe(200);
-    expect(text).toContain(`Cluster prod NOT well ${IS_SEALED} 1 of 3 key shares entered, for 5m Start the runbook.`);
+    expect(text).toContain(`Cluster prod Degraded ${IS_SEALED} 1 of 3 key shares entered, for 5m Start the runbook.`);
     expect(html).toContain('href="/runbooks/sealed-node?cluster=prod&amp;node=vault-2"');
-    expect(text).toContain("Not now: restart, because vault-2 would come back sealed");
+    expect(text).toContain("Do not restart vault-2: it would come back sealed");
     expect(text).toContain("vault-2 sealed seal shamir: 1 of 3 key shares entered https://vault-2:8200");
     expect(text).toContain("Cluster staging well vault-0 active");
     expect(text).toMatch(/Open runs waiting A node is lost for good prod · vault-2 · R1 · started 2m ago by Alice/u);
@@ -115,8 +115,8 @@ describe("the overview", () => {
 
   it("says of a cluster what cannot be said", async () => {
     const unknown = ["not known: leader-writes-nothing, because no token is configured"];
-    const { get } = await start({ look: async () => ({ ...SEALED, unknown }) });
-    expect(seen((await get("/")).html)).toContain(`${unknown[0]} vault-0 active`);
+    const { get } = await start({ look: async () => ({ ...SEALED, unknown, gaps: "Not checked." }) });
+    expect(seen((await get("/")).html)).toContain(`Not checked. ${unknown[0]}`);
   });
 });
 
@@ -130,7 +130,7 @@ describe("a runbook's page", () => {
     expect(status).toBe(200);
     for (const part of [
       "A voter does not take part. raft counts it nobody hears of it Impact Nothing fails yet .",
-      `Cluster prod now NOT well ${IS_SEALED}`,
+      `Cluster prod now Degraded ${IS_SEALED}`,
       "/vault runbook lost-peer cluster=prod node=vault-2",
       "sealwatch run lost-peer cluster=prod node=vault-2",
       "Done when Raft's configuration does not list the node any more.",
@@ -483,7 +483,8 @@ describe("every page", () => {
           look: async () => ({
             ...SEALED,
             cluster: text,
-            notNow: text,
+            doNot: [text],
+            gaps: text,
             unknown: [text],
             problems: [toldProblem(text, { detail: text, helps: text })],
           }),

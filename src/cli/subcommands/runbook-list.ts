@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { declarations } from "../../actions/registry.ts";
+import { declarations } from "../../app/core.ts";
 import { catalogSource } from "../../app/load-settings.ts";
 import { builtinRunbooks } from "../../lib/package/files.ts";
 import { loadCatalog, type CatalogSource } from "../../runbook/catalog/load.ts";

@@ -48,7 +48,9 @@ export function readRequest<R extends Findable>(typed: readonly string[], offer:
     return { kind: "one", ...direct, searched: words.slice(0, 1), isById: true, isExact };
   }
   const searched = words.filter((word) => isSearched(word, offer));
-  const { hits, clear = named } = searchRunbooks(runbooks, searched.join(" "));
+  // "vault-1 is down" is about a node, and "prod is down" is not.
+  const hasNode = words.some((word) => findTarget(word, clusters)?.kind === "node");
+  const { hits, clear = named } = searchRunbooks(runbooks, searched.join(" "), hasNode ? ["node"] : []);
   return clear === undefined
     ? { kind: "hits", hits: hits.map(candidate), searched }
     : { kind: "one", ...candidate(clear), searched, isById: clear === named, isExact: false };

@@ -64,16 +64,24 @@ type Search<R> = { readonly hits: readonly R[]; readonly clear: R | undefined };
 
 const MOST_TERMS = 20;
 const IN_MEANING = 0.3;
+const IMPLIED = 0.4;
 /** Shares of the best score: above the first a runbook is listed, and above the second it is a rival. */
 const LISTED = 0.3;
 const RIVAL = 0.85;
 
-/** Finds runbooks by id, title, aliases, alerts and meaning, in any order of words and despite typos. */
-export function searchRunbooks<R extends Findable>(runbooks: readonly R[], text: string): Search<R> {
+/**
+ * Finds runbooks by id, title, aliases, alerts and meaning, in any order of words and despite typos.
+ * `implied` words may complete a name, but find nothing by themselves.
+ */
+export function searchRunbooks<R extends Findable>(
+  runbooks: readonly R[],
+  text: string,
+  implied: readonly string[] = [],
+): Search<R> {
   const typed = [...new Set(termsOf(text))].slice(0, MOST_TERMS);
   const vocabulary = new Set(runbooks.flatMap((runbook) => namesOf(runbook).flat()));
   const ranked = usualFirst(runbooks)
-    .map((runbook) => ({ runbook, ...rate(runbook, typed, vocabulary) }))
+    .map((runbook) => ({ runbook, ...rate(runbook, typed, vocabulary, implied) }))
     .sort((left, right) => right.score - left.score);
   const [best] = ranked;
   const above = (share: number): readonly R[] =>
@@ -92,7 +100,12 @@ type Rating = {
 };
 
 /** A word that some runbook is called by is never taken for a typo of another. */
-function rate(runbook: Findable, typed: readonly string[], vocabulary: ReadonlySet<string>): Rating {
+function rate(
+  runbook: Findable,
+  typed: readonly string[],
+  vocabulary: ReadonlySet<string>,
+  implied: readonly string[],
+): Rating {
   const like = (word: string, term: string): number => likeness(word, term, !vocabulary.has(word));
   const names = namesOf(runbook);
   const meaning = new Set(split(runbook.meaning).map(stem));
@@ -100,7 +113,9 @@ function rate(runbook: Findable, typed: readonly string[], vocabulary: ReadonlyS
     Math.max(meaning.has(stem(word)) ? IN_MEANING : 0, ...names.flat().map((term) => like(word, term))),
   );
   const inFull = names
-    .map((name) => name.map((term) => Math.max(0, ...typed.map((word) => like(word, term)))))
+    .map((name) =>
+      name.map((term) => Math.max(implied.includes(term) ? IMPLIED : 0, ...typed.map((word) => like(word, term)))),
+    )
     .filter((each) => !each.includes(0));
   const named = Math.max(0, ...inFull.map(sum));
   const hasAll = !found.includes(0);

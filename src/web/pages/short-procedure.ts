@@ -1,6 +1,5 @@
 import { html, type Html } from "../../lib/html.ts";
-import { cleanText } from "../../runbook/formatting.ts";
-import { formatWritten } from "../../runbook/formatting.ts";
+import { cleanText, formatWritten } from "../../runbook/formatting.ts";
 import { flatten, type Flow, type FlowStep } from "../../runs/engine/flow.ts";
 import type { Start } from "./start-form.ts";
 import { inline, prose } from "./text.ts";

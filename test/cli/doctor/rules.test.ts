@@ -26,7 +26,7 @@ function said(name: string, judged: ClusterExam): readonly string[] {
   if (rule === undefined) throw new Error(`there is no rule ${name}`);
   return rule.judge(judged).map(({ level, node: of, seen, fix, notNow }) => {
     const subject = of === undefined ? "" : ` ${of}`;
-    return `${level}${subject}: ${seen}${fix === undefined ? "" : ` → ${fix}`}${notNow === undefined ? "" : ` NOT NOW: ${notNow}`}`;
+    return `${level}${subject}: ${seen}${fix === undefined ? "" : ` → ${fix}`}${notNow === undefined ? "" : ` ${notNow}`}`;
   });
 }
 
@@ -99,7 +99,7 @@ const problemCalled = (name: string, severity: Problem["severity"] = "critical")
     find: () => [{ node: "vault-1", detail: "left foot" }],
   });
 const LIMPS =
-  "vault-1: vault-1 of prod limps. (left foot) → Help it. (runbook limping) NOT NOW: restart, because it would fall";
+  "vault-1: vault-1 of prod limps. (left foot) → Help it. (runbook limping) Do not restart vault-1: it would fall.";
 
 const rows: readonly { name: string; rule: string; judged: ClusterExam; expected: readonly string[] }[] = [
   ...["sealed", "identity", "leader", "certificate"].map((rule) => ({

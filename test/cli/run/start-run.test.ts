@@ -2,7 +2,8 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { terminalUser } from "../../../src/app/system.ts";
-import { call } from "../captured-io.ts";
+import { main } from "../../../src/cli/main.ts";
+import { captureIo, call } from "../captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "../cluster-files.ts";
 
 const RUNBOOK = `
@@ -113,5 +114,27 @@ describe("sealwatch run", () => {
     const { code, out } = await call(args);
     expect(code).toBe(2);
     expect(JSON.parse(out)).toMatchObject({ ok: false, code: "no-such-runbook" });
+  });
+});
+
+describe("sealwatch run, typed loosely", () => {
+  it.each([
+    { words: "drop-peer vault-1", starts: true },
+    { words: "drop-peer vault-1 prod", starts: true },
+    { words: "drop-peer", starts: false, says: 'input "node" is missing' },
+    { words: "drop-peer vault-7", starts: false, says: 'There is no node "vault-7"' },
+    { words: "drop-peer cluster=pord node=vault-1", starts: false, says: "cluster=prod node=vault-1" },
+    { words: "peer dorp vault1", starts: false, says: "--dry-run`?" },
+    { words: "peer dorp vault1", typed: [""], starts: false },
+    { words: "peer dorp vault1", typed: ["y"], starts: true },
+    { words: "drop-peer", typed: ["vault-7", "vault-1"], starts: true },
+    { words: "peer rebooted vault-1", typed: ["1", "yes"], starts: true },
+  ])("$words, answered with $typed, starts: $starts", async ({ words, typed, starts, says = "" }) => {
+    await using files = await world();
+    const { io, out, err } = captureIo(typed && (async () => typed.shift()));
+    const cli = { io, env: { VAULT: files.cluster.rootToken }, signal: new AbortController().signal };
+    const code = await main(["run", ...words.split(" "), "--dry-run", "--config", files.config], cli);
+    expect([code, out.join("").includes("vault-1")]).toEqual([starts ? 1 : 2, starts]);
+    expect(err.join("")).toContain(says);
   });
 });

@@ -21,11 +21,11 @@ const none = defineProblem({ ...rusts, find: () => [] });
 describe("what `sealwatch status` says of a cluster", () => {
   it("is first what is wrong, since when, what helps and what must not be done now, and then the nodes", () => {
     expect(renderStatus(tellCluster(judged({}, { problem: burns })))).toEqual([
-      "prod: NOT well",
+      "prod: Degraded",
       "  PROBLEM  vault-1 of prod rusts. (3 spots)",
       "           for 1m 30s",
       "           → Oil vault-1. (runbook oil)",
-      "  NOT NOW  restart, because vault-1 would not start again",
+      "  Do not restart vault-1: vault-1 would not start again.",
       "  vault-0  active   2.2.2  seal shamir",
       "  vault-1  standby  2.2.2  seal shamir",
       "  vault-2  standby  2.2.2  seal shamir",
@@ -33,22 +33,22 @@ describe("what `sealwatch status` says of a cluster", () => {
   });
 
   it.each([
-    { name: "well", problem: none, nodes: {}, says: "well", serves: true },
-    { name: "warned of", problem: rusts, nodes: {}, says: "serves, with 1 warning", serves: true },
-    { name: "in a critical state", problem: burns, nodes: {}, says: "NOT well", serves: false },
-    { name: "silent at a node", problem: none, nodes: { "vault-2": "silent" }, says: "NOT well", serves: false },
+    { name: "well", problem: none, nodes: {}, says: "Healthy", serves: true },
+    { name: "warned of", problem: rusts, nodes: {}, says: "Degraded, 1 warning", serves: true },
+    { name: "in a critical state", problem: burns, nodes: {}, says: "Degraded", serves: false },
+    { name: "silent at a node", problem: none, nodes: { "vault-2": "silent" }, says: "Degraded", serves: false },
     {
       name: "led by nobody",
       problem: none,
       nodes: { "vault-0": { state: "standby" } },
-      says: "NOT well",
+      says: "Down",
       serves: false,
     },
     {
       name: "led by two nodes",
       problem: none,
       nodes: { "vault-1": { state: "active" } },
-      says: "NOT well",
+      says: "Degraded",
       serves: false,
     },
   ] as const)("is `$says` when it is $name", ({ problem, nodes, says, serves }) => {
@@ -58,11 +58,11 @@ describe("what `sealwatch status` says of a cluster", () => {
     expect(toReport(judgement, told).serves).toBe(serves);
   });
 
-  it("names what cannot be said, in a line for each reason", () => {
+  it("names what cannot be said, in one line", () => {
     const problem = defineProblem({ ...rusts, needs: ["writes"], find: () => [] });
-    expect(renderStatus(tellCluster(judged({}, { problem }))).slice(0, 2)).toEqual([
-      "prod: well, as far as is known",
-      "  not known: rusting-node, because writes was not told",
+    expect(renderStatus(tellCluster(judged({}, { problem }))).toSpliced(1, 3)).toEqual([
+      "prod: Unknown (up, but not fully checked)",
+      "  Not checked: rusting-node, because writes was not told.",
     ]);
   });
 

@@ -14,14 +14,11 @@ describe("sealwatch status", () => {
     expect(err).toBe("");
     expect(code).toBe(0);
     expect(out.split("\n")).toEqual([
-      "prod: well, as far as is known",
-      expect.stringMatching(/^ {2}not known: .*leader-writes-nothing.*, because no token is configured for reading; /u),
+      "prod: Unknown (up, but not fully checked)",
       expect.stringMatching(/^ {2}vault-0 {2}active {3}\S+ {2}seal shamir$/u),
       expect.stringMatching(/^ {2}vault-1 {2}standby {2}\S+ {2}seal shamir$/u),
       expect.stringMatching(/^ {2}vault-2 {2}standby {2}\S+ {2}seal shamir$/u),
-      expect.stringContaining(
-        "not checked: requests-fail (OpenBao does not report it); sealed-namespace (not permitted); disk-full",
-      ),
+      expect.stringMatching(/^ {2}Not checked: .* and \d+ more, because no token is configured for reading; /u),
     ]);
     const paths = new Set(files.cluster.calls.map(({ method, path }) => `${method} ${path}`));
     expect([...paths].sort()).toEqual(
@@ -37,7 +34,7 @@ describe("sealwatch status", () => {
     await files.cluster.stop("vault-2");
     const { code, out } = await call(["status", "--config", files.config]);
     expect(code).toBe(1);
-    expect(out).toMatch(/^prod: NOT well$/mu);
+    expect(out).toMatch(/^prod: Down$/mu);
     // One of three is no majority: it leads nobody.
     expect(out).toMatch(/^ {2}vault-0\s+standby /mu);
     expect(out).toMatch(/^ {2}vault-1\s+sealed\s+\S+\s+seal shamir: 1 of 2 key shares entered$/mu);
@@ -82,7 +79,7 @@ describe("sealwatch status", () => {
       VAULT_TOKEN: "s.canary000000000000000000",
     });
     expect(code).toBe(0);
-    expect(out).toMatch(/^prod: well$/mu);
+    expect(out).toMatch(/^prod: Healthy$/mu);
     expect(out).not.toContain("leader-writes-nothing");
   });
 

@@ -88,7 +88,7 @@ describe("a seal on purpose", () => {
   });
 
   it("is unknown without the store, unless nothing is sealed", async () => {
-    expect(await status(ALL, undefined)).toContain("not known: sealed-on-purpose");
+    expect(await status(ALL, undefined)).toContain("Not checked: sealed-on-purpose");
     expect(await status({}, undefined)).not.toContain("sealed-on-purpose");
   });
 

@@ -59,11 +59,11 @@ describe("a list that is searched", () => {
   );
 
   it.each([
-    { name: "all, without a word", typed: "", found: ["lost-peer", "node", "sealed-node", "stale-backup"] },
+    { name: "all, without a word", typed: "", found: ["sealed-node", "lost-peer", "node", "stale-backup"] },
     { name: "by id before title, the exact one first", typed: "node", found: ["node", "sealed-node", "lost-peer"] },
     { name: "by alert, however it is written", typed: "vaultnodeSEALED", found: ["sealed-node"] },
     { name: "by what it means", typed: "no key", found: ["sealed-node"] },
-    { name: "by several words in any order", typed: "  gone   node ", found: ["lost-peer"] },
+    { name: "by several words in any order", typed: "  gone   node ", found: ["lost-peer", "node", "sealed-node"] },
     { name: "nothing where nothing fits", typed: "<!channel>", found: [] },
   ])("finds runbooks: $name", async ({ typed, found }) => {
     expect(await values(fakeBot({ catalog: books }), picking(typed))).toEqual(found);

@@ -96,7 +96,7 @@ describe("the form that starts a runbook, played through the stand-in", () => {
   });
 
   it.each([
-    { name: "a text that does not fit", values: { [field("ticket")]: "x" }, at: field("ticket"), says: "pattern" },
+    { name: "a text that does not fit", values: { [field("ticket")]: "x" }, at: field("ticket"), says: "OPS-1" },
     { name: "a time that is too short", values: { [field("grace")]: "1s" }, at: field("grace"), says: "at least 10s" },
     { name: "a time without its unit", values: { [field("grace")]: "5" }, at: field("grace"), says: "with its unit" },
     { name: "a number that is too large", values: { [field("count")]: "10" }, at: field("count"), says: "at most 9" },

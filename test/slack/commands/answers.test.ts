@@ -71,7 +71,7 @@ const ROWS: readonly Row[] = [
   { text: "whoami", user: APPROVER, says: ["the role *approver*", "approve what disrupts"] },
   // unknown subcommands
   { text: "stauts prod", says: ["There is no `stauts`.", "Did you mean `/vault status`?"] },
-  { text: "Runbok", says: ["Did you mean `/vault runbook`?"] },
+  { text: "Runbok", says: ["*A node is sealed*"] },
   { text: "backups", says: ["No backup location is configured"] },
   { text: "xyzzyx", says: ["There is no `xyzzyx`."], never: ["Did you mean"] },
   { text: "constructor", says: ["There is no `constructor`."] },
@@ -83,7 +83,7 @@ const ROWS: readonly Row[] = [
   },
   {
     text: "Status Prod",
-    says: ["*prod*", "*NOT well*", "→ Start the runbook.", "*not now:* restart"],
+    says: ["*prod*", "*Degraded*", "→ Start the runbook.", "Do not restart"],
     never: ["*staging*"],
   },
   { text: "status <#C0PROD|prod>", says: ["*prod*"], never: ["*staging*"] },
@@ -121,13 +121,15 @@ const ROWS: readonly Row[] = [
   // runbook: lists and searches
   {
     text: "runbook",
-    says: ["`sealed-node` A node is sealed", "answers `VaultNodeSealed`", "*For alerts*", "*Other procedures*"],
+    says: [IS_SEALED, "*A node is sealed*", "Find a runbook…"],
   },
-  { text: "runbooks", says: ["`sealed-node` A node is sealed"] },
+  { text: "runbooks list", says: ["*A node is sealed* `sealed-node`"] },
   { text: "runbook", user: VIEWER, says: ["only a dry run"] },
-  { text: "runbook old", says: ["2 runbooks match `old`", "`stale-backup`", "`rotate-keys`"] },
-  { text: "runbook unrelated-thing", says: ["There is no runbook `unrelated-thing`.", "`/vault runbook` lists all"] },
-  { text: "runbook selaed-node prod vault-2", says: ["Did you mean `sealed-node`?"] },
+  { text: "runbook stale keys", says: ["2 runbooks match `stale keys`", "`stale-backup`", "`rotate-keys`"] },
+  {
+    text: "runbook unrelated-thing",
+    says: ["There is no runbook `unrelated-thing`.", "`/vault runbook list` shows all"],
+  },
   // runbook: starts
   { text: "runbook sealed-node prod vault-2", says: ["Started run `R7`: its card is in <#C0INCIDENTS>."] },
   { text: "runbook Sealed-Node Prod Vault-2", says: ["Started run `R7`"] },
@@ -143,7 +145,7 @@ const ROWS: readonly Row[] = [
   // runbook: refusals
   { text: "runbook sealed-node prod vault-2 --dry", says: ["There is no `--dry`."] },
   { text: "runbook sealed-node prod vault-2 --dry-rnu", says: ["Did you mean `--dry-run`?"] },
-  { text: "runbook sealed-node pord vault-2", says: ["There is no cluster `pord`.", "Did you mean `prod`?"] },
+  { text: "runbook sealed-node cluster=prod2", says: ["There is no cluster `prod2`.", "Did you mean `prod`?"] },
   {
     text: "runbook sealed-node prod vault-22",
     says: ["There is no node `vault-22` in `prod`.", "Did you mean `vault-2`?"],
@@ -219,7 +221,7 @@ describe("/vault", () => {
     const bot = fakeBot({ catalog: catalogOf(runbookOf("sealed-node")), files });
     const place = "`lost-peer` cannot be started: `runbooks/lost-peer.yaml:12:3: unknown key ʹstpesʹ (unknown-key)`";
     expect(await type(bot, "runbook")).toContain(place);
-    expect(await type(bot, "runbook")).toContain("`sealed-node`");
+    expect(await type(bot, "runbook list")).toContain("`sealed-node`");
     expect(await type(bot, "runbook lost-peer prod vault-2")).toContain(place);
     expect(await type(bot, "runbook lost-quorum")).toContain("There is no runbook");
     expect(bot.runs.started).toEqual([]);
@@ -228,7 +230,7 @@ describe("/vault", () => {
   it("says which file a runbook replaces", async () => {
     const entry = { runbook: runbookOf("sealed-node"), replaces: "shipped/sealed-node.yaml" };
     const bot = fakeBot({ catalog: () => new Map([["sealed-node", entry]]) });
-    expect(await type(bot, "runbook")).toContain("replaces `shipped/sealed-node.yaml`");
+    expect(await type(bot, "runbook list")).toContain("replaces `shipped/sealed-node.yaml`");
   });
 
   it("does not say that there are no runbooks before it read them", async () => {
@@ -255,7 +257,7 @@ describe("/vault status", () => {
     );
     const answer = await type(fakeBot({ clusters }), "status");
     for (const { name, nodes } of clusters) {
-      expect(answer).toContain(`*${name}* :rotating_light: *NOT well*`);
+      expect(answer).toContain(`*${name}* :warning: *Degraded*`);
       expect(answer).toContain(`*sealed*  \`${nodes[8]?.name ?? ""}\``);
     }
   });
@@ -284,7 +286,7 @@ describe("/vault status", () => {
     const say = async (found: ToldCluster | undefined): Promise<string> =>
       await type({ ...bot, insight: { ...bot.insight, cluster: async () => found } }, "status prod");
     const unknown = ["not known: leader-writes-nothing, because no token is configured"];
-    expect(await say(factsOf(prod, { unknown }))).toContain(`:grey_question: ${unknown[0]}`);
+    expect(await say(factsOf(prod, { gaps: unknown[0] }))).toContain(`:grey_question: ${unknown[0]}`);
     expect(await say(undefined)).toContain("could not be checked");
   });
 });
@@ -392,8 +394,8 @@ describe("/vault runbook", () => {
     const bot = busyBot();
     await bot.alerts.put(alertGroup());
     const answer = await type(bot, "runbook");
-    expect(answer).toContain("For alerts that are firing now");
-    expect(answer.indexOf("`stale-backup`")).toBeLessThan(answer.indexOf("`sealed-node`"));
+    expect(answer).toContain("Firing: VaultNodeSealed");
+    expect(answer.indexOf('"stale-backup"')).toBeLessThan(answer.indexOf('"sealed-node"'));
     expect(answer).toContain('"value":"stale-backup"');
   });
 
@@ -404,7 +406,7 @@ describe("/vault runbook", () => {
         alerts: ["VaultA", "VaultB", "VaultC", "VaultD"],
       }),
     );
-    const answer = await type(fakeBot({ catalog: catalogOf(...many) }), "runbook");
+    const answer = await type(fakeBot({ catalog: catalogOf(...many) }), "runbook list");
     expect(answer).toMatch(/_and \d+ more: search below, or see <https:\/\/sealwatch.example\/\|the web page>_/u);
     expect(answer).toContain("external_select");
   });
@@ -417,6 +419,7 @@ describe("/vault runbook", () => {
       text: "runbook sealed cluster=prod --drill",
       shows: ["*cluster* prod", '"initial_options":[{"text":{"type":"plain_text","text":"Drill"}'],
     },
+    { text: "runbook selaed-node prod vault-2", shows: ["*cluster* prod · *node* vault-2"] },
     { text: "runbook too old", shows: ["Backups are too old"] },
   ])("opens the form of the one that a search finds, and never starts it: $text", async ({ text, shows }) => {
     const bot = busyBot();

@@ -57,7 +57,12 @@ function botOf(text: string, count: number): FakeBot {
         return await Promise.resolve(
           found === undefined
             ? undefined
-            : factsOf(found, { notNow: name, unknown: [name], problems: [toldProblem(name, { advice: name })] }),
+            : factsOf(found, {
+                doNot: [name],
+                gaps: name,
+                unknown: [name],
+                problems: [toldProblem(name, { advice: name })],
+              }),
         );
       },
       backups: async () =>

@@ -4,17 +4,22 @@ import { IS_SEALED, SEALED, toldNode, toldProblem, WELL } from "../told.ts";
 
 describe("how a cluster stands", () => {
   it("is shown at a glance, in the words of the terminal", () => {
-    const warned = { ...WELL, state: "serves, with 1 warning", problems: [toldProblem("x", { severity: "warning" })] };
+    const warned = {
+      ...WELL,
+      condition: "Degraded" as const,
+      state: "Degraded, 1 warning",
+      problems: [toldProblem("x", { severity: "warning" })],
+    };
     expect([WELL, warned, SEALED].map(clusterState)).toEqual([
-      ":white_check_mark: well",
-      ":warning: serves, with 1 warning",
-      ":rotating_light: *NOT well*",
+      ":white_check_mark: Healthy",
+      ":warning: Degraded, 1 warning",
+      ":warning: *Degraded*",
     ]);
   });
 
   it("names what is wrong, and first the node that is not well", () => {
     expect(clusterWords(SEALED).split("\n")).toEqual([
-      ":rotating_light: *NOT well*",
+      ":warning: *Degraded*",
       `:rotating_light: ${IS_SEALED}`,
       "vault-2 *sealed* (seal shamir: 1 of 3 key shares entered), vault-0 active, vault-1 standby",
     ]);

@@ -96,7 +96,7 @@ describe("the card counts down an open gate, in few steps", () => {
 describe("the card says how the cluster stands", () => {
   it("what is wrong with it, and the node that is not well first, with its shares", () => {
     const text = textOf(CARD, [started("R1"), ...gateOpened()], { facts: SEALED });
-    expect(text).toContain(`*Cluster* \`prod\` :rotating_light: *NOT well*\\n:rotating_light: ${IS_SEALED}`);
+    expect(text).toContain(`*Cluster* \`prod\` :warning: *Degraded*\\n:rotating_light: ${IS_SEALED}`);
     expect(text).toContain("vault-2 *sealed* (seal shamir: 1 of 3 key shares entered), vault-0 active");
   });
 

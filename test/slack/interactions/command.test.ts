@@ -90,11 +90,11 @@ describe("/vault status", () => {
 });
 
 describe("/vault runbook", () => {
-  it("lists the runbooks with the alerts they answer", async () => {
+  it("lists the runbooks with a button each", async () => {
     await using world = await openWorld();
     const text = await typed(world, "runbook");
-    expect(text).toContain("`sealed-node` A node is sealed");
-    expect(text).toContain("`VaultNodeSealed`");
+    expect(text).toContain("*A node is sealed*");
+    expect(text).toContain("Start…");
   });
 
   it.each([
@@ -150,8 +150,7 @@ describe("/vault runbook", () => {
   });
 
   it.each([
-    { text: "runbook selaed-node", says: "Did you mean `sealed-node`?" },
-    { text: "runbook sealed-node pord vault-2", says: "Did you mean `prod`?" },
+    { text: "runbook sealed-node cluster=prod2", says: "Did you mean `prod`?" },
     { text: "runbook sealed-node prod vault-22", says: "Did you mean `vault-2`?" },
     { text: "runbook sealed-node prod vault-2 nodes=x", says: "Did you mean `node`?" },
     { text: "runbook sealed-node prod vault-2 more", says: "one word too many" },

@@ -119,6 +119,21 @@ describe("an alert group in slack", () => {
     expect(resolved?.text).toContain("Resolved");
     expect(again?.broadcast).toBe(true);
     expect(again?.text).toContain("is firing again");
+    expect(textOf(again)).toMatch(/`prod`.*`vault-2`.*Open runbook/su);
+  });
+
+  it("gets a new card an hour later, and the old one stays resolved", async () => {
+    await using world = await openPress();
+    const startsAt = T0 + 3_600_000;
+    const later = alertGroup("firing", { startsAt, receivedAt: startsAt, alerts: [{ ...ALERT, startsAt }] });
+    await publish(world);
+    await publish(world, alertGroup("resolved"));
+    await publish(world, nextGroup(alertGroup("resolved"), later, 0));
+    const cards = world.slack.messages().filter(({ threadTs }) => threadTs === undefined);
+    expect(cards.map((card) => [card.text.split(":")[0], textOf(card).includes("Open runbook")])).toEqual([
+      ["Resolved", false],
+      ["Firing", true],
+    ]);
   });
 });
 

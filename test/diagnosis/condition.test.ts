@@ -1,0 +1,47 @@
+import { expect, it } from "@jest/globals";
+import { ADVISORIES, conditionOf, OUTAGES } from "../../src/diagnosis/condition.ts";
+import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
+import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { judged } from "./seen.ts";
+
+const sealed = { state: "sealed" } as const;
+
+it.each([
+  ["Degraded", { "vault-2": sealed }],
+  ["Down", { "vault-0": sealed, "vault-1": sealed, "vault-2": sealed }],
+  ["Unknown", { "vault-0": "unreached", "vault-1": "unreached", "vault-2": "unreached" }],
+] as const)("is %s with the nodes %j", (condition, nodes) => {
+  expect(tellCluster(judged({ nodes })).condition).toBe(condition);
+});
+
+const present = PROBLEMS.map((problem) => ({ ...problem, needs: [], find: () => [{ node: "vault-1" }] }));
+const judgements = new Map(present.map((problem) => [problem.name, judged({}, { problem })]));
+
+it.each([
+  ["Degraded", "sealed-namespace"],
+  ["Degraded", "stale-backup"],
+  ["Degraded", "key-service-away"],
+  ["Down", "no-audit-device-writes"],
+  ["Healthy, 1 warning", "unfixed-version"],
+])("is %s with an active node and %s", (state, name) => {
+  const judgement = judgements.get(name);
+  expect(judgement && tellCluster(judgement).state).toContain(state);
+});
+
+it("is never Healthy while a check is missing", () => {
+  const signs = { serves: true, isAlerting: false, hasGaps: true };
+  expect([...judgements.values()].map((each) => conditionOf(each, signs))).not.toContain("Healthy");
+});
+
+it("takes only critical problems for outages, and only warnings for advisories", () => {
+  const severities = (names: ReadonlySet<string>) =>
+    new Set([...names].map((name) => PROBLEMS.find((each) => each.name === name)?.severity));
+  expect([severities(OUTAGES), severities(ADVISORIES)]).toEqual([new Set(["critical"]), new Set(["warning"])]);
+});
+
+it("says where a remedy is forbidden, and each reason once", () => {
+  const lines = [...judgements.values()].flatMap((each) => tellCluster(each).doNot);
+  expect(lines).toContainEqual(expect.stringMatching(/^Do not restart another node: /u));
+  expect(lines).toContainEqual(expect.stringMatching(/^Do not restart any node: /u));
+  expect(lines).toContainEqual(expect.stringMatching(/^Do not remove vault-1 from raft or use `peers.json`: /u));
+});
