@@ -43,7 +43,7 @@ function commandAt(line: string): number {
 
 /** A command is never broken, even if it is too long: the terminal's own wrapping survives copying. */
 export function wrapLine(line: string, width: number): readonly string[] {
-  if (lengthOf(line) <= width) return [line];
+  if (lengthOf(line) <= width || /^ *│ +[$>] /u.test(line)) return [line];
   const at = commandAt(line);
   const prose = line.slice(0, at).trimEnd();
   if (prose === "") return [line];
@@ -64,7 +64,7 @@ export function wrapLine(line: string, width: number): readonly string[] {
 
 /** Further lines begin below the last column or after the bullet, if that leaves them half of the width. */
 function hangOf(line: string, width: number): number {
-  return /^(?:.* {2}(?=\S))?(?:[-→•✔✘!] )?/u.exec(line.slice(0, width / 2))?.[0].length ?? 0;
+  return /^(?:.* {2}(?=\S))?(?:[-→•✔✘!│] )?/u.exec(line.slice(0, width / 2))?.[0].length ?? 0;
 }
 
 function lengthOf(text: string): number {

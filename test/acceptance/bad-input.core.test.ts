@@ -98,7 +98,7 @@ describe("bad input", () => {
     await using running = await serveProcess(config, {});
     const good = await readFile(runbook, "utf8");
     const page = async (): Promise<string> => await (await fetch(`${running.address}/runbooks/sealed-node`)).text();
-    expect(await page()).toContain("A node is sealed");
+    expect(await page()).toContain("Sealed node");
     try {
       await writeFile(runbook, good.replace("check: vault.health", "check: vault.helth"));
       running.hangUp();
@@ -106,12 +106,10 @@ describe("bad input", () => {
         /a runbook is broken; its last good version stays in use/u.test(running.output()) ? true : undefined,
       );
       expect(running.output()).toMatch(/sealed-node\.yaml:\d+:\d+/u);
-      expect(await page()).toContain("A node is sealed");
-      await writeFile(runbook, good.replace("title: A node is sealed", "title: A node is sealed tonight"));
+      expect(await page()).toContain("Sealed node");
+      await writeFile(runbook, good.replace("title: Sealed node", "title: Sealed node tonight"));
       running.hangUp();
-      await waitFor("the new text", async () =>
-        (await page()).includes("A node is sealed tonight") ? true : undefined,
-      );
+      await waitFor("the new text", async () => ((await page()).includes("Sealed node tonight") ? true : undefined));
     } finally {
       await writeFile(runbook, good);
     }

@@ -11,7 +11,7 @@ describe("createReloadable", () => {
   it("takes over what is good, and says so", async () => {
     await using world = await begin();
     const { files, reloadable, entries } = world;
-    await edit(files.runbook, "title: A node is sealed", "title: A node sleeps");
+    await edit(files.runbook, "title: Sealed node", "title: A node sleeps");
     await files.change({ access: { people: [{ name: "carol", role: "approver", slack: "U0CAROL" }] } });
     const people = openPeople({ config: reloadable.config.current, env: {}, logger: recordingLogger().logger });
     expect((await people.bySlack("U0CAROL")).role).toBeUndefined();
@@ -31,7 +31,7 @@ describe("createReloadable", () => {
     await edit(files.runbook, "check: vault.health", "check: vault.helth");
     await files.change({ access: { people: [] } });
     expect(await reloadable.reload()).toBe(false);
-    expect(reloadable.runbooks.current().get("sealed-node")?.runbook.title).toBe("A node is sealed");
+    expect(reloadable.runbooks.current().get("sealed-node")?.runbook.title).toBe("Sealed node");
     expect(reloadable.config.current().access.people).toEqual([]);
     const complaints = entries.filter(([level]) => level === "error");
     expect(complaints.length).toBeGreaterThan(0);

@@ -70,7 +70,7 @@ describe.each([
     world.cluster.unseal(node);
 
     expect(JSON.stringify(cluster.problems)).toContain(`"sealed-node"`);
-    expect(await use("runbook", { id: answer.runbook })).toMatchObject({ title: "A node is sealed" });
+    expect(await use("runbook", { id: answer.runbook })).toMatchObject({ title: "Sealed node" });
     expect((await use("metric", { name: "node_sealed" })).metrics[0].name).toBe("sealwatch_node_sealed");
     expect(prepared).toMatchObject({ missing: [], terminal: `sealwatch run sealed-node cluster=prod node=${node}` });
     expect(look).toMatchObject({ state: "resolved", startedBy: "bob (assistant)" });

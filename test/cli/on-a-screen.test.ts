@@ -66,7 +66,7 @@ describe("finding things", () => {
   it("--help names every command in 45 lines of 80 columns", async () => {
     const { out } = await call(["--help"]);
     const { commands } = createProgram({ io: captureIo().io, env: {}, signal, done: () => {} });
-    expect(new Set([...COMMAND_NAMES, "docs"])).toEqual(new Set(commands.map((command) => command.name())));
+    expect(new Set([...COMMAND_NAMES, "docs", "complete"])).toEqual(new Set(commands.map((command) => command.name())));
     expect(out.split("\n").length).toBeLessThanOrEqual(45);
     expect(out).not.toMatch(/.{81}/u);
   });

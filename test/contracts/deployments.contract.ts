@@ -30,7 +30,7 @@ async function expectQuiet(watching: Watch, { expectAlert }: Subject, nodes: num
   for (let look = 0; look < 3; look++) await once();
   await expectAlert?.(watching);
   const { out } = await watching.terminal("status");
-  return out.match(/not known.*/gu) ?? [];
+  return out.match(/Not checked: .*/gu) ?? [];
 }
 
 async function expectProblems(watching: Watch, ...wanted: string[]) {

@@ -40,7 +40,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       const unseal = await createSealable(cluster, "team/pay");
       await seeMetric(world, /namespace_sealed\{.*"team\/pay"\} 0/u);
       expect((await world.scrape()).match(TROUBLE)).toBeNull();
-      expect(await world.terminal("status")).not.toMatch(/not known.*namespace/u);
+      expect(await world.terminal("status")).not.toMatch(/Not checked: .*namespace/u);
 
       for (const step of ["kill", "start", "unseal"] as const)
         await Promise.all(cluster.nodes.map(async (node) => await node[step]()));

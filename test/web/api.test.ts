@@ -4,7 +4,10 @@ import { describe, expect, it } from "@jest/globals";
 import express from "express";
 import { openServerApi } from "../../src/cli/remote/server-api.ts";
 import { Secret } from "../../src/lib/secret.ts";
+import { readRequest, type Offer } from "../../src/runbook/request/read-request.ts";
 import { createApiRouter, type ApiOptions } from "../../src/web/api.ts";
+import { fakeCluster } from "./fake-cluster.ts";
+import { lostPeer } from "./runs.ts";
 
 /** An API without runs, for a viewer. Its list holds only the limit that it was asked for. */
 async function startApi() {
@@ -14,6 +17,8 @@ async function startApi() {
       actorOf: async () => ({ id: "dave", name: "dave", role: "viewer", groups: [] }),
     },
     runs: { summaries: async ({ limit }: { readonly limit: number }) => [limit], get: async () => undefined },
+    catalog: () => new Map([[lostPeer.id, { runbook: lostPeer }]]),
+    clusters: () => [fakeCluster("prod", ["vault-0"]), fakeCluster("staging", ["stage-0"])],
     exportRun: async () => undefined,
   } as unknown as ApiOptions;
   const server = express().use("/api", createApiRouter(options)).listen(0, "127.0.0.1");
@@ -34,6 +39,17 @@ describe("the API, as a terminal asks it", () => {
     await using api = await startApi();
 
     expect(await api.get(`runs${query}`)).toEqual([limit]);
+  });
+
+  it("tells enough to read a loosely typed command, and no address", async () => {
+    await using api = await startApi();
+    const offer = await api.get<Offer>("runbooks");
+
+    expect(offer && readRequest(["stage-0", "peer", "lost"], offer)).toMatchObject({
+      runbook: { id: "lost-peer" },
+      inputs: { cluster: "staging", node: "stage-0" },
+    });
+    expect(JSON.stringify(offer)).not.toContain("address");
   });
 
   it("tells a run that is not there from an address that is not there", async () => {

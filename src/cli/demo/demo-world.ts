@@ -43,13 +43,15 @@ export type DemoWorld = AsyncDisposable & {
   readonly pageUrl: string;
 };
 
-/** Starts two clusters, sealwatch itself, stand-ins for Slack, Prometheus and Alertmanager, and the page for them all. */
-export async function startDemoWorld(options: {
+type DemoSetup = {
   readonly vaultBin: string | undefined;
   readonly upgradeBin?: string | undefined;
   readonly port: number;
   readonly logger: Logger;
-}): Promise<DemoWorld> {
+};
+
+/** Starts two clusters, sealwatch itself, stand-ins for Slack, Prometheus and Alertmanager, and the page for them all. */
+export async function startDemoWorld(options: DemoSetup): Promise<DemoWorld> {
   const cleanup = createCleanup();
   try {
     const directory = createDemoDirectory();

@@ -84,7 +84,7 @@ function drawFlowText({ label, isCommand, parts }: FlowText, indent: string, loo
       ...(isCommand
         ? cleanText(text)
             .split("\n")
-            .map((line) => bar + line)
+            .map((line, index) => `${bar}${index === 0 ? "$" : ">"} ${line}`)
         : prose(text, bar, look)),
     ];
   });

@@ -102,7 +102,7 @@ async function currentRows(bot: Bot, { words, how }: Asked): Promise<readonly Bl
   const byRunbook = Map.groupBy([...critical, ...alerted, ...found], ({ id, inputs }) => `${id} ${inputs["cluster"]}`);
   const all = [...byRunbook.values()].flatMap((same) => same.slice(0, 1));
   return [
-    ...all.slice(0, MOST_CURRENT).map((fix) => startRow(`${fix.why}\n${bold(fix.title)}`, { ...fix, how })),
+    ...all.slice(0, MOST_CURRENT).map((fix) => startRow(`${bold(fix.title)}\n${fix.why}`, { ...fix, how })),
     ...(all.length > MOST_CURRENT ? [context(`${all.length - MOST_CURRENT} more in \`/vault status\``)] : []),
     ...(unread.length > 0
       ? [context(`:grey_question: No answer yet from ${names(unread)}: see \`/vault status\``)]

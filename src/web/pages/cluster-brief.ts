@@ -31,9 +31,9 @@ export function clusterBrief(clusters: readonly ShownCluster[], { mayRead }: Rea
 }
 
 /** The page's own problem, unless another runbook has a critical one that comes first. */
-function mainProblem({ problems }: ToldCluster, { runbook, node }: Subject): ToldProblem | undefined {
+function mainProblem({ problems, condition }: ToldCluster, { runbook, node }: Subject): ToldProblem | undefined {
   const [first] = problems;
   if (first?.severity === "critical" && first.runbook !== runbook) return first;
   const own = problems.filter((each) => each.runbook === runbook);
-  return own.find((each) => each.node === node) ?? own[0] ?? first;
+  return own.find((each) => each.node === node) ?? own[0] ?? (condition === "Healthy" ? undefined : first);
 }

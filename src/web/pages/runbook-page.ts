@@ -34,13 +34,21 @@ export function runbookPage({ start, flow, clusters, open, past }: RunbookConten
     ${brief.state}
     ${open.ok && openLine(open.value, start, reader)}
     ${startSection(start)}
-    ${brief.advice}
+    ${brief.advice === false ? gist(runbook.meaning) : brief.advice}
     ${reader.mayRead && shortProcedure(start, flow, brief.doNot)}
     ${fold("Meaning, impact and escalation", about(runbook))}
     ${fold("Nodes and all problems", html`${clusters.map((shown) => html`<section><h2>Cluster ${shown.told.cluster} now</h2>${clusterPanel(shown, reader, marked)}</section>`)}`)}
     ${fold("Runs", html`${runSection("Open runs", open, reader)}${runSection("Past runs", past, reader)}`)}
     ${reader.mayRead && fold("All steps", procedure(runbook, flow))}`;
   return { title: runbook.title, body, ...(refusal !== undefined && { status: 409 }) };
+}
+
+const MOST_WORDS = 60;
+
+/** Stands in for the diagnosis if that finds nothing, as with a team's own alert. */
+function gist(meaning: string): Html | false {
+  const [first = ""] = meaning.split("\n\n");
+  return first.split(/\s+/u).length <= MOST_WORDS && prose(formatWritten(first));
 }
 
 function fold(summary: string, content: Html): Html {

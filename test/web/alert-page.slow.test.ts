@@ -1,0 +1,91 @@
+import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
+import type { Page } from "playwright-core";
+import { declarations } from "../../src/app/core.ts";
+import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
+import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { loadCatalog } from "../../src/runbook/catalog/load.ts";
+import { createWebRouter } from "../../src/web/router.ts";
+import { startHttpServer } from "../../src/web/server/server.ts";
+import { judged, NOW } from "../diagnosis/seen.ts";
+import { runbookOf } from "../slack/commands/fake-bot.ts";
+import { WELL } from "../slack/told.ts";
+import { describeWith } from "../support/real.ts";
+import { openPage, PHONE, startChromium } from "./browser.ts";
+import { fakeCluster } from "./fake-cluster.ts";
+import { overBudget } from "./page-budget.ts";
+import { shownRuns } from "./runs.ts";
+
+jest.setTimeout(240_000);
+
+const OWN = runbookOf("os-patch", {
+  steps: [
+    { id: "patch", title: "Patch it", manual: "m", commands: ["apt-get upgrade"] },
+    { id: "wipe", title: "Wipe it", when: "1 > 2", manual: "m", commands: ["rm -r DATA"] },
+    ...Array.from({ length: 40 }, (_, index) => ({ id: `more${index}`, title: "word ".repeat(30), manual: "m" })),
+  ],
+});
+
+describeWith(["chromium"], "the page that an alert links to, on a phone", () => {
+  const stack = new AsyncDisposableStack();
+  let told = WELL;
+  let now = NOW;
+  let page: Page;
+  let address: string;
+
+  beforeAll(async () => {
+    const { runbooks } = await loadCatalog({ directory: "runbooks", declarations });
+    const entries = [...runbooks.values(), { runbook: OWN, included: {} }];
+    const router = createWebRouter({
+      runs: shownRuns(),
+      exportRun: async () => undefined,
+      catalog: () => new Map(entries.map((entry) => [entry.runbook.id, entry])),
+      summaries: declarations,
+      clusters: () => [fakeCluster("prod", ["vault-0", "vault-1", "vault-2"])],
+      look: async () => told,
+      clock: { now: () => (now += 60_000) },
+    });
+    const server = await startHttpServer({ listen: "127.0.0.1:0", routers: [router] });
+    stack.defer(server.close);
+    ({ address } = server);
+    ({ page } = await openPage(stack.use(await startChromium()), address, PHONE));
+  });
+  afterAll(async () => await stack.disposeAsync());
+
+  async function open(id: string, name?: string): Promise<string> {
+    const problem = PROBLEMS.find((each) => each.name === name);
+    told = problem
+      ? tellCluster(judged({}, { problem: { ...problem, needs: [], find: () => [{ node: "vault-2" }] } }))
+      : WELL;
+    await page.goto(`${address}/runbooks/${id}?cluster=prod&node=vault-2`);
+    return await page.locator("main").innerText();
+  }
+
+  it("keeps its budget with every problem", async () => {
+    const over: string[] = [];
+    for (const { name, runbook = "diagnose" } of PROBLEMS) {
+      await open(runbook, name);
+      over.push(...(await overBudget(page)).map((text) => `${name}: ${text}`));
+    }
+    expect(over).toEqual([]);
+  });
+
+  it("shows the unseal command with the node's address", async () => {
+    expect(await open("sealed-node", "sealed-node")).toMatch(/operator unseal -address=http\S+vault-2/u);
+  });
+
+  it.each([
+    ["sealed-node", "sealed-on-purpose"],
+    ["sealed-node", "removed-node"],
+    ["no-leader", "sealed-on-purpose"],
+    ["upgrade", "kms-key-disabled"],
+  ])("withholds the procedure of %s during %s", async (id, problem) => {
+    expect(await open(id, problem)).toMatch(/Do not .*not safe now/su);
+  });
+
+  it("outlines a team's runbook, without the commands that have a condition", async () => {
+    const text = await open(OWN.id);
+    expect(text).toMatch(/apt-get upgrade\s+Only in some cases: Wipe it/u);
+    expect(text).not.toContain("rm -r");
+    expect(await overBudget(page)).toEqual([]);
+  });
+});
