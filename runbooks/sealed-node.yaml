@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: sealed-node
-title: A node is sealed
+aliases: [sealed, unseal, unseal node, sealed standby, sealed pod, key shares]
+title: Sealed node
 alerts: [VaultNodeSealed]
 meaning: >-
   The node runs, but it has no key to its own data. Until it is unsealed it answers no request and has no vote.
@@ -11,6 +12,12 @@ impact: >-
 verify: >-
   The node's own sys/health says unsealed, autopilot calls it healthy, and its index has caught up with the leader's.
   This runbook checks all three.
+byHand:
+  - Ask whether it was sealed on purpose. Do not unseal it until you know.
+  - "Read the seal type: `vault status -address=<address>`"
+  - "Shamir seal: each key holder runs `vault operator unseal -address=<address>`"
+  - "Auto-unseal: look for the KMS error in the log of <node>, and fix that first."
+  - Check that `vault status` shows `Sealed false`.
 escalate: >-
   With a Shamir seal, wake the holders of key shares: as many different people as the threshold says. With auto-unseal,
   wake the owner of the KMS key. If the key service says that the key is gone, wake the owner of the cluster at once:

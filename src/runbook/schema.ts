@@ -309,12 +309,23 @@ const Expressions = z
 /** One runbook file: text for people and steps for the engine. */
 export const Runbook = z.strictObject({
   id: Id.describe("Name of the runbook and of its file."),
+  aliases: z
+    .array(z.string().min(1).max(60))
+    .max(30)
+    .optional()
+    .describe("Other words that people type to find it, such as `leader loss`."),
   title: z.string().min(1).describe("The title that people see."),
   alerts: z.array(z.string()).max(50).default([]).describe("Alerts that this runbook answers."),
   /** The four questions of a person who has just been woken up. */
   meaning: z.string().min(1).describe("What the alert means."),
   impact: z.string().min(1).describe("What it does to users."),
   verify: z.string().min(1).describe("How to confirm the problem, and how to see that it is over."),
+  byHand: z
+    .array(z.string().min(1).max(200))
+    .min(1)
+    .max(6)
+    .optional()
+    .describe("The short manual procedure on the alert's page. `<address>` and inputs such as `<node>` are filled in."),
   escalate: z.string().min(1).describe("Whom to call, and when."),
   departs: z.string().optional().describe("Where this runbook departs from the usual advice, and why."),
   rollback: z.string().min(1).optional().describe("How to go back, or why there is no way back."),

@@ -155,6 +155,7 @@ const cases: Readonly<Record<string, Case>> = {
     shows: ({ out }) => /^metrics: http:\/\/127\.0\.0\.1:(?!9410)\d+/mu.test(out),
   },
   "demo --tour": { without: "demo --port=0", with: "demo --tour", until: "vault: a", shows: /03:0\d {2}/u },
+  "demo --upgrade-bin": { with: "demo --port=0 --upgrade-bin /nowhere/bao", shows: /needs --vault-bin/u },
   "demo --vault-bin": { with: "demo --port=0 --vault-bin /nowhere/bao", shows: /\/nowhere\/bao/u },
 
   "doctor --hardening": { without: "doctor", with: "doctor --hardening", shows: /snapshots-elsewhere/u },
@@ -240,6 +241,8 @@ const cases: Readonly<Record<string, Case>> = {
   "runbook new --example": { with: "runbook new a --title t --kind look --example a=b", shows: /--example is only/u },
   "runbook new --config": { with: "runbook new a --config missing.yaml", shows: /missing\.yaml/u },
   "runbook new --directory": { with: "runbook new b --title t --kind look --directory new", shows: /new.b\.yaml/u },
+  "runbook list --config": { with: "runbook list --config missing.yaml", shows: /missing\.yaml/u },
+  "runbook list --json": { without: "runbook list", with: "runbook list --json", shows: isJson },
   "runbook show --config": { with: "runbook show stale-backup --config missing.yaml", shows: /missing\.yaml/u },
   "runbook show --full": {
     without: "runbook show stale-backup",
