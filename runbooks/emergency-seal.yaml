@@ -492,7 +492,6 @@ steps:
     do: kubernetes.scale-to-zero
     shows: &scaled Every pod was told to stop.
   - id: leader_now
-    fold: false
     title: Does a node lead now?
     when: must_close && !has(steps.scale)
     check: vault.leader
@@ -503,6 +502,7 @@ steps:
           their machines.
       - else: No node leads, so sealwatch cannot seal the cluster.
   - id: seal_all
+    help: "If the seal fails or hangs, skip it: this run then shows how to close the nodes on their machines."
     title: Seal every node
     when: had_leader
     do: vault.seal-cluster

@@ -35,7 +35,7 @@ tests:
       outcome: resolved
       says:
         - "1 of 3 nodes sealed (vault-2), 0 unreachable. `vault-0` leads, so the cluster serves, but the next loss stops it: restart nothing."
-        - "3 of the 5 holders of key shares each run the command below"
+        - "3 of the 5 holders of key shares each run this command"
         - "1 of 3 key shares entered, attempt "
         - "2 of 3 key shares entered, attempt "
         - "`vault-2` is unsealed and has caught up. `vault-0` leads. 3 of 3 nodes are unsealed."

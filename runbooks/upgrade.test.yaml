@@ -73,7 +73,7 @@ tests:
         - "The way back is `before-2.7.2.snap`"
         - "On *vault-2* only, a standby."
         - "The node comes back sealed: have 3 key holders ready."
-        - Have 3 of the 5 key holders each run the command below
+        - Have 3 of the 5 key holders each run this command
         - "Then shut down *vault-0*, which leads, with SIGTERM."
         - "`vault-1` leads with 2.7.2."
         - "All 3 nodes are at 2.7.2, healthy and caught up; `vault-1` leads."

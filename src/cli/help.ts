@@ -12,11 +12,11 @@ const GROUPS: Readonly<Record<string, readonly (readonly [names: string, summary
   ],
   "In a run": [
     ["approve, reject", "decide on a call that waits at a gate"],
-    ["answer, confirm", "answer a question; report a manual step as done"],
+    ["answer, change-answer", "answer a question; take the answer back"],
     ["retry, skip, mark-done", "get past a step that is stuck"],
     ["abort, reopen", "end the run; go on after its alert has resolved"],
     ["take-over, hand-over", "change who is in charge"],
-    ["note, attach", "add to the timeline"],
+    ["confirm, note, attach", "report a manual step as done; add to the timeline"],
     ["locks, break-lock", "show or release a cluster's lock"],
   ],
   "Runbooks and backups": [

@@ -8,7 +8,10 @@ const Label = z.string().min(1).max(75);
 
 export const shownStep = {
   phase: z.string().min(1).max(30).optional().describe("Name of the phase on the card that begins with this step."),
-  fold: z.boolean().optional().describe("Whether its result is only under Details. A failure is always shown."),
+  fold: z
+    .boolean()
+    .optional()
+    .describe("Whether its result is only under Details. Default: passing checks and waits are."),
   help: Text.optional().describe('Troubleshooting behind "Not working?", while the run waits at this step.'),
   offer: z.string().min(1).optional().describe("Id of a runbook that gets a button where this step is shown."),
 };

@@ -109,7 +109,7 @@ export type SlackBotConfig = SlackRoute & {
   /** An admin's user token, for deleting messages that contain a secret. */
   readonly deletionToken?: Secret;
   readonly channel: string;
-  /** How a card shows its steps; default: `classic`. */
+  /** How a card shows its phases; default: `classic`. */
   readonly steps?: "classic" | "plan";
   /** An unanswered question gets one reminder after this long; default: 5 minutes. */
   readonly remindAfterMs?: number;

@@ -4,7 +4,7 @@ import { replay } from "../../src/runs/engine/evolve.ts";
 import type { FinishedRun, OpenRun } from "../../src/runs/engine/run.ts";
 import { openSqliteStore } from "../../src/runs/store/sqlite/open.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
-import { ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
+import { numbered, ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
 import { describeWith } from "../support/real.ts";
 import { startHoldingProxy, type HeldAt, type HoldingProxy } from "./holding-proxy.ts";
 import { holds, PEOPLE, startSurroundings, type Surroundings } from "./night-world.ts";
@@ -49,7 +49,7 @@ describeWith(["openbao"], "killed in the middle of remove-peer", () => {
         await seeStored(around, runId, asksForReplacement);
         expect(held()).toBe(2);
       }
-      await answer(around, runId, "finish");
+      await answerFinish(around, runId);
       const ended = await seeStored(around, runId, (seen) => seen.status === "finished");
       expect(ended).toMatchObject({ result: "resolved" });
       expect(await membersOf(around)).not.toContain(lost);
@@ -116,15 +116,11 @@ function asksForReplacement(run: OpenRun | FinishedRun): boolean {
   return run.status === "open" && run.phase.name === "asking" && run.phase.step === "replace";
 }
 
-async function answer({ slack }: Surroundings, runId: string, value: string): Promise<void> {
-  const question = await slack.waitForMessage(
-    (message) => holds(message, `"action_id":"${ACTIONS.answer}"`, runId),
-    60_000,
-  );
+async function answerFinish({ slack }: Surroundings, runId: string): Promise<void> {
+  const finish = numbered(ACTIONS.choose, 1);
+  const question = await slack.waitForMessage((message) => holds(message, `"action_id":"${finish}"`, runId), 60_000);
   const alice = slack.as(PEOPLE.alice);
-  await alice.click(question.ts, ACTIONS.answer);
-  const view = await slack.waitForView(PEOPLE.alice, VIEWS.answer);
-  expect(await alice.submit(view.id, { [BLOCKS.answer]: value })).toEqual({ outcome: "closed" });
+  await alice.click(question.ts, finish);
 }
 
 /** Reads the run from the store's file, beside the process. */

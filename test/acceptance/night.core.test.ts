@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import type { StandInMessage } from "../../src/sandbox/slack/workspace.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
-import { ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
+import { numbered, ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
 import { describeWith } from "../support/real.ts";
 import { holds, PEOPLE, seeRun, startNight, type NightWorld } from "./night-world.ts";
 
@@ -91,9 +91,7 @@ describeWith(["openbao", "prometheus", "alertmanager", "openssl"], "a night", ()
     expect(await approveInSlack(night, { person: "bob", runId, gate: again, phrase: "prod" })).toBe("approved");
     expect(await approveInSlack(night, { person: "carol", runId, gate: again, phrase: "prod" })).toBe("approved");
     await seeRun(app, runId, "asks whether a replacement joins", atPhase("asking"), 60_000);
-    await press(night, "alice", runId, ACTIONS.answer);
-    const form = await slack.waitForView(PEOPLE.alice, VIEWS.answer);
-    await slack.as(PEOPLE.alice).submit(form.id, { [BLOCKS.answer]: "finish" });
+    await press(night, "alice", runId, numbered(ACTIONS.choose, 1));
     const ended = await seeRun(app, runId, "is finished", isFinished, 60_000);
     expect(ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(await membersOf(night)).not.toContain(node);

@@ -56,7 +56,7 @@ describe("a reversible gate", () => {
     await using world = await atGate(REVERSIBLE);
     expect(mentioned(world.slack.messages().find(isGate))).toEqual(["U0ALICE"]);
     expect(textOf(world.slack.messages().find(isGate))).toContain("*alice* started the run and may approve alone.");
-    expect(textOf(world.slack.messages()[0])).toContain("*Next:* alice or any other responder");
+    expect(textOf(world.slack.messages()[0])).toContain("*Waiting for* alice or any other responder");
     await world.time.pass(6 * 60_000);
     const reminder = await world.slack.waitForMessage(byKey("run:R1/remind:gate:step_down.1"));
     expect(mentioned(reminder)).toEqual(["U0ALICE", "U0BOB", "U0CAROL", "U0DAVE"]);

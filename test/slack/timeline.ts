@@ -53,6 +53,11 @@ export function checked(text = "`vault-2` is sealed (awskms)."): readonly RunEve
   ];
 }
 
+/** Something that gets a message of its own, `note:0`, and asks nothing. */
+export function noted(): readonly RunEvent[] {
+  return [{ type: "Said", at: T0 + 2000, text: "vault-2 is sealed.", by: bob }];
+}
+
 export function gate(change: Partial<Gate> = {}): Gate {
   return {
     id: "step_down.1",

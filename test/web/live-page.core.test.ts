@@ -64,7 +64,8 @@ describeWith(["chromium"], "a run's page in a browser", () => {
 
   it("follows the run by itself to its end, keeps open what was opened, and breaks no rule of its own policy", async () => {
     await open(loaded(manual));
-    await page.getByText("Manual step").waitFor();
+    await page.getByText("ping -c1 vault-2").waitFor();
+    await page.locator("#trace-summary").click();
     await page.locator("#runbook-text summary").click();
     current = loaded(atGate);
     await page.getByText("Approval needed").waitFor();

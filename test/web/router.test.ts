@@ -217,7 +217,7 @@ describe("a run's page", () => {
     const { html } = await get("/runs/R1");
     const text = seen(html);
     for (const part of [
-      "waiting waiting for approval Next: 1 more approver, not Alice, after Bob",
+      "waiting for 1 more approver, not Alice, after Bob",
       "vault.raft-remove-peer on cluster prod destructive",
       "Call POST sys/storage/raft/remove-peer on vault-0 , server_id vault-2",
       "3 voters, 2 healthy; after the removal 2 voters, 2 needed vault-2 does not answer",
@@ -234,9 +234,7 @@ describe("a run's page", () => {
 
   it("shows the work of a human with its commands", async () => {
     const text = seen((await (await start({ runs: shownRuns(loaded(manual)) })).get("/runs/R1")).html);
-    expect(text).toContain(
-      "Manual step Can vault-2 come back? Look at the machine. Look at its volume . ping -c1 vault-2",
-    );
+    expect(text).toContain("ping -c1 vault-2 Can vault-2 come back? Look at the machine. Look at its volume .");
     for (const command of [
       "confirm R1",
       "skip R1 --reason 'WHY'",
@@ -309,7 +307,7 @@ describe("what a run's page must say at three in the morning", () => {
 
   it("asks the question with what may be answered", async () => {
     const text = await seenOf(asking);
-    expect(text).toContain("A question Is the rack dark? Answer with one of dark, lit : dark lit");
+    expect(text).toContain("Is the rack dark? Answer with one of dark, lit");
     expect(text).toContain("sealwatch answer R1 VALUE");
   });
 
@@ -321,9 +319,7 @@ describe("what a run's page must say at three in the morning", () => {
 
   it("marks dry runs and drills before anything else", async () => {
     expect(await seenOf([began({ dryRun: true })])).toContain("Dry run: it only reads and plans");
-    expect(await seenOf([began({ drill: true })])).toContain(
-      "Drill: this run is for practice, but its calls are real.",
-    );
+    expect(await seenOf([began({ drill: true })])).toContain("calls are real: they change the cluster.");
     expect(await seenOf(manual)).not.toMatch(/Dry run|Drill/u);
   });
 

@@ -1,6 +1,6 @@
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import type { StandInMessage } from "../../sandbox/slack/workspace.ts";
-import { ACTIONS, BLOCKS, VIEWS } from "../../slack/ids.ts";
+import { numbered, ACTIONS, BLOCKS, VIEWS } from "../../slack/ids.ts";
 import type { Io } from "../io.ts";
 import { CLUSTER } from "./demo-cluster.ts";
 import { PEOPLE, type DemoWorld } from "./demo-world.ts";
@@ -84,11 +84,9 @@ async function lostPeer(world: DemoWorld, stage: Stage, node: string): Promise<v
 
 /** The run offers to wait for a replacement node; the demo has none. */
 async function keepTheMargin(world: DemoWorld, stage: Stage, runId: string): Promise<void> {
-  const question = await stage.message("it asks whether a replacement joins now", hasButton(ACTIONS.answer, runId));
-  const alice = world.slack.as(PEOPLE.alice);
-  await alice.click(question.ts, ACTIONS.answer);
-  await world.slack.waitForView(PEOPLE.alice, VIEWS.answer);
-  await alice.submit(VIEWS.answer, { [BLOCKS.answer]: "finish" });
+  const finish = numbered(ACTIONS.choose, 1);
+  const question = await stage.message("it asks whether a replacement joins now", hasButton(finish, runId));
+  await world.slack.as(PEOPLE.alice).click(question.ts, finish);
 }
 
 async function openCard(world: DemoWorld, stage: Stage, alert: string): Promise<StandInMessage> {

@@ -122,7 +122,10 @@ function helpLines(run: OpenRun, styled: boolean): readonly RunLine[] {
 /** Who asks and why, and that a drill is real. */
 export function motionLines(run: AnyRun, gate: Gate): readonly string[] {
   const { who, why } = motionOf(run, gate);
-  return [`${who} asks: ${why}`, ...bannersOf(run)].map((text) => `    ${cleanText(text)}`);
+  return [
+    `${who} asks: ${run.steps.find(({ id }) => id === gate.step)?.title ?? gate.step} (${why})`,
+    ...bannersOf(run),
+  ].map((text) => `    ${cleanText(text)}`);
 }
 
 function renderGate(record: GateRecord, run: AnyRun, draw: Draw): readonly RunLine[] {

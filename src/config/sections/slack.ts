@@ -28,7 +28,7 @@ export const Slack = z.strictObject({
   steps: z
     .enum(["classic", "plan"])
     .default("classic")
-    .describe("How a card shows its steps: `plan` is Slack's plan block, which old clients cannot show."),
+    .describe("How a card shows its phases: `plan` is Slack's plan block, which old clients cannot show."),
   remindAfter: Interval.prefault("5m").describe(
     "Time without an answer after which a reminder is posted in the thread.",
   ),

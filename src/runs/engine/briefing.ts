@@ -1,8 +1,14 @@
+import type { Failure } from "../../lib/failure.ts";
+
 /** A step's `help` and `meanwhile`, with their values filled in. */
 export type Asides = { readonly help?: string; readonly meanwhile?: string };
 
 /** What people were told at a step. It outlasts the step, because it may warn of what comes after. */
-export type Briefing = Asides & { readonly text?: string; readonly commands?: readonly string[] };
+export type Briefing = Asides & {
+  readonly text?: string;
+  readonly commands?: readonly string[];
+  readonly failure?: Failure;
+};
 
 export type Briefed = { readonly briefings?: { readonly [step: string]: Briefing } };
 
@@ -10,7 +16,7 @@ export function briefingOf({ briefings = {} }: Briefed, step: string): Briefing 
   return (Object.hasOwn(briefings, step) ? briefings[step] : undefined) ?? {};
 }
 
-const PARTS: ReadonlySet<string> = new Set(["help", "meanwhile", "text", "commands"]);
+const PARTS: ReadonlySet<string> = new Set(["help", "meanwhile", "text", "commands", "failure"]);
 
 /** Keeps those parts of a briefing that the event has. */
 export function briefed<Run extends Briefed>(run: Run, event: Briefing & { readonly step: string }): Run {

@@ -144,7 +144,7 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
     ended(pastFailure(run, step), step, { status: "failed", text: failure.message, by: undefined, endedAt: at }, own),
   StepSkipped: (run, { step, text, by, at }, own) =>
     ended(run, step, { status: "skipped", text, by, endedAt: at }, own),
-  StepStuck: (run, { step, failure }) => inPhase(run, { name: "stuck", step, failure }),
+  StepStuck: (run, { step, failure }) => inPhase(briefed(run, { step, failure }), { name: "stuck", step, failure }),
   StepPlanned: (run, { step, text, at, mayBeSkipped = false }, own) =>
     ended(withPlaceholder(run, step, mayBeSkipped), step, { status: "planned", text, by: undefined, endedAt: at }, own),
   LockRequested: (run, { step, call }) => inPhase(run, { name: "locking", step, call, heldBy: undefined }),

@@ -28,7 +28,7 @@ const UNENDED = { text: undefined, endedAt: undefined, by: undefined } as const;
 export function rewound(
   run: OpenRun,
   question: string,
-): Pick<OpenRun, "steps" | "results" | "blocks" | "undone" | "phase"> {
+): Pick<OpenRun, "steps" | "results" | "blocks" | "undone" | "stops" | "phase"> {
   const index = run.steps.findIndex(({ id }) => id === question);
   const since = run.steps.slice(index);
   const begunBlocks = since.map(({ id }) => id).filter((id) => Object.hasOwn(run.blocks, id));
@@ -54,6 +54,7 @@ export function rewound(
     steps,
     results: Object.fromEntries(Object.entries(run.results).filter(([id]) => ended.has(id))),
     blocks: Object.fromEntries(Object.entries(run.blocks).filter(([id]) => !begunBlocks.includes(id))),
+    ...(run.stops && { stops: run.stops.filter(({ step }) => since.every(({ id }) => id !== step)) }),
     undone: [...(run.undone ?? []), ...undone],
     phase: { name: "between" },
   };

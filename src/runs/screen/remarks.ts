@@ -1,6 +1,8 @@
+import { marksOf } from "../../runbook/assembly/marks.ts";
 import type { Step } from "../../runbook/schema.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import { includeAround } from "../engine/blocks.ts";
+import { briefingOf } from "../engine/briefing.ts";
 import { ENDS_HERE } from "../engine/finish.ts";
 import type { FinishedRun, Note, OpenRun, StepRecord } from "../engine/run.ts";
 
@@ -36,17 +38,19 @@ export function readsAsWarning(text: string): boolean {
 export function isRemark(run: AnyRun, record: StepRecord): boolean {
   const { id, status, attempts, endedAt, text = "" } = record;
   if (attempts === 0 || endedAt === undefined || status === "skipped" || Object.hasOwn(run.blocks, id)) return false;
-  if (run.dryRun || status === "failed" || record.printed !== undefined) return true;
+  if (run.dryRun || record.printed !== undefined) return true;
   const step = stepAtPath(run, id);
   if (step === undefined || text === "" || text === ENDS_HERE) return false;
-  return step.fold === undefined ? isWorthShowing(run, record, step) : !step.fold;
+  return step.fold === undefined || "loud" in step ? isWorthShowing(run, record, step) : !step.fold;
 }
 
 function isWorthShowing(run: AnyRun, { id, kind, status, text = "" }: StepRecord, step: Step): boolean {
+  if (status !== "done") return true;
   if (kind === "manual" || kind === "ask") return false;
-  if (status === "unexpected" || readsAsWarning(text)) return true;
+  if (readsAsWarning(text)) return true;
   if (!("check" in step)) return kind !== "wait";
-  if (foldsChecks(run, id)) return false;
+  // A runbook cannot speak for the steps that a team has added to it.
+  if (foldsChecks(run, id) && marksOf(step).addedAt === undefined) return false;
   // Nothing has judged a reading, and a sentence with a condition of its own may warn although the check has passed.
   return step.expect === undefined || /"when":|\$\{[^}]* \? /u.test(JSON.stringify(step.shows ?? ""));
 }
@@ -76,4 +80,17 @@ export function passedChecks(run: AnyRun): string | undefined {
 /** Said after every call that went as it should. */
 export function isRoutine({ by, text }: Note): boolean {
   return by === undefined && text.startsWith("the token of this call was revoked;");
+}
+
+/**
+ * What is still shown of an instruction after its step: it may warn of what comes next. Nothing guards a remedy by
+ * then, so only its prohibitions stay.
+ */
+export function keptText(run: AnyRun, { id, status }: StepRecord): string {
+  const { text = "" } = status === "done" ? briefingOf(run, id) : {};
+  if (!("remedy" in (stepAtPath(run, id) ?? {}))) return text;
+  return text
+    .split(/(?<=\.)\s+/u)
+    .filter((sentence) => /^\W*(?:Do not|Never|Leave)\b/u.test(sentence))
+    .join(" ");
 }

@@ -2,11 +2,11 @@ import { briefingOf } from "../../runs/engine/briefing.ts";
 import { CONFIRMED } from "../../runs/engine/guard.ts";
 import type { StepRecord } from "../../runs/engine/run.ts";
 import { viewRun } from "../../runs/engine/view.ts";
-import type { AnyRun } from "../../runs/screen/remarks.ts";
+import { keptText, type AnyRun } from "../../runs/screen/remarks.ts";
 import type { OpenKind } from "../ids.ts";
 import { context, say, section, type Content } from "./content.ts";
 import { bold, line } from "./mrkdwn.ts";
-import { resultWords, stepSign } from "./run-words.ts";
+import { stepSign } from "./run-words.ts";
 import { runText } from "./runbook-text.ts";
 
 const LONGEST = 800;
@@ -31,14 +31,15 @@ export function closedMessage(run: AnyRun, kind: OpenKind, step: string): Conten
 function endedMessage(run: AnyRun, kind: OpenKind, record: StepRecord | undefined): Content {
   const step = record?.id ?? "";
   const text = `${outcomeWords(run, record)} · ${line(record?.title ?? "an earlier step")}`;
-  const told = kind === "manual" && record?.status === "done" ? briefingOf(run, step).text : undefined;
-  return { text, blocks: [section(text), ...(told === undefined ? [] : [context(runText(run, told, step))])] };
+  const failure = kind === "stuck" ? briefingOf(run, step).failure?.message : undefined;
+  const told = kind === "manual" && record !== undefined ? keptText(run, record) : (failure ?? "");
+  return { text, blocks: [section(text), ...(told === "" ? [] : [context(runText(run, told, step))])] };
 }
 
 function outcomeWords(run: AnyRun, record: StepRecord | undefined): string {
-  if (record === undefined || record.attempts === 0) return "Withdrawn: the answer was changed";
+  if (record === undefined || record.startedAt === undefined) return "Withdrawn: the answer was changed";
   const { kind, status, by, text = "", endedAt } = record;
   if (kind === "manual" && status === "done") return by === undefined ? "Ended" : `Done by ${line(by.name, 80)}`;
   if (endedAt !== undefined) return `${status === "done" ? "" : `${stepSign(run, record)} `}${line(text, LONGEST)}`;
-  return run.status === "finished" ? `Closed: ${resultWords(run.result)}` : "Closed";
+  return run.status === "finished" ? "Closed, the run ended" : "Closed";
 }

@@ -3,7 +3,7 @@ import { briefingOf } from "../../runs/engine/briefing.ts";
 import { showValue } from "../../runs/engine/program.ts";
 import type { GateRecord, StepRecord } from "../../runs/engine/run.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
-import type { AnyRun } from "../../runs/screen/remarks.ts";
+import { keptText, type AnyRun } from "../../runs/screen/remarks.ts";
 import { section, type Block } from "./content.ts";
 import { MAX } from "./limits.ts";
 import { bold, code, escape, line, time } from "./mrkdwn.ts";
@@ -35,16 +35,11 @@ function traceEntries(run: AnyRun): readonly string[] {
 
 type Entry = { readonly at: Timestamp; readonly text: string };
 
-/** An instruction is repeated only if it was carried out. Any other may have become unsafe. */
 function stepEntry(run: AnyRun, step: StepRecord): string {
-  const { text: asked, commands = [] } = step.status === "done" ? briefingOf(run, step.id) : {};
-  const drawn = (text: string | undefined): readonly string[] => (text ? [runText(run, text, step.id)] : []);
-  return [
-    `${stepSign(run, step)} *${line(step.title)}*`,
-    ...drawn(asked),
-    ...commands.map((command) => code(command)),
-    ...drawn(step.text),
-  ].join("\n");
+  const { failure } = briefingOf(run, step.id);
+  const texts = [keptText(run, step), failure && `Failed: ${failure.message}`, step.text];
+  const head = `${stepSign(run, step)} *${line(step.title)}*${step.attempts > 1 ? ` (attempt ${step.attempts})` : ""}`;
+  return [head, ...texts.flatMap((text) => (text ? runText(run, text, step.id) : []))].join("\n");
 }
 
 function gateEntries(record: GateRecord): readonly Entry[] {

@@ -2,7 +2,7 @@ import { webApi, type types } from "@slack/bolt";
 import type { Logger } from "../../lib/logger.ts";
 import { section, type Block } from "../draw/content.ts";
 import { partsAt, type Part } from "../draw/limits.ts";
-import { code, escape, line } from "../draw/mrkdwn.ts";
+import { line } from "../draw/mrkdwn.ts";
 import { TONE_SIGNS } from "../draw/run-words.ts";
 
 type WithBlocks = { readonly blocks: readonly types.AnyBlock[] };
@@ -82,15 +82,7 @@ const SIGNS: Readonly<Record<string, string>> = {
 };
 
 function taskLine(task: Part): string {
-  const title = String(task["title"]);
-  const indent = /^\s*/u.exec(title)?.[0] ?? "";
-  const output = partsAt({ output: [task["output"]] }, "output")
-    .flatMap((richText) => partsAt(richText, "elements"))
-    .flatMap((paragraph) => partsAt(paragraph, "elements"))
-    .map(({ text, style }) => (style === undefined ? escape(String(text)) : code(String(text))))
-    .join("");
-  const sign = SIGNS[String(task["status"])] ?? TONE_SIGNS.pending;
-  return `${indent}${sign} ${line(title)}${output === "" ? "" : ` · ${output}`}`;
+  return `${SIGNS[String(task["status"])] ?? TONE_SIGNS.pending} ${line(String(task["title"]))}`;
 }
 
 /** The number's bounds are still checked when the form is submitted. */

@@ -4,7 +4,6 @@ import { formatDuration } from "../../lib/duration.ts";
 import { html, type Html, type Page } from "../../lib/html.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import type { Formatted } from "../../runbook/formatting.ts";
-import { briefingOf } from "../../runs/engine/briefing.ts";
 import { listedSteps } from "../../runs/engine/finish.ts";
 import { viewPrinted, type PrintedView } from "../../runs/engine/printed.ts";
 import { showValue } from "../../runs/engine/program.ts";
@@ -12,7 +11,7 @@ import type { Evidence, FinishedRun, GateRecord, OpenRun, Origin, StepRecord } f
 import { stepDepth, stepPlace, viewRun, type RunView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
-import { toneOf, type AnyRun } from "../../runs/screen/remarks.ts";
+import { keptText, readsAsWarning, toneOf, type AnyRun } from "../../runs/screen/remarks.ts";
 import { bannersOf, screenOf, type Surroundings } from "../../runs/screen/screen.ts";
 import { runCharts } from "./measures.ts";
 import type { Offer } from "./run-forms.ts";
@@ -36,6 +35,10 @@ export function runPage(loaded: LoadedRun, around: Around): Page {
   const { now, refusal, wasOpen, slackUrl } = around;
   const view = viewRun(run);
   const screen = screenOf(run, around);
+  // At a gate only warnings may push Approve down.
+  const { above = [], below = [] } = Object.groupBy(screen.remarks, ({ status, text = "" }) =>
+    view.gate === undefined || status !== "done" || readsAsWarning(text) ? "above" : "below",
+  );
   const said: Said = (text, step = view.currentStep) => formatRunText(run, text, step);
   const body = html`<h1>${view.title}</h1>
     <p class="soft">${runTarget(run)} · run <code>${run.id}</code> · in charge: <b>${view.assignee}</b>${slackUrl !== undefined && html` · <a href="${slackUrl}" rel="noreferrer">Open in Slack</a>`}</p>
@@ -43,9 +46,10 @@ export function runPage(loaded: LoadedRun, around: Around): Page {
     ${wasOpen === true && html`<p class="banner warn">This run was open already, so no second one was started.</p>`}
     ${runBanners(run)}
     ${standingPanel(run, screen)}
-    ${remarkList(run, screen)}
+    ${remarkList(run, above)}
     ${offerLinks(run, screen)}
     ${run.status === "open" ? waitPanels(run, around, said) : html`<p><a class="button go" href="/runs/${encodeURIComponent(run.id)}/postmortem.md">Draft the post-mortem</a></p>`}
+    ${remarkList(run, below)}
     ${runCharts(run, around.vitals, now)}
     <details id="trace" class="choice"><summary id="trace-summary">Details: every step, the timeline and the export</summary>
     ${facts(loaded)}
@@ -109,7 +113,7 @@ function stepRow(run: AnyRun, step: StepRecord, view: RunView, said: Said): Html
   const place = stepPlace(step.id);
   return html`<li class="${step.status}${current && " now"}${inBlock(step.id)}" data-mark="${TONE_MARKS[toneOf(run, step)]}">
     <div class="row"><b class="grow">${inline(step.title)}</b>${place !== undefined && html`<span class="soft">${place}</span>`}<span class="soft">${step.status}${step.attempts > 1 && `, ${step.attempts} attempts`}${took(step)}</span></div>
-    ${step.status === "done" && prose(said(briefingOf(run, step.id).text ?? "", step.id))}
+    ${prose(said(keptText(run, step), step.id))}
     ${step.printed !== undefined && printedBlock(viewPrinted(step.printed))}
     ${shown !== undefined && prose(said(shown, step.id))}</li>`;
 }

@@ -1,7 +1,7 @@
 import type { Condition } from "../../diagnosis/condition.ts";
 import { Html, html } from "../../lib/html.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
-import type { FinishedRun } from "../../runs/engine/run.ts";
+import type { FinishedRun, StepRecord } from "../../runs/engine/run.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import { toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
 import type { Screen } from "../../runs/screen/screen.ts";
@@ -41,7 +41,7 @@ function outcome(run: FinishedRun): Html {
   return html`<p>${runChip(run.result)}</p>${prose(formatRunText(run, run.text))}`;
 }
 
-export function remarkList(run: AnyRun, { remarks }: Screen): Html {
+export function remarkList(run: AnyRun, remarks: readonly StepRecord[]): Html {
   return html`${remarks.map((step) => {
     const tone = toneOf(run, step);
     return html`<p><b>${tone !== "neutral" && `${TONE_MARKS[tone]} `}${inline(step.title)}</b></p>${prose(formatRunText(run, step.text ?? "", step.id))}`;

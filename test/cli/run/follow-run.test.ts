@@ -113,7 +113,7 @@ describe("followRun", () => {
       name: "confirms manual work",
       at: toManual,
       typed: ["confirm-manual"],
-      question: "  confirm-manual / skip / abort ? ",
+      question: "  done / skip / abort ? ",
       request: { type: "confirm-manual", runId: "R1", step: "gone", by: alice },
     },
     {
@@ -159,8 +159,8 @@ describe("followRun", () => {
   });
 
   it.each([
-    { name: "what is not one of the choices", typed: ["yes"], says: '  "yes" is not one of the choices' },
-    { name: "a choice of another moment", typed: ["mark-done"], says: '  "mark-done" is not one of the choices' },
+    { name: "what is not one of the choices", typed: ["yes"], says: "  that is not one of the choices" },
+    { name: "a choice of another moment", typed: ["mark-done"], says: "  that is not one of the choices" },
     { name: "a skip without a reason", typed: ["skip", "  "], says: "  a reason is needed" },
   ])("refuses $name and asks again", async ({ typed, says }) => {
     const world = follow([start, denied], answering(...typed, "retry"), [start, denied, aborted]);

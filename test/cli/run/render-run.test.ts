@@ -19,6 +19,9 @@ import {
 import { loaded } from "../../slack/draw/draw.ts";
 import { gateOpened, started } from "../../slack/timeline.ts";
 
+const HINT = "  Not working? Help and every step: sealwatch follow R1 --details";
+const ACTING = ["  • Check  ▸ Act  · Verify (1 check passed)", HINT];
+
 const denied = (at: number): RunCommand => ({
   type: "record-check",
   at,
@@ -34,22 +37,19 @@ const voided: RunCommand = {
 };
 
 const cases: readonly { name: string; commands: readonly RunCommand[]; lines: readonly string[] }[] = [
-  { name: "a step under way", commands: [start], lines: ["  ▸ a step"] },
+  { name: "a step under way", commands: [start], lines: [] },
   {
-    name: "a step that ended, with its time and its text, and the human's work",
+    name: "passed checks in one line, and the human's work",
     commands: toManual,
-    lines: [
-      "  ✔ a step (1ms)\n      down: true",
-      "  ▸ a step",
-      "    Is the machine gone?",
-      "    when it is done: sealwatch confirm R1",
-    ],
+    lines: [...ACTING, "  ▸ a step", "    Is the machine gone?", "    when it is done: sealwatch confirm R1"],
   },
   {
     name: "a step that is stuck",
     commands: [start, denied(T0 + 1)],
     lines: [
-      "  ▸ a step",
+      "  ▸ Check  · Act  · Verify",
+      HINT,
+      "  ▸ Failed: a step",
       "  ! no rights",
       "      sealwatch retry R1",
       "      sealwatch skip R1 --reason 'WHY'",
@@ -60,15 +60,15 @@ const cases: readonly { name: string; commands: readonly RunCommand[]; lines: re
     name: "a gate: what, why now, what it costs, who must do what",
     commands: toGate,
     lines: [
-      "  ✔ a step (1ms)\n      down: true",
-      "  ✔ a step (1ms)\n      done, says alice",
-      "  ▸ a step",
+      "  • a step\n      done, says alice",
+      ...ACTING,
       "  ⛔ GATE remove.1 (destructive): vault.raft-remove-peer on cluster prod",
       "    call:  POST sys/storage/raft/remove-peer vault-2",
       "    now:   3 voters, 2 needed",
       "    cost:  one voter less",
       "    proof: the id is gone",
       `    plan:  ${hashOf(toGate)}`,
+      "    alice asks: a step (A peer is lost)",
       "    needs 2 approval(s), not from the starter or the person in charge; another person runs:",
       `      sealwatch approve R1 remove.1 --plan ${hashOf(toGate)}`,
     ],
@@ -101,7 +101,7 @@ describe("renderRun", () => {
 
   it("shows a note below the step in which it was made, not below the next", () => {
     const note: RunCommand = { type: "note", at: T0 + 1, by: actor("bob"), text: "about the first" };
-    expect(textOf([start, note, ...toManual.slice(1)])).toContain("down: true\n    bob: about the first\n  ▸ a step");
+    expect(textOf([start, note, ...toGate.slice(1)])).toContain("    bob: about the first\n  • a step");
   });
 
   it("shows what was said, and how the run ended", () => {
@@ -130,9 +130,9 @@ describe("renderRun", () => {
     const first = [start, denied(T0 + 1)];
     const again: RunCommand[] = [...first, { type: "retry", at: T0 + 2, step: "peers", by: actor("bob") }];
     const printed = new Set(linesOf(first).map(({ key }) => key));
-    expect(fresh(linesOf(again), printed)).toEqual(["  ▸ a step"]);
+    expect(fresh(linesOf(again), printed)).toEqual([]);
     for (const { key } of linesOf(again)) printed.add(key);
-    expect(fresh(linesOf([...again, denied(T0 + 3)]), printed)[0]).toBe("  ! no rights");
+    expect(fresh(linesOf([...again, denied(T0 + 3)]), printed)[1]).toBe("  ! no rights");
   });
 
   it("says who has the cluster, and since when, while the run waits for it", () => {
@@ -164,12 +164,12 @@ describe("renderRun", () => {
       { type: "note", at: T0 + 3, by: carol, text: "the rack is dark" },
       broken,
     ]);
-    expect(text.split("\n")[0]).toBe("  DRILL: this run is for practice, but its calls are real");
+    expect(text.split("\n")[0]).toBe("  A drill's calls are real: they change the cluster.");
     expect(text).toContain("    carol took charge of the run");
     expect(text).toContain(`    carol attached dmesg.txt: 12 bytes, sha256:${digest}`);
     expect(text).toContain("    carol: the rack is dark");
     expect(text).toContain("    !!! gate remove.1: BREAK-GLASS by carol alone: nobody else is awake");
-    expect(textOf([{ ...start, dryRun: true }])).toContain("  DRY RUN: only reads and plans");
+    expect(textOf([{ ...start, dryRun: true }])).toContain("  Dry run: it only reads and plans");
   });
 
   it("indents what is in a block and says in which round", () => {
@@ -178,8 +178,8 @@ describe("renderRun", () => {
     const [first] = run.steps;
     if (first === undefined) throw new Error("no step");
     const nested = { ...first, id: "rolling[2].look.seal", title: "Read the seal", text: "down\nand out" };
-    const line = renderRun({ ...run, steps: [nested] })[0]?.lines.join("\n");
-    expect(line).toBe("      ✔ Read the seal [rolling, round 3, look] (1ms)\n          down\n          and out");
+    const line = renderRun({ ...run, steps: [nested] }, new Set(), false, { details: true })[0]?.lines.join("\n");
+    expect(line).toBe("      • Read the seal [rolling, round 3, look] (1ms)\n          down\n          and out");
   });
 
   it("gives the same keys to the same state, and no key twice", () => {
@@ -228,10 +228,11 @@ describe("a run that is followed", () => {
     const inner = innerOf([{ id: "peers", title: "Inner", check: "test.peers", shows: "Read." }]);
     const outer = bookOf([{ id: "look", title: "Outer", include: "inner", with: { word: "a" } }]);
     const run = playBook(outer, { inner });
-    const printed = new Set(renderRun(run.open()).map(({ key }) => key));
+    const printed = new Set(renderRun(run.open(), new Set(), false, { details: true }).map(({ key }) => key));
     run.tell(known("look.peers", true));
     const ended = run.run();
-    const lines = ended.status === "none" ? [] : renderRun(ended, printed).flatMap((each) => each.lines);
-    expect(lines.slice(0, 2)).toEqual([expect.stringContaining("✔ Inner"), expect.stringContaining("✔ Outer")]);
+    const lines =
+      ended.status === "none" ? [] : renderRun(ended, printed, false, { details: true }).flatMap((each) => each.lines);
+    expect(lines.slice(0, 2)).toEqual([expect.stringContaining("• Inner"), expect.stringContaining("• Outer")]);
   });
 });

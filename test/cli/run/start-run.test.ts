@@ -57,7 +57,7 @@ describe("sealwatch run --dry-run", () => {
     const { code, out, err } = await run(files, "--dry-run");
     expect(err).toBe("");
     expect(code).toBe(1);
-    expect(out).toContain("  DRY RUN: only reads and plans; changes nothing");
+    expect(out).toContain("  Dry run: it only reads and plans, and changes nothing");
     const plan = out.slice(out.indexOf("PLAN: "));
     expect(plan).toMatch(/^PLAN: 1 call as things are now\n {2}1\. drop\n {5}call: {2}.*remove-peer/u);
     expect(plan).toContain("     gate:  destructive: 2 people must approve, each typing the cluster's name");

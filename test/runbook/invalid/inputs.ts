@@ -60,6 +60,10 @@ export const inputs: readonly InvalidRunbook[] = [
     name: "invalid-input-pattern-looks-ahead",
     findings: ["9:31: a pattern cannot look ahead or behind, or refer back to a group (invalid-pattern)"],
   },
+  {
+    name: "invalid-dead-button",
+    findings: ['13:15: "perhaps" is not an option (dead-button)', '14:12: there is no runbook "xyzzy" (dead-button)'],
+  },
   { name: "invalid-input-range", findings: ['9:24: no value is possible: "min" is 5, and "max" is 3 (input-range)'] },
   {
     name: "invalid-input-range-duration",

@@ -5,8 +5,8 @@ import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { FinishedRun, OpenRun } from "../../../src/runs/engine/run.ts";
 import { exportRun } from "../../../src/runs/export/export-file.ts";
 import { exportMarkdown } from "../../../src/runs/export/markdown.ts";
-import { stepsBlock } from "../../../src/slack/draw/run-card.ts";
-import { stepMessage } from "../../../src/slack/draw/run-messages.ts";
+import { phasesOf } from "../../../src/runs/screen/phases.ts";
+import { stepMessage } from "../../../src/slack/draw/step-message.ts";
 import { pageOfRun } from "../../web/runs.ts";
 import { bookOf, innerOf, known, playBook, type Play } from "./nested-specification.ts";
 import { T0 } from "./run-specification.ts";
@@ -87,12 +87,12 @@ describe("a check whose expectation does not hold", () => {
     const stored = play.events().map((event, index) => ({ sequence: index + 1, event, hash: "0" }));
     const markdown = exportMarkdown(exportRun({ run, head: "0", stored, firstBreak: undefined, exportedAt: T0 }), run);
 
-    expect(renderRun(run)[0]?.lines[0]).toMatch(/^ {2}≠ Is it listed\?/u);
+    expect(renderRun(run)[0]?.lines[0]).toMatch(/^ {2}! Is it listed\?/u);
     expect(run.steps.map((step) => stepMessage(run, step, "").text)).toEqual([
-      ":large_orange_circle: *Is it listed?*\nNot listed.",
+      ":warning: *Is it listed?*\nNot listed.",
     ]);
-    expect(stepsBlock(run, "plan")).toMatchObject({ tasks: [{ status: "error" }] });
-    expect(JSON.stringify(pageOfRun({ run, version: 1, head: "0" }, T0).body)).toMatch(/unexpected\W+data-mark=\W+≠/u);
+    expect(phasesOf(run)).toMatchObject([{ tone: "warning" }]);
+    expect(JSON.stringify(pageOfRun({ run, version: 1, head: "0" }, T0).body)).toMatch(/unexpected\W+data-mark=\W+⚠/u);
     expect(markdown).toContain("| ≠ | Is it listed? (check look) | unexpected |");
     expect(markdown).toContain("look: not as expected: Not listed.");
     expect(timelineText(play.events()).join("\n")).toContain("NotAsExpected  look  Not listed.");

@@ -25,7 +25,7 @@ describe("the view of a run that waits", () => {
     expect(view).toMatchObject({
       state: "waiting",
       stateText: "waiting for an answer",
-      nextActor: "a responder who knows the answer",
+      nextActor: "alice",
       question: { text: "Sure?", answer: { type: "bool" } },
       choices: ["answer", "skip", "abort"],
     });

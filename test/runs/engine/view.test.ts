@@ -65,8 +65,8 @@ const cases: readonly { name: string; commands: readonly RunCommand[]; view: Par
     commands: toManual,
     view: {
       state: "waiting",
-      stateText: "waiting for work by a human",
-      nextActor: "the person who does the step",
+      stateText: "waiting for a manual step",
+      nextActor: "alice",
       currentStep: "gone",
       progress: undefined,
       choices: ["confirm-manual", "skip", "abort"],

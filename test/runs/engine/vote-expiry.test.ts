@@ -6,7 +6,7 @@ import type { FinishedRun, OpenRun } from "../../../src/runs/engine/run.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import { exportRun } from "../../../src/runs/export/export-file.ts";
 import { exportMarkdown } from "../../../src/runs/export/markdown.ts";
-import { endMessage } from "../../../src/slack/draw/end-message.ts";
+import { traceBlocks } from "../../../src/slack/draw/trace.ts";
 import { pageOfRun } from "../../web/runs.ts";
 import { actor, given, MINUTE, play, reading, start, T0, toGate, yes } from "./run-specification.ts";
 
@@ -54,7 +54,7 @@ describe("an approval that expires while its gate is open", () => {
     ]);
   });
 
-  it("stays in the history of the terminal, the page and Slack's last message, marked as expired", () => {
+  it("stays in the history of the terminal, the page and Slack's Details, marked as expired", () => {
     const { run } = play([...expired, { type: "abort", at: VOTE_EXPIRY + 1, by: actor("alice"), reason: "enough" }]);
     const finished = run as FinishedRun;
 
@@ -62,9 +62,7 @@ describe("an approval that expires while its gate is open", () => {
     expect(String(pageOfRun({ run: finished, version: 1, head: "h" }, GATE_EXPIRY).body)).toMatch(
       /<b>bob<\/b> (?:<p>)?approved \(expired\)/u,
     );
-    expect(JSON.stringify(endMessage(finished, "h", "https://sealwatch.example"))).toMatch(
-      /bob\* approved `[^`]+` \(expired\)/u,
-    );
+    expect(JSON.stringify(traceBlocks(finished))).toMatch(/bob\* approved \(expired\)/u);
   });
 
   it("leaves the record of an earlier gate alone", () => {

@@ -93,7 +93,7 @@ describe("a button that opens a form", () => {
     const world = fakeBot();
     world.runs.append("R1", started("R1"), ...gateOpened());
     await press(world, ACTIONS.skip, "R1:step_down");
-    expect(world.shown()).toContain("The run moved on. :lock: waiting for approval");
+    expect(world.shown()).toContain("The run moved on. :lock: Approve: Make the leader step down");
     expect(world.form()).toBeUndefined();
   });
 
@@ -137,7 +137,7 @@ describe("the form of a typed gate", () => {
     { name: "the exact call", says: "*Call* `PUT sys/step-down on vault-0`" },
     { name: "the node", says: "*Node* `vault-0`" },
     { name: "the cluster with its id", says: "*Cluster* `prod` (id `8d1c1f0e" },
-    { name: "why it is safe now", says: "*Why it is safe now*" },
+    { name: "why it is safe now", says: "*Preconditions*" },
     { name: "what it costs", says: "*Cost* No leader for some seconds." },
     { name: "what proves success", says: "*Proof of success*" },
     { name: "how dangerous it is", says: "*Danger* disruptive" },

@@ -5,6 +5,8 @@ import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { asked, gateOpened, lockedOut, started, T0, unknown } from "../timeline.ts";
 import { byKey, openWorld, type World } from "../world.ts";
 
+/** Too many options for buttons. */
+const MANY: Answer = { type: "enum", options: "dark lit a b c d e f g".split(" ") };
 const isGate = byKey("run:R1/gate:step_down.1");
 const isQuestion = byKey("run:R1/asking:step_down:1");
 const isUnknown = byKey("run:R1/unknown:step_down:R1/step_down/1");
@@ -21,8 +23,7 @@ async function click(world: World, who: string, message: typeof isGate, action: 
 
 describe("answering a question", () => {
   const cases: readonly { name: string; answer: Answer; has: string }[] = [
-    { name: "a list of options", answer: { type: "enum", options: ["dark", "lit"] }, has: '"value":"lit"' },
-    { name: "yes or no", answer: { type: "bool" }, has: '"value":"yes"' },
+    { name: "a list of options", answer: MANY, has: '"value":"lit"' },
     { name: "the cluster's nodes", answer: { type: "node" }, has: '"value":"vault-1"' },
     {
       name: "a field for a number, with its bounds",
@@ -40,7 +41,7 @@ describe("answering a question", () => {
 
   it("passes on what was chosen, and stays with the run service's words when that does not fit", async () => {
     await using world = await openWorld();
-    await show(world, asked());
+    await show(world, asked(MANY));
     await click(world, "U0ALICE", isQuestion, ACTIONS.answer);
     const alice = world.slack.as("U0ALICE");
     world.runs.answer = () => ({ ok: false, why: "the answer does not fit", code: "answer" });
@@ -64,7 +65,7 @@ describe("answering a question", () => {
 
   it("says that the question is gone when the run moved on", async () => {
     await using world = await openWorld();
-    await show(world, asked());
+    await show(world, asked(MANY));
     const screen = world.slack.messages().find(isQuestion);
     world.runs.append("R1", {
       type: "StepSucceeded",
@@ -78,7 +79,7 @@ describe("answering a question", () => {
     await world.slack.as("U0ALICE").click(screen ?? "", ACTIONS.answer);
     await world.bot.idle();
     expect(JSON.stringify(world.slack.views("U0ALICE").at(-1)?.view)).toContain("already been answered");
-    expect(world.slack.messages().find(isQuestion)?.text).toContain("Question, closed:");
+    expect(world.slack.messages().find(isQuestion)?.text).toContain("bob answered: lit");
   });
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { BUTTONS, MODALS } from "../../../src/slack/actions/registry.ts";
 import { alertCard } from "../../../src/slack/draw/alert-card.ts";
-import { ACTIONS, VIEWS } from "../../../src/slack/ids.ts";
+import { ACTIONS, unnumbered, VIEWS } from "../../../src/slack/ids.ts";
 import { actionsOf, draw } from "../draw/draw.ts";
 import {
   alertGroup,
@@ -36,7 +36,7 @@ describe("every button that a message has", () => {
     ({ events }) => {
       const actions = draw([started("R1"), ...events]).messages.flatMap(actionsOf);
       expect(actions.length).toBeGreaterThan(1);
-      for (const action of actions) expect(BUTTONS).toHaveProperty([action]);
+      for (const action of actions) expect(BUTTONS).toHaveProperty([unnumbered(action)]);
     },
   );
 
@@ -52,7 +52,7 @@ describe("every button that a message has", () => {
     };
     const actions = actionsOf(alertCard(card));
     expect(actions).toHaveLength(2);
-    for (const action of actions) expect(BUTTONS).toHaveProperty([action]);
+    for (const action of actions) expect(BUTTONS).toHaveProperty([unnumbered(action)]);
   });
 });
 

@@ -91,21 +91,28 @@ const ROWS: readonly Row[] = [
   { text: "status elsewhere-far-away", says: ["Known: `prod`, `staging`."] },
   { text: "status prod staging", says: ["`staging` is one word too many"] },
   // runs
-  { text: "runs", says: ["*Open*", "*Ended*", "/runs/R1|R1>", "waiting for approval", "waiting for work by a human"] },
+  { text: "runs", says: ["*Open*", "*Ended*", "/runs/R1|R1>", "Approve: Make the leader step down", "Unseal by hand"] },
   { text: "runs prod", says: ["/runs/R2|R2>"] },
   { text: "runs staging", says: ["There are no runs yet"] },
   { text: "runs pord", says: ["Did you mean `prod`?"] },
   // run
-  { text: "run R1", says: ["A node is sealed", "*Resolved*", "/runs/R1|"], never: ['"type":"button"'] },
+  {
+    text: "run R1",
+    says: ["A node is sealed", "*Resolved*", "/runs/R1|", "sealwatch.run.details"],
+    never: ["sealwatch.run.abort"],
+  },
   { text: "run r2", says: ["There is no run `r2`.", "Did you mean `R2`?"] },
-  { text: "run R2", says: ["waiting for approval", "PUT sys/step-down on vault-0", "No leader for some seconds"] },
-  { text: "run https://sealwatch.example/runs/R2", says: ["waiting for approval"] },
-  { text: "run <https://sealwatch.example/runs/R2?x=1>", says: ["waiting for approval"] },
-  { text: "run R3", says: ["I have done it", "Abort run…"] },
+  {
+    text: "run R2",
+    says: ["Approve: Make the leader step down", "PUT sys/step-down on vault-0", "No leader for some seconds"],
+  },
+  { text: "run https://sealwatch.example/runs/R2", says: ["Approve: Make the leader step down"] },
+  { text: "run <https://sealwatch.example/runs/R2?x=1>", says: ["Approve: Make the leader step down"] },
+  { text: "run R3", says: ["sealwatch.manual.done", "vault operator unseal", "Abort run…"] },
   {
     text: "run R3",
     user: VIEWER,
-    says: ["waiting for work by a human"],
+    says: ["Unseal by hand"],
     never: ["sealwatch.manual.done", "Abort run"],
   },
   { text: "run R9", says: ["Did you mean `R"] },
@@ -457,7 +464,7 @@ describe("/vault run", () => {
     expect(starter).not.toContain("sealwatch.gate.approve");
     expect(starter).toContain("sealwatch.gate.reject");
     const viewer = await type(bot, "run R2", VIEWER);
-    expect(viewer).not.toContain('"type":"button"');
+    expect(viewer.match(/(?<="action_id":")[^"]+/gu)).toEqual(["sealwatch.run.details"]);
   });
 
   it("gives no button to approve to whoever started the run, drives it, or voted already, whatever their role", async () => {
@@ -484,7 +491,7 @@ describe("/vault run", () => {
   it("answers without the link when Slack does not give it", async () => {
     const bot = busyBot();
     const messages = { ...bot.messages, get: async () => await Promise.reject(new Error("the store is away")) };
-    expect(await type({ ...bot, messages }, "run R2", APPROVER)).toContain("waiting for approval");
+    expect(await type({ ...bot, messages }, "run R2", APPROVER)).toContain("Approve: Make the leader step down");
   });
 
   it("shows the only open run when none is named", async () => {

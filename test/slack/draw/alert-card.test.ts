@@ -97,7 +97,7 @@ describe("the card of an alert", () => {
 
   it("says who is on it, what their run waits for and where to watch", () => {
     const text = textOf({ runs: [openRun] });
-    expect(text).toContain("A node is sealed: :lock: waiting for approval");
+    expect(text).toContain("A node is sealed: :lock: Approve: Make the leader step down");
     expect(text).toContain("*alice* is on it");
     expect(text).toContain("<https://sealwatch.example/runs/R1|web>");
     expect(text).not.toContain("nobody is on it");

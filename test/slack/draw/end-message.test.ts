@@ -4,7 +4,8 @@ import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { FinishedRun } from "../../../src/runs/engine/run.ts";
 import { endMessage } from "../../../src/slack/draw/end-message.ts";
 import { attached, bob, checked, finished, gate, gateOpened, started, T0 } from "../timeline.ts";
-import { messageOf, textOf } from "./draw.ts";
+import { detailsOf } from "./details.ts";
+import { DRAW, messageOf, textOf } from "./draw.ts";
 
 const END = "run:R1/end";
 
@@ -22,24 +23,21 @@ describe("the end of a run says", () => {
 
   it.each([
     { name: "how it ended", says: ":white_check_mark: *Resolved*: vault-2 serves again." },
-    { name: "how long it took", says: "took 1m 30s" },
-    { name: "what became of its steps", says: "steps: 1 done" },
-    { name: "how long gates waited, in sum and at most", says: "2 gates waited 40s, the longest 30s" },
-    { name: "who began it", says: "*alice* started the run <!date^" },
-    { name: "who approved what", says: "*bob* approved `PUT sys/step-down on vault-0`" },
-    { name: "who rejected what and why", says: "not at noon" },
-    { name: "what is kept as evidence", says: "• `proof.txt` by *bob*, 7 bytes, `sha256:abab" },
+    { name: "how long it took", says: "after 1m 30s" },
     { name: "the whole head of the chain, for who verifies it", says: `sha256:${"5f".repeat(32)}` },
-    { name: "where the record is", says: "<https://sealwatch.example/runs/R1/export.md|Record (Markdown)>" },
-    { name: "where the timeline is", says: "<https://sealwatch.example/runs/R1/export.json|Timeline (JSON)>" },
   ])("$name", ({ says }) => {
     expect(textOf(END, events)).toContain(says);
   });
 
-  it("nothing of gates when there were none, and of one no longest", () => {
-    expect(textOf(END, [started("R1"), finished()])).not.toContain("waited");
-    expect(textOf(END, [started("R1"), ...gates.slice(0, 4), finished()])).toContain("1 gate waited 30s");
-    expect(textOf(END, [started("R1"), ...gates.slice(0, 4), finished()])).not.toContain("the longest");
+  it.each([
+    { name: "who began it", says: "*alice* started `R1`" },
+    { name: "who approved what", says: "*bob* approved" },
+    { name: "who rejected what and why", says: "not at noon" },
+    { name: "what is kept as evidence", says: "*bob* attached `proof.txt`, `sha256:abab" },
+    { name: "where the record is", says: "<https://sealwatch.example/runs/R1/export.md|Record (Markdown)>" },
+    { name: "where the timeline is", says: "<https://sealwatch.example/runs/R1/export.json|Timeline (JSON)>" },
+  ])("under Details: $name", async ({ says }) => {
+    expect(await detailsOf(events)).toContain(says);
   });
 
   it.each([
@@ -49,25 +47,25 @@ describe("the end of a run says", () => {
     expect(messageOf(END, [started("R1"), finished(result)])).toMatchObject({ broadcast, urgent: true, mode: "once" });
   });
 
-  it("the first and the last of a long night, and how much is left out", () => {
-    const said = Array.from({ length: 60 }, (_, index): RunEvent => ({
+  it("the first and the last of a long night, under Details", async () => {
+    const said = Array.from({ length: 4000 }, (_, index): RunEvent => ({
       type: "Said",
       at: T0 + 1000 + index,
       text: `word ${index}.`,
       by: bob,
     }));
-    const text = textOf(END, [started("R1"), ...said, finished()]);
+    const text = await detailsOf([started("R1"), ...said, finished()]);
     expect(text).toContain("word 0.");
-    expect(text).toContain("_… 40 more on the web_");
-    expect(text).toContain("word 59.");
-    expect(text).not.toContain("word 30.");
+    expect(text).toContain("the export has them");
+    expect(text).toContain("word 3999.");
+    expect(text).not.toContain("word 2000.");
   });
 
   it("that a dry run would stop, in its thread alone", () => {
     const dry = { ...started("R1"), dryRun: true } as RunEvent;
     const text = 'Dry run: it would stop at "Rotate it": no such program';
     const run = replay([dry, { type: "RunFinished", at: T0 + 9, result: "failed", text, by: undefined }]);
-    expect(endMessage(run as FinishedRun, "0", "")).toMatchObject({
+    expect(endMessage(run as FinishedRun, "0", DRAW, [])).toMatchObject({
       broadcast: false,
       text: expect.stringContaining(`:x: *Failed*: ${text}`),
     });

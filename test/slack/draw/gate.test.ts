@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { ACTIONS } from "../../../src/slack/ids.ts";
 import { alice, bob, finished, gate, gateOpened, started, T0, TYPED } from "../timeline.ts";
+import { detailsOf } from "./details.ts";
 import { actionsOf, asking, messageOf, textOf } from "./draw.ts";
 
 const GATE = "run:R1/gate:step_down.1";
@@ -12,7 +13,7 @@ describe("an open gate says all that a yes rests on", () => {
     { name: "the exact call", says: "*Call* `PUT sys/step-down on vault-0`" },
     { name: "the node", says: "*Node* `vault-0`" },
     { name: "the cluster and its own id", says: "*Cluster* `prod` (id `8d1c1f0e-5d0a-4f0b-9c43-0d6f6f2b7a11`)" },
-    { name: "why it is safe now", says: "*Why it is safe now*\\n:white_check_mark: 3 voters, 3 healthy" },
+    { name: "why it is safe now", says: "*Preconditions*\\n• 3 voters, 3 healthy" },
     { name: "what it costs", says: "*Cost* No leader for some seconds." },
     { name: "what proves success", says: "*Proof of success* Another node says that it leads." },
     {
@@ -21,9 +22,16 @@ describe("an open gate says all that a yes rests on", () => {
     },
     { name: "the plan that a yes is bound to", says: "plan `cdcdcdcdcdcd`" },
     { name: "the runbook's text that it comes from", says: "runbook `abababababab`" },
-    { name: "who asks", says: "run started by *alice*" },
-    { name: "until when", says: "this request expires <!date^" },
-  ])("$name", ({ says }) => {
+  ])("under Details: $name", async ({ says }) => {
+    expect(await detailsOf(open)).toContain(says);
+  });
+
+  it.each([
+    "*alice* asks, on `prod`: A node is sealed",
+    "*Call* `PUT sys/step-down on vault-0`",
+    "*Cost* No leader for some seconds.",
+    "expires <!date^",
+  ])("at once: %s", (says) => {
     expect(textOf(GATE, open)).toContain(says);
   });
 
@@ -31,12 +39,12 @@ describe("an open gate says all that a yes rests on", () => {
     const { plan } = gate();
     const preconditions = [{ name: "quorum", ok: false, value: 2, text: "2 of 3 are healthy" }];
     const text = textOf(GATE, [started("R1"), ...gateOpened({ plan: { ...plan, preconditions } })]);
-    expect(text).toContain("*Preconditions*\\n:x: 2 of 3 are healthy");
+    expect(text).toContain(":warning: 2 of 3 are healthy");
   });
 
-  it("says that the cluster's id was never seen", () => {
+  it("says that the cluster's id was never seen", async () => {
     const { plan } = gate();
-    expect(textOf(GATE, [started("R1"), ...gateOpened({ plan: { ...plan, clusterId: undefined } })])).toContain(
+    expect(await detailsOf([started("R1"), ...gateOpened({ plan: { ...plan, clusterId: undefined } })])).toContain(
       "(its id is unknown)",
     );
   });
@@ -55,9 +63,7 @@ describe("an open gate says who must agree", () => {
       { type: "Assigned", at: T0 + 1, to: { id: "carol", name: "carol" }, by: bob },
       ...gateOpened({ groups: ["dba", "platform"] }),
     ];
-    expect(textOf(GATE, events)).toContain(
-      "One person of dba or platform who neither started the run nor is in charge of it (alice, carol)",
-    );
+    expect(textOf(GATE, events)).toContain("1 more approver of dba or platform, not alice or carol");
   });
 
   it("n of m, each approval by name", () => {
@@ -67,8 +73,7 @@ describe("an open gate says who must agree", () => {
       { type: "GateVoted", at: T0 + 5000, gate: "step_down.1", by: bob },
     ];
     const text = textOf(GATE, events);
-    expect(text).toContain("2 different people");
-    expect(text).toContain(":ballot_box_with_check: *bob* <!date^");
+    expect(text).toContain("after bob");
     expect(text).toContain("1 of 2");
   });
 
@@ -78,11 +83,11 @@ describe("an open gate says who must agree", () => {
     expect(text).not.toContain("!channel");
   });
 
-  it("is said in the channel too when the call cannot be taken back", () => {
+  it("is said in the channel too when the call cannot be taken back", async () => {
     const plan = { ...gate().plan, danger: "destructive" as const };
     const message = messageOf(GATE, [started("R1"), ...gateOpened({ plan })]);
     expect(message).toMatchObject({ broadcast: true, urgent: true });
-    expect(JSON.stringify(message)).toContain(":bangbang: destructive, it cannot be undone");
+    expect(await detailsOf([started("R1"), ...gateOpened({ plan })])).toContain(":bangbang: destructive");
     expect(messageOf(GATE, open).broadcast).toBe(false);
   });
 });
@@ -100,10 +105,14 @@ describe("a gate is as strong as its call is dangerous", () => {
     });
   });
 
-  it("typed: another button, known by its id, so that its form opens before anything is read", () => {
+  it("typed: another button, known by its id, so that its form opens before anything is read", async () => {
     const typed = [started("R1"), ...gateOpened(TYPED)];
-    expect(actionsOf(messageOf(GATE, typed, { breakGlass: false }))).toEqual([ACTIONS.confirmGate, ACTIONS.reject]);
-    expect(textOf(GATE, typed)).toContain("each typing the cluster's name `prod`");
+    expect(actionsOf(messageOf(GATE, typed, { breakGlass: false }))).toEqual([
+      ACTIONS.confirmGate,
+      ACTIONS.reject,
+      ACTIONS.details,
+    ]);
+    expect(await detailsOf(typed)).toContain("each typing the cluster's name `prod`");
   });
 
   it("past it alone only where that is allowed", () => {
@@ -113,7 +122,7 @@ describe("a gate is as strong as its call is dangerous", () => {
 
   it("carries nothing in its buttons but the run and the gate", () => {
     const values = [...textOf(GATE, open).matchAll(/"value":"([^"]+)"/gu)].map(([, value]) => value);
-    expect(new Set(values)).toEqual(new Set(["R1:step_down.1"]));
+    expect(new Set(values)).toEqual(new Set(["R1:step_down.1", "R1:"]));
   });
 });
 
@@ -127,7 +136,7 @@ describe("a closed gate has no buttons and says who closed it, when and why", ()
         { type: "GateVoted", at, gate: of, by: bob },
         { type: "GateAgreed", at, gate: of },
       ],
-      says: [":unlock: *Approved*: Make the leader step down", "*bob* <!date^"],
+      says: [":unlock: *Approved*: Make the leader step down", "approved by bob", "<!date^"],
     },
     {
       name: "rejected",

@@ -7,8 +7,9 @@ import { confirmGateModal } from "../../../src/slack/actions/approve.ts";
 import { breakGlassModal } from "../../../src/slack/actions/break-glass.ts";
 import { reasonModal } from "../../../src/slack/actions/form.ts";
 import { alertCard, alertResolved } from "../../../src/slack/draw/alert-card.ts";
-import { closedMessage } from "../../../src/slack/draw/questions.ts";
+import { closedMessage } from "../../../src/slack/draw/closed-request.ts";
 import type { RunContext } from "../../../src/slack/draw/run-context.ts";
+import { traceBlocks } from "../../../src/slack/draw/trace.ts";
 import { VIEWS } from "../../../src/slack/ids.ts";
 import {
   ALERT,
@@ -130,13 +131,12 @@ describe("whatever is in a run", () => {
     },
   );
 
-  it("a question that was closed is harmless too, with or without what it said before", () => {
+  it("a question that was closed is harmless too, and so is the trace", () => {
     fc.assert(
       fc.property(hostile, (foreign) => {
         const { run } = loaded([begun(foreign), ...stuck(foreign), { ...finished(), text: foreign } as RunEvent]);
-        const [before] = draw([begun(foreign), ...stuck(foreign)]).messages.filter(({ mode }) => mode === "open");
-        expectHarmless(closedMessage(run, "stuck", "step_down", undefined));
-        expectHarmless(closedMessage(run, "stuck", "step_down", before));
+        expectHarmless(closedMessage(run, "stuck", "step_down"));
+        expectHarmless({ text: "Details", blocks: traceBlocks(run) });
       }),
       { numRuns: 40 },
     );

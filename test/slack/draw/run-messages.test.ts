@@ -31,22 +31,22 @@ describe("what a run asks of people", () => {
       name: "work by hand: where secrets are typed, and a button for when it is done",
       events: manualBegun(),
       key: "run:R1/manual:unseal:1",
-      says: "enter key shares and tokens only on the node or in your own terminal when Vault asks, never here",
-      offers: [ask.action.manualDone, ask.action.skip, ask.action.abort],
+      says: "Do not paste key shares or tokens here.",
+      offers: [ask.action.manualDone, ask.action.help, ask.action.skip],
     },
     {
       name: "work by hand that is watched: no button, the run sees it itself",
       events: manualBegun("1 of 3 shares"),
       key: "run:R1/manual:unseal:1",
-      says: "the run continues automatically once it sees the effect",
-      offers: [ask.action.skip, ask.action.abort],
+      says: "Continues by itself.",
+      offers: [ask.action.help, ask.action.skip],
     },
     {
       name: "a step that failed: again, without it, or not at all",
       events: stuck(),
       key: "run:R1/stuck:step_down:1",
       says: "trying again may help",
-      offers: [ask.action.retry, ask.action.skip, ask.action.abort],
+      offers: [ask.action.retry, ask.action.help, ask.action.skip, ask.action.abort],
     },
     {
       name: "a call of which nobody knows what it did: again only through a form",
@@ -59,8 +59,8 @@ describe("what a run asks of people", () => {
       name: "a question, with what may be answered",
       events: asked(),
       key: "run:R1/asking:step_down:1",
-      says: "answer with one of dark, lit",
-      offers: [ask.action.answer, ask.action.skip, ask.action.abort],
+      says: '"text":"lit"',
+      offers: [`${ACTIONS.choose}#0`, `${ACTIONS.choose}#1`, ask.action.skip],
     },
     {
       name: "a cluster that another run has, since when",
@@ -116,7 +116,6 @@ describe("what happened in a run", () => {
     const events = [started("R1"), ...checked(), ...gateOpened(), ...attached("proof.txt")];
     expect(draw(events).messages.map(({ key }) => key)).toEqual([
       "run:R1/card",
-      "run:R1/step:seal:1",
       GATE,
       "run:R1/evidence:0",
       "run:R1/note:0",

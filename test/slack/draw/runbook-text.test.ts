@@ -80,7 +80,7 @@ describe("what the author of a runbook wrote", () => {
     ];
     for (const last of lasts) {
       const shown = draw([...before, last]).messages.map(({ blocks }) => JSON.stringify(blocks));
-      expect(shown.filter((message) => message.includes("<https://wiki.example/|the wiki>"))).toHaveLength(3);
+      expect(shown.join().match(/<https:\/\/wiki.example\/\|the wiki>/gu)).toHaveLength(2);
     }
   });
 });

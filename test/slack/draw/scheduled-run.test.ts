@@ -9,8 +9,8 @@ const begun = { ...started("R1", { surface: "schedule", mention: ["S0ONCALL"] })
 describe("a run that a schedule started", () => {
   it.each([true, false])("does not speak of the schedule as an approver (notTheStarter: %s)", (notTheStarter) => {
     const text = textOf("run:R1/gate:step_down.1", [begun, ...gateOpened({ notTheStarter })]);
-    expect(text).toContain('One person must approve."');
-    expect(text).toContain("run started by *schedule weekly*");
+    expect(text).toContain("Needs 1 more approver (0 of 1)");
+    expect(text).toContain("*schedule weekly* asks");
   });
 
   it("mentions those whom the schedule names, until a person takes charge", () => {

@@ -1,25 +1,12 @@
 import { describe, expect, it } from "@jest/globals";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
-import { checked, runbook, started, T0 } from "../timeline.ts";
+import { checked, finished, runbook, started, T0 } from "../timeline.ts";
 import { messageOf } from "./draw.ts";
 
 const STEP = "run:R1/step:seal:1";
 const lines = Array.from({ length: 200 }, (_, index) => `line ${index} of what a node said`).join("\n");
 
 describe("a finished step", () => {
-  it("is told once, with its words, how it ended and how long it took", () => {
-    const message = messageOf(STEP, [started("R1"), ...checked("All is well.")]);
-    expect(message).toMatchObject({ mode: "once", text: ":white_check_mark: *Read the seal*\nAll is well." });
-    expect(JSON.stringify(message.blocks)).toContain("took 1s");
-    expect(message.file).toBeUndefined();
-  });
-
-  it("tells which attempt it was", () => {
-    const again = checked("Now.").map((event) => ({ ...event, at: event.at + 60_000 }));
-    const message = messageOf("run:R1/step:seal:2", [started("R1"), ...checked("x"), ...again]);
-    expect(JSON.stringify(message.blocks)).toContain("attempt 2");
-  });
-
   it("shows the first lines of a long output, the whole as a file and on the web", () => {
     const message = messageOf(STEP, [started("R1"), ...checked(lines)]);
     expect(message.text).toContain("line 0 of what a node said");
@@ -50,8 +37,7 @@ describe("a finished step", () => {
       broadcast: true,
       text: expect.stringMatching(/^:rotating_light: /u),
     });
-    expect(told(false).broadcast).toBeUndefined();
-    expect(told(false).text).toMatch(/^:white_check_mark: /u);
+    expect(() => told(false)).toThrow("no message has the key");
   });
 
   it("keeps secrets out of the file too", () => {
@@ -67,7 +53,7 @@ describe("a finished step", () => {
     const result = { from: T0, step: 1000, unit: "s", series: [{ labels: "{}", points: [1, 2, 3], gaps: [] }] };
     const [, done] = checked();
     const events = [begun, ...checked().slice(0, 1), { ...done, result } as RunEvent];
-    expect(messageOf(STEP, events).charts).toHaveLength(1);
-    expect(messageOf(STEP, [started("R1"), ...checked()]).charts).toBeUndefined();
+    expect(messageOf("run:R1/end", [...events, finished()]).charts).toHaveLength(1);
+    expect(messageOf("run:R1/end", [started("R1"), ...checked(), finished()]).charts).toBeUndefined();
   });
 });

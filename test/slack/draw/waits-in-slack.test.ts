@@ -49,12 +49,12 @@ describe("a gate that nobody answers", () => {
     expect(count(world, ESCALATION)).toBe(1);
   });
 
-  it("counts down on its card, and in its message", async () => {
+  it("counts down in its message", async () => {
     await using world = await openWorld({}, { sameTime: true });
     world.runs.append("R1", started("R1"), ...gateOpened());
     await world.bot.idle();
     await wait(world, 26);
-    for (const key of ["run:R1/card", "run:R1/gate:step_down.1"])
-      expect(JSON.stringify(world.slack.messages().find(byKey(key)))).toContain("less than 5 min left");
+    const key = "run:R1/gate:step_down.1";
+    expect(JSON.stringify(world.slack.messages().find(byKey(key)))).toContain("less than 5 min left");
   });
 });

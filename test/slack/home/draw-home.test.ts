@@ -127,7 +127,7 @@ describe("what else waits", () => {
       happen("R2", started("R2"), ...stuck());
     });
     expect(pageOf(blocks)).toContain("*Your turn*");
-    expect(pageOf(blocks)).toContain("waiting for work by a human");
+    expect(pageOf(blocks)).toContain("waiting for a manual step");
     expect(pageOf(blocks)).toContain("no answer in 5s");
   });
 

@@ -175,7 +175,7 @@ describe("/vault runs", () => {
     await world.bot.idle();
     const text = await typed(world, "runs");
     expect(text).toContain("<https://sealwatch.example/runs/R2|R2>");
-    expect(text).toContain("waiting for approval");
+    expect(text).toContain("Approve: Make the leader step down");
     expect(text).toContain("vault-2 serves again.");
   });
 

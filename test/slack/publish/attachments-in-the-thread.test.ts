@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { Runbook } from "../../../src/runbook/schema.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { drawChart } from "../../../src/slack/draw/chart/draw-chart.ts";
-import { gateOpened, runbook, started, T0 } from "../timeline.ts";
+import { gateOpened, noted, runbook, started, T0 } from "../timeline.ts";
 import { buttonsOf, byKey, openWorld, textOf, until, type World } from "../world.ts";
 import { PNG } from "./attachments-world.ts";
 
@@ -39,7 +39,9 @@ function looking(text = "▁▁▁▁▁▁▇▇"): readonly RunEvent[] {
   ];
 }
 
-const STEP = byKey("run:R1/step:latency:1");
+/** The message that shows the step: its own, or the gate after it. */
+const STEP: ReturnType<typeof byKey> = (message) =>
+  ["step:latency:1", "gate:step_down.1"].some((key) => byKey(`run:R1/${key}`)(message));
 
 function stepOf(world: World) {
   return world.slack.messages().find(STEP);
@@ -52,7 +54,7 @@ function hasImage(world: World): boolean {
 describe("a chart in a run's thread", () => {
   it("stands below the step's words, really drawn, and its words tell the numbers", async () => {
     await using world = await openWorld({ drawChart });
-    world.runs.append("R1", ...looking());
+    world.runs.append("R1", ...looking(), ...gateOpened());
     await world.bot.idle();
     await until(() => hasImage(world));
     const blocks = JSON.stringify(stepOf(world)?.blocks);
@@ -79,7 +81,7 @@ describe("a chart in a run's thread", () => {
   it("comes later when Slack is still taking the file in, and the words stand meanwhile", async () => {
     await using world = await openWorld({ drawChart: async () => await Promise.resolve(PNG) });
     world.slack.holdFiles(true);
-    world.runs.append("R1", ...looking());
+    world.runs.append("R1", ...looking(), ...gateOpened());
     // Refused with the picture at least once.
     await until(() =>
       world.slack.calls().some(({ method, error }) => method === "chat.update" && error === "invalid_blocks"),
@@ -95,9 +97,9 @@ describe("a chart in a run's thread", () => {
   it("is left out when the bot may not upload: the words are there, and nothing is asked for again", async () => {
     await using world = await openWorld({ drawChart: async () => await Promise.resolve(PNG) });
     world.slack.failNext("files.getUploadURLExternal", { error: "missing_scope" });
-    world.runs.append("R1", ...looking());
+    world.runs.append("R1", ...looking(), ...gateOpened());
     await world.bot.idle();
-    world.runs.append("R1", ...gateOpened());
+    world.runs.append("R1", ...noted());
     await world.bot.idle();
     expect(world.slack.calls().filter(({ method }) => method.startsWith("files."))).toHaveLength(1);
     expect(textOf(stepOf(world))).toContain("▁▁▁▁▁▁▇▇");
@@ -106,11 +108,11 @@ describe("a chart in a run's thread", () => {
 
   it("is drawn and uploaded once over a restart", async () => {
     await using world = await openWorld({ drawChart: async () => await Promise.resolve(PNG) });
-    world.runs.append("R1", ...looking());
+    world.runs.append("R1", ...looking(), ...gateOpened());
     await world.bot.idle();
     await until(() => hasImage(world));
     await world.restart();
-    world.runs.append("R1", ...gateOpened());
+    world.runs.append("R1", ...noted());
     await world.bot.idle();
     expect(hasImage(world)).toBe(true);
     expect(world.slack.files()).toHaveLength(1);

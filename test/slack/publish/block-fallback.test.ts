@@ -20,8 +20,8 @@ describe("an app that may not use newer blocks", () => {
     world.runs.append("R2", started("R2"));
     await world.idle();
     const card = world.slack.messages().find(isCard);
-    expect(textOf(card)).toContain(":white_check_mark: Read the seal · `vault-2` is sealed &lt;!channel&gt;");
-    expect(textOf(card)).toContain(":large_blue_circle: Make the leader step down");
+    expect(textOf(card)).toContain(":black_circle: Check");
+    expect(textOf(card)).toContain(":arrow_right: Act");
     expect(card?.blocks[0]).toMatchObject({ type: "header" });
     expect(buttonsOf(card)).toContain(ACTIONS.abort);
     expect(refusals(world)).toEqual(["chat.postMessage invalid_blocks"]);

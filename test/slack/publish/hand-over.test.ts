@@ -1,17 +1,17 @@
 import { describe, expect, it } from "@jest/globals";
-import { checked, gateOpened, started } from "../timeline.ts";
+import { noted, gateOpened, started } from "../timeline.ts";
 import { byKey, until } from "../world.ts";
 import { mortal } from "./mortal.ts";
 import { keysOf, openPress, untilSender } from "./press.ts";
 
-const POSTED = ["run:R1/card", "run:R1/step:seal:1", "run:R1/gate:step_down.1"];
+const POSTED = ["run:R1/card", "run:R1/note:0", "run:R1/gate:step_down.1"];
 
 describe("two replicas", () => {
   it("send each message once: one holds the lock, the other waits", async () => {
     await using world = await openPress();
     const other = world.another();
     other.start();
-    world.runs.append("R1", started("R1"), ...checked(), ...gateOpened());
+    world.runs.append("R1", started("R1"), ...noted(), ...gateOpened());
     await world.idle();
     await world.time.pass(30_000);
     expect(keysOf(world.slack)).toEqual(POSTED);
@@ -24,7 +24,7 @@ describe("two replicas", () => {
     const other = world.another();
     other.start();
     await world.publisher.stop();
-    world.runs.append("R1", started("R1"), ...checked(), ...gateOpened());
+    world.runs.append("R1", started("R1"), ...noted(), ...gateOpened());
     const from = world.time.clock.now();
     // The other asks each second.
     await world.time.pass(1000);
@@ -43,7 +43,7 @@ describe("two replicas", () => {
     world.publisher.start();
     // Slack takes the post, and nobody hears of it.
     world.slack.failNext("chat.postMessage", "drop-after-effect");
-    world.runs.append("R1", started("R1"), ...checked(), ...gateOpened());
+    world.runs.append("R1", started("R1"), ...noted(), ...gateOpened());
     await until(() => world.slack.messages().length === 1);
     first.kill();
     await world.time.pass(6000);
@@ -60,7 +60,7 @@ describe("two replicas", () => {
     await untilSender(cutOff);
     first.lockAnswers(false);
     await world.time.pass(5001);
-    world.runs.append("R1", started("R1"), ...checked(), ...gateOpened());
+    world.runs.append("R1", started("R1"), ...noted(), ...gateOpened());
     await world.time.pass(5000);
     // Nobody else is there, and still it sends nothing.
     expect(world.slack.messages()).toEqual([]);
@@ -78,7 +78,7 @@ describe("two replicas", () => {
     stopped.start();
     await untilSender(stopped);
     await world.time.pass(5001);
-    world.runs.append("R1", started("R1"), ...checked(), ...gateOpened());
+    world.runs.append("R1", started("R1"), ...noted(), ...gateOpened());
     await world.time.pass(5000);
     expect(world.slack.messages()).toEqual([]);
     world.publisher.start();
@@ -101,16 +101,16 @@ describe("two replicas", () => {
     silent.start();
     await world.time.pass(1000);
     await untilSender(silent);
-    world.runs.append("R1", ...checked());
+    world.runs.append("R1", ...noted());
     await world.time.pass(1000);
-    await until(() => world.slack.messages().some(byKey("run:R1/step:seal:1")));
+    await until(() => world.slack.messages().some(byKey("run:R1/note:0")));
     await silent.stop();
   });
 
   it("leave what is due to whoever comes next when they stop: nothing is lost by a restart", async () => {
     await using world = await openPress();
     world.slack.down();
-    world.runs.append("R1", started("R1"), ...checked());
+    world.runs.append("R1", started("R1"), ...noted());
     await world.time.pass(20_000);
     await world.publisher.stop();
     expect((await world.publisher.status()).depth).toBe(1);

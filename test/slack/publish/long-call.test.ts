@@ -1,11 +1,11 @@
 import { describe, expect, it } from "@jest/globals";
 import { attempted, gateOpened, started, T0 } from "../timeline.ts";
-import { byKey } from "../world.ts";
+import { byKey, textOf } from "../world.ts";
 import { mostWithin, openPress, type Press } from "./press.ts";
 
 /** When the call of `attempted` leaves. */
 const SINCE = T0 + 4000;
-const keyOf = (runId: string): string => `run:${runId}/calling:step_down:${SINCE}`;
+const keyOf = (runId: string): string => `run:${runId}/card`;
 
 async function calling(...runIds: readonly string[]): Promise<Press> {
   const world = await openPress();
@@ -23,12 +23,12 @@ function longestSilence({ slack, calls, time }: Press, runId: string): number {
 }
 
 describe("a call that takes long", () => {
-  it("shows its time in one message of the thread at least every ten seconds, and stores no event for it", async () => {
+  it("shows its time on the card at least every ten seconds, and stores no event for it", async () => {
     await using world = await calling("R1");
     await world.time.pass(62_000);
     const [card, ...thread] = world.slack.messages();
-    expect(thread).toMatchObject([{ threadTs: card?.ts }]);
-    expect(thread[0]?.text).toContain("*Running for 56s:* Make the leader step down\ncalling vault.step-down");
+    expect(thread).toEqual([]);
+    expect(textOf(card)).toContain("Running for 56s");
     expect(longestSilence(world, "R1")).toBeLessThanOrEqual(10_000);
     expect((await world.runs.get("R1"))?.version).toBe(3);
   });
@@ -41,7 +41,7 @@ describe("a call that takes long", () => {
     await world.idle();
     const calls = world.calls.length;
     await world.time.pass(30_000);
-    expect(world.slack.messages().find(byKey(keyOf("R1")))?.text).toContain("*Took a while:*");
+    expect(textOf(world.slack.messages().find(byKey(keyOf("R1"))))).not.toContain("Running for");
     expect(world.calls).toHaveLength(calls);
   });
 

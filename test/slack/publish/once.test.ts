@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { alertId, KEYS } from "../../../src/slack/ids.ts";
-import { alertGroup, checked, GROUP_KEY, started, T0 } from "../timeline.ts";
+import { alertGroup, noted, GROUP_KEY, started, T0 } from "../timeline.ts";
 import { byKey, until } from "../world.ts";
 import { mortal } from "./mortal.ts";
 import { keysOf, openPress, untilSender } from "./press.ts";
@@ -16,7 +16,7 @@ describe("a message is posted once", () => {
     world.runs.append("R1", started("R1", ANSWERS));
     await world.idle();
     await world.alert(alertGroup("resolved"));
-    world.runs.append("R1", ...checked());
+    world.runs.append("R1", ...noted());
     await world.idle();
     const resolved = KEYS.alertResolved(await alertId(GROUP_KEY), alertGroup().startsAt);
     expect(world.slack.messages().filter(byKey(resolved))).toHaveLength(1);
@@ -69,10 +69,10 @@ describe("a message is posted once", () => {
     world.slack.failNext("chat.postMessage", "drop-after-effect");
     world.slack.failNext("conversations.replies", { status: 429, retryAfter: 5 });
     world.slack.failNext("chat.update", { error: "edit_window_closed" });
-    world.runs.append("R1", ...checked());
+    world.runs.append("R1", ...noted());
     await world.idle();
     expect(world.slack.messages().filter(byKey("run:R1/card"))).toHaveLength(2);
-    expect(world.slack.messages().filter(byKey("run:R1/step:seal:1"))).toHaveLength(1);
+    expect(world.slack.messages().filter(byKey("run:R1/note:0"))).toHaveLength(1);
   });
 
   it("when a card was deleted, and Slack says so of one of its threads after another card is there", async () => {
@@ -82,7 +82,7 @@ describe("a message is posted once", () => {
       try {
         return await world.outgoing.post(place, keys, ...rest);
       } catch (error) {
-        if (keys.includes("run:R2/step:seal:1")) await late.promise;
+        if (keys.includes("run:R2/note:0")) await late.promise;
         throw error;
       }
     };
@@ -95,12 +95,12 @@ describe("a message is posted once", () => {
     await world.time.pass(10_000);
     const card = byKey(KEYS.alertCard(await alertId(GROUP_KEY)));
     world.slack.deleteMessage(world.slack.messages().find(card)?.ts ?? "");
-    for (const id of ["R1", "R2"]) world.runs.append(id, ...checked());
-    await until(() => world.slack.messages().some(byKey("run:R1/step:seal:1")));
+    for (const id of ["R1", "R2"]) world.runs.append(id, ...noted());
+    await until(() => world.slack.messages().some(byKey("run:R1/note:0")));
     late.resolve();
     await publisher.idle();
     expect(world.slack.messages().filter(card)).toHaveLength(1);
-    expect(world.slack.messages().filter(byKey("run:R2/step:seal:1"))).toHaveLength(1);
+    expect(world.slack.messages().filter(byKey("run:R2/note:0"))).toHaveLength(1);
     await publisher.stop();
   });
 });

@@ -82,7 +82,9 @@ describe("twenty runs while slack is down for ten minutes", () => {
     expect(lastCard - upAt).toBeLessThanOrEqual(MINUTE);
     expect(lastCard).toBeGreaterThan(upAt);
     for (const id of RUNS.slice(4, 8))
-      expect(textOf(world.slack.messages().find(byKey(KEYS.runCard(id))))).toContain("waiting for approval");
+      expect(textOf(world.slack.messages().find(byKey(KEYS.runCard(id))))).toContain(
+        "Approve: Make the leader step down",
+      );
     for (const id of RUNS.slice(15))
       expect(textOf(world.slack.messages().find(byKey(KEYS.runCard(id))))).toContain("vault-2 serves again.");
     expect(mostWithin(world.calls, "update", MINUTE)).toBeLessThanOrEqual(40);

@@ -73,7 +73,7 @@ describe("an alert group in slack", () => {
     const [card, ...thread] = world.slack.messages();
     expect(thread).toHaveLength(2);
     expect(thread.map((message) => message.threadTs)).toEqual([card?.ts, card?.ts]);
-    expect(textOf(card)).toContain("waiting for approval");
+    expect(textOf(card)).toContain("Approve: Make the leader step down");
   });
 
   it("says resolved while its run is open, and what became of the run afterwards", async () => {

@@ -10,17 +10,17 @@ describe("a run in slack", () => {
     await using world = await openPress();
     world.runs.append("R1", started("R1"), ...checked(), ...gateOpened());
     await world.idle();
-    const [card, step, question, ...others] = world.slack.messages();
+    const [card, question, ...others] = world.slack.messages();
     expect(others).toEqual([]);
     expect(card?.threadTs).toBeUndefined();
     expect(textOf(card)).toContain("A node is sealed");
-    expect(textOf(card)).toContain("waiting for approval");
-    expect([step?.threadTs, question?.threadTs]).toEqual([card?.ts, card?.ts]);
-    expect(step?.text).toContain("`vault-2` is sealed (awskms).");
+    expect(textOf(card)).toContain("Approve: Make the leader step down");
+    expect(question?.threadTs).toBe(card?.ts);
+    expect(textOf(question)).toContain("`vault-2` is sealed (awskms).");
     expect(textOf(question)).toContain("PUT sys/step-down on vault-0");
   });
 
-  it("edits the card when the run goes on, and posts a step once", async () => {
+  it("edits the card when the run goes on, and posts nothing but the task", async () => {
     await using world = await openPress();
     world.runs.append("R1", started("R1"));
     await world.idle();
@@ -30,11 +30,10 @@ describe("a run in slack", () => {
     await world.idle();
     world.runs.append("R1", { type: "Polled", at: T0 + 6000, step: "unseal", progress: "2 of 3 key shares" });
     await world.idle();
-    const [card, step, manual] = world.slack.messages();
-    expect(world.slack.messages()).toHaveLength(3);
+    const [card, manual] = world.slack.messages();
+    expect(world.slack.messages()).toHaveLength(2);
     expect(card?.edits).toBeGreaterThan(0);
-    expect(textOf(card)).toContain("2 of 3 key shares");
-    expect(step?.edits).toBe(0);
+    expect(textOf(card)).toContain("Unseal by hand (vault-2)");
     expect(textOf(manual)).toContain("2 of 3 key shares");
     expect(textOf(manual)).toContain("vault operator unseal");
   });
@@ -65,7 +64,7 @@ describe("a run in slack", () => {
     const question = world.slack.messages().find(byKey("run:R1/gate:step_down.1"));
     expect(question?.text).toContain("<@U0BOB>");
     expect(question?.text).not.toContain("<@U0ALICE>");
-    expect(buttonsOf(question)).toEqual([ACTIONS.approve, ACTIONS.reject]);
+    expect(buttonsOf(question)).toEqual([ACTIONS.approve, ACTIONS.reject, ACTIONS.details]);
   });
 
   it.each([
@@ -125,7 +124,7 @@ describe("a run in slack", () => {
     await world.idle();
     const [first, second] = world.slack.messages().filter((message) => textOf(message).includes("PUT sys/step-down"));
     expect(buttonsOf(first)).toEqual([]);
-    expect(buttonsOf(second)).toEqual([ACTIONS.approve, ACTIONS.reject]);
+    expect(buttonsOf(second)).toEqual([ACTIONS.approve, ACTIONS.reject, ACTIONS.details]);
     expect(textOf(second)).toContain("voters: 3, then 2");
   });
 
@@ -146,7 +145,12 @@ describe("a run in slack", () => {
     world.runs.append("R1", started("R1"), ...stuck());
     await world.idle();
     const key = "run:R1/stuck:step_down:1";
-    expect(buttonsOf(world.slack.messages().find(byKey(key)))).toEqual([ACTIONS.retry, ACTIONS.skip, ACTIONS.abort]);
+    expect(buttonsOf(world.slack.messages().find(byKey(key)))).toEqual([
+      ACTIONS.retry,
+      ACTIONS.help,
+      ACTIONS.skip,
+      ACTIONS.abort,
+    ]);
     world.runs.append(
       "R1",
       { type: "StepSkipped", at: T0 + 9000, step: "step_down", text: "alice skipped it: done by hand", by: alice },
@@ -164,12 +168,12 @@ describe("a run in slack", () => {
     world.runs.append("R1", started("R1"), ...manualBegun("1 of 3 key shares"));
     await world.idle();
     expect(buttonsOf(world.slack.messages().find(byKey("run:R1/manual:unseal:1")))).toEqual([
+      ACTIONS.help,
       ACTIONS.skip,
-      ACTIONS.abort,
     ]);
   });
 
-  it("ends with who did what, how long it took and the head of the chain, and only the post-mortem's button", async () => {
+  it("ends with how long it took and the head of the chain, and no button that asks", async () => {
     await using world = await openPress();
     const approved: readonly RunEvent[] = [
       { type: "GateVoted", at: T0 + 3500, gate: "step_down.1", by: bob },
@@ -186,12 +190,9 @@ describe("a run in slack", () => {
     await world.idle();
     const end = world.slack.messages().find(byKey("run:R1/end"));
     expect(textOf(end)).toContain("vault-2 serves again.");
-    expect(textOf(end)).toContain("*alice* started the run");
-    expect(textOf(end)).toContain("*bob* approved `PUT sys/step-down on vault-0`");
-    expect(textOf(end)).toContain("bob looked at the KMS");
-    expect(textOf(end)).toContain("took 1m 30s");
+    expect(textOf(end)).toContain("after 1m 30s");
     expect(textOf(end)).toContain(`sha256:${"5f".repeat(32)}`);
-    expect(world.slack.messages().flatMap(buttonsOf)).toEqual([ACTIONS.postmortem]);
+    expect(world.slack.messages().flatMap(buttonsOf)).toEqual([ACTIONS.details, ACTIONS.details, ACTIONS.postmortem]);
   });
 });
 
@@ -217,7 +218,7 @@ describe("a restart", () => {
     world.runs.append("R1", finished("aborted"));
     await world.restart();
     await world.idle();
-    expect(world.slack.messages().flatMap(buttonsOf)).toEqual([ACTIONS.postmortem]);
+    expect(world.slack.messages().flatMap(buttonsOf)).toEqual([ACTIONS.details, ACTIONS.details, ACTIONS.postmortem]);
     expect(textOf(world.slack.messages().find(byKey("run:R1/stuck:step_down:1")))).toContain("the run ended");
   });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { KEYS } from "../../../src/slack/ids.ts";
-import { alertGroup, bob, checked, finished, gateOpened, GROUP_KEY, started, stuck, T0 } from "../timeline.ts";
+import { alertGroup, bob, noted, finished, gateOpened, GROUP_KEY, started, stuck, T0 } from "../timeline.ts";
 import { buttonsOf, byKey, textOf } from "../world.ts";
 import { keysOf, openPress } from "./press.ts";
 
@@ -59,7 +59,7 @@ describe("a message that can be edited no more", () => {
 describe("a message that somebody deleted", () => {
   it("is said again with its thread when it was a run's card", async () => {
     await using world = await openPress();
-    world.runs.append("R1", started("R1"), ...checked());
+    world.runs.append("R1", started("R1"), ...noted());
     await world.idle();
     world.slack.deleteMessage(world.slack.messages().find(byKey("run:R1/card"))?.ts ?? "");
     world.runs.append("R1", ...gateOpened());
@@ -97,7 +97,7 @@ describe("what slack says no to for a whole channel", () => {
   it("is not asked again and again for each message, and everything goes out when the channel is there", async () => {
     await using world = await openPress();
     for (let times = 0; times < 4; times++) world.slack.failNext("chat.postMessage", { error: "not_in_channel" });
-    for (const id of ["R1", "R2", "R3", "R4", "R5", "R6"]) world.runs.append(id, started(id), ...checked());
+    for (const id of ["R1", "R2", "R3", "R4", "R5", "R6"]) world.runs.append(id, started(id), ...noted());
     await world.idle();
     const refused = world.slack.calls().filter(({ error }) => error === "not_in_channel");
     expect(refused).toHaveLength(4);
@@ -112,7 +112,7 @@ describe("news that waited", () => {
     await world.idle();
     world.runs.append(
       "R1",
-      ...checked(),
+      ...noted(),
       ...[1, 2, 3].map((at) => ({ type: "Said", at: T0 + 2000 + at, text: `Word ${at}.`, by: undefined }) as const),
       ...gateOpened(),
     );
@@ -132,7 +132,7 @@ describe("news that waited", () => {
     world.runs.append("R1", started("R1"));
     await world.idle();
     world.slack.failNext("chat.postMessage", "drop-after-effect");
-    world.runs.append("R1", ...checked(), { type: "Said", at: T0 + 2500, text: "A word.", by: undefined });
+    world.runs.append("R1", ...noted(), { type: "Said", at: T0 + 2500, text: "A word.", by: undefined });
     await world.idle();
     expect(world.slack.messages()).toHaveLength(2);
     expect((await world.messages.get(KEYS.note("R1", 0)))?.ts).toBe(world.slack.messages()[1]?.ts);
@@ -147,7 +147,7 @@ describe("clusters with channels of their own", () => {
       slack: { channels: [{ id: "C0PROD", name: "vault-prod" }] },
     });
     await world.alert(alertGroup());
-    world.runs.append("R1", started("R1", { surface: "slack", alertGroup: GROUP_KEY }), ...checked());
+    world.runs.append("R1", started("R1", { surface: "slack", alertGroup: GROUP_KEY }), ...noted());
     await world.alert(alertGroup("firing", { key: "other", alerts: [] }));
     await world.idle();
     const where = Object.fromEntries(world.slack.messages().map(({ text, channel }) => [text.slice(0, 24), channel]));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Fault } from "../../../src/sandbox/slack/web-api.ts";
 import { ACTIONS } from "../../../src/slack/ids.ts";
-import { alertGroup, checked, finished, gateOpened, started, T0 } from "../timeline.ts";
+import { alertGroup, noted, finished, gateOpened, started, T0 } from "../timeline.ts";
 import { buttonsOf, byKey, textOf } from "../world.ts";
 import { openPress } from "./press.ts";
 
@@ -19,7 +19,7 @@ describe("sending", () => {
     for (const skip of [0, 1, 2]) {
       const id = `R${skip}`;
       world.slack.failNext("chat.postMessage", fault);
-      world.runs.append(id, started(id), ...checked(), ...gateOpened());
+      world.runs.append(id, started(id), ...noted(), ...gateOpened());
       await world.idle();
     }
     const keys = world.slack.messages().map((message) => JSON.stringify(message.metadata));
@@ -32,9 +32,9 @@ describe("sending", () => {
     world.runs.append("R1", started("R1"));
     await world.idle();
     world.slack.failNext("chat.postMessage", "after-effect");
-    world.runs.append("R1", ...checked());
+    world.runs.append("R1", ...noted());
     await world.idle();
-    expect(world.slack.messages().filter(byKey("run:R1/step:seal:1"))).toHaveLength(1);
+    expect(world.slack.messages().filter(byKey("run:R1/note:0"))).toHaveLength(1);
   });
 
   it("waits as long as slack says after a 429", async () => {
@@ -54,7 +54,7 @@ describe("sending", () => {
       world.slack.failNext("chat.update", fault);
     world.runs.append("R1", { type: "GateExpired", at: T0 + 9000, gate: "step_down.1" }, finished("aborted"));
     await world.idle();
-    expect(world.slack.messages().flatMap(buttonsOf)).toEqual([ACTIONS.postmortem]);
+    expect(world.slack.messages().flatMap(buttonsOf)).toEqual([ACTIONS.details, ACTIONS.details, ACTIONS.postmortem]);
   });
 
   it("sends the simplest form when slack finds a message too much, so that buttons go", async () => {
@@ -65,7 +65,7 @@ describe("sending", () => {
     world.slack.failNext("chat.update", { error: "msg_blocks_too_long" });
     world.runs.append("R1", { type: "GateExpired", at: T0 + 9000, gate: "step_down.1" }, finished("aborted"));
     await world.idle();
-    expect(world.slack.messages().flatMap(buttonsOf)).toEqual([ACTIONS.postmortem]);
+    expect(world.slack.messages().flatMap(buttonsOf)).toEqual([ACTIONS.details, ACTIONS.details, ACTIONS.postmortem]);
     expect(textOf(world.slack.messages().find(byKey("run:R1/gate:step_down.1")))).toContain("Expired");
   });
 
@@ -83,7 +83,7 @@ describe("sending", () => {
   it("posts nothing twice when the store cannot take what was posted", async () => {
     await using world = await openPress();
     world.messages.failPuts = 3;
-    world.runs.append("R1", started("R1"), ...checked());
+    world.runs.append("R1", started("R1"), ...noted());
     await world.idle();
     expect(world.slack.messages()).toHaveLength(2);
     expect(world.messages.all.size).toBe(2);

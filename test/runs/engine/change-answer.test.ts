@@ -1,0 +1,95 @@
+import { describe, expect, it } from "@jest/globals";
+import { readReply } from "../../../src/cli/run/prompt.ts";
+import { bookOf, innerOf, playBook, type Play } from "./nested-specification.ts";
+import { actor, T0 } from "./run-specification.ts";
+import { draw } from "../../slack/draw/draw.ts";
+import { gate } from "../../slack/timeline.ts";
+
+const ASK = { id: "way", ask: "Can it come back?", answer: { type: "bool" }, labels: { no: "It is gone" } };
+const LOOP = { id: "each", when: "!steps.way.answer", forEach: "[1, 2]", steps: [{ id: "wipe", manual: "Wipe." }] };
+const BACK = { id: "back", when: "steps.way.answer", manual: "Start it." };
+const alice = { by: actor("alice"), at: T0 + 5 };
+const change = { type: "change-answer", step: "way", ...alice } as const;
+const answer = (value: string, step = "way") => ({ type: "answer", step, value, ...alice }) as const;
+
+function answered(value: string): Play {
+  const play = playBook(bookOf([ASK, LOOP, BACK]));
+  play.tell(answer(value));
+  return play;
+}
+
+describe("a changed answer", () => {
+  it.each([
+    ["no", "yes"],
+    ["yes", "no"],
+    ["no", "no"],
+  ])("from %s to %s leads where the second would have, in a new message", (first, second) => {
+    const play = answered(first);
+    const oldKey = draw(play.events()).messages.at(-1)?.key;
+    play.tell(change);
+    play.tell(answer(second));
+    const state = (each: Play) => [each.steps(), each.open().results, each.open().blocks, each.open().phase];
+    expect(state(play)).toEqual(state(answered(second)));
+    expect(draw(play.events()).messages.at(-1)?.key).not.toBe(oldKey);
+  });
+
+  it("goes back into an include that has ended", () => {
+    const outer = bookOf([
+      { id: "in", include: "inner", with: { word: "a" } },
+      { id: "work", manual: "Work." },
+    ]);
+    const play = playBook(outer, { inner: innerOf([ASK]) });
+    const before = play.steps();
+    play.tell(answer("no", "in.way"));
+    play.tell({ ...change, step: "in.way" });
+    expect([play.steps(), play.open().results]).toEqual([before, {}]);
+  });
+
+  it.each(["confirm-manual", "skip"] as const)("is refused after %s", (type) => {
+    const play = answered("no");
+    play.tell({ type, step: "each[0].wipe", reason: "half done", ...alice });
+    expect(() => play.tell(change)).toThrow("cannot change the answer");
+  });
+
+  it("is refused to a viewer", () => {
+    expect(() => answered("no").tell({ ...change, by: actor("dave", "viewer") })).toThrow("responder");
+  });
+
+  function atGate(approvers: readonly string[]): Play {
+    const play = playBook(bookOf([ASK, { id: "act", do: "test.remove", with: { node: "vault-2" } }], { lock: "none" }));
+    play.tell(answer("no"));
+    const value = { clusterId: "c", preconditions: [], explain: gate().plan.explain };
+    play.tell({
+      type: "record-preconditions",
+      step: "act",
+      at: T0 + 5,
+      holder: "host:1:a",
+      outcome: { ok: true, value },
+    });
+    for (const name of approvers)
+      play.tell({ type: "approve", gateId: "act.1", phrase: "prod", at: T0 + 5, by: actor(name, "approver") });
+    return play;
+  }
+
+  it("voids an open gate, and is refused once that is passed", () => {
+    const play = atGate(["bob"]);
+    play.tell(change);
+    expect(play.open()).toMatchObject({ phase: { name: "asking" }, gates: [{ outcome: "voided" }] });
+    expect(() => atGate(["bob", "carol"]).tell(change)).toThrow("cannot change the answer");
+  });
+});
+
+describe("the terminal's prompt", () => {
+  it.each(["y", "Yes", "done", "confirm", "confirm-manual"])("takes %s for a task", (typed) => {
+    expect(readReply(typed, answered("no").open(), ["confirm-manual", "skip"])).toEqual({ choice: "confirm-manual" });
+  });
+
+  it.each(["n", "No", "it is gone", "answer no"])("takes %s for a question", (typed) => {
+    expect(readReply(typed, playBook(bookOf([ASK])).open(), ["answer", "skip"])).toEqual({ value: "no" });
+  });
+
+  it("goes back, and takes no empty line for a yes", () => {
+    expect(readReply("back", answered("no").open(), ["confirm-manual"])).toEqual({ backTo: "way" });
+    expect(readReply("", answered("no").open(), ["confirm-manual"])).toBeUndefined();
+  });
+});

@@ -1,0 +1,131 @@
+import { describe, expect, it } from "@jest/globals";
+import { renderRun } from "../../../src/cli/run/render-run.ts";
+import type { RunEvent } from "../../../src/runs/engine/events.ts";
+import { helpOf } from "../../../src/runs/screen/request.ts";
+import { screenOf } from "../../../src/runs/screen/screen.ts";
+import { closedMessage } from "../../../src/slack/draw/closed-request.ts";
+import { bookOf, known, playBook } from "../engine/nested-specification.ts";
+import { actor, T0 } from "../engine/run-specification.ts";
+import { draw, loaded, messageOf, WAITS } from "../../slack/draw/draw.ts";
+import { detailsOf } from "../../slack/draw/details.ts";
+import { pageOfRun } from "../../web/runs.ts";
+import { visibleText } from "../../acceptance/threads/count-words.ts";
+import { gateOpened, started } from "../../slack/timeline.ts";
+
+const CHECK = { id: "look", check: "test.peers", expect: "result.known" };
+const TASK = { id: "work", title: "Work", manual: "Explanation.", commands: ["the-command"] };
+const alice = { by: actor("alice"), at: T0 + 5 };
+
+/** What Slack, the web page and the terminal show without a click. */
+function firstScreens(events: readonly RunEvent[]): readonly string[] {
+  const now = loaded(events);
+  return [
+    draw(events).messages.map(visibleText).join("\n"),
+    String(pageOfRun(now, T0).body)
+      .replace(/<details id="trace"[^]*/u, "")
+      .replaceAll(/<details[^]*?<\/details>/gu, ""),
+    renderRun(now.run)
+      .flatMap(({ lines }) => lines)
+      .join("\n"),
+  ];
+}
+
+describe("a result before a task", () => {
+  const reading = { ...CHECK, expect: undefined, shows: "Xyzzy." };
+  it.each([
+    { name: "a passing check", step: { ...CHECK, shows: "Xyzzy." }, isShown: false },
+    { name: "a passing check that warns", step: { ...CHECK, shows: "Fine. Do not Xyzzy." }, isShown: true },
+    {
+      name: "a conditional sentence",
+      step: { ...CHECK, shows: [{ when: "result.known", say: "Xyzzy." }] },
+      isShown: true,
+    },
+    { name: "an otherwise", step: { ...CHECK, expect: "!result.known", otherwise: { say: "Xyzzy." } }, isShown: true },
+    {
+      name: "a failure",
+      step: { ...CHECK, title: "Xyzzy", expect: "!result.known", onFailure: "continue" },
+      isShown: true,
+    },
+    { name: "a reading", step: reading, isShown: true },
+    { name: "a reading with foldChecks", step: reading, foldChecks: true, isShown: false },
+    { name: "a bold reading with foldChecks", step: { ...reading, shows: "*Xyzzy*" }, foldChecks: true, isShown: true },
+    { name: "fold: false", step: { ...reading, fold: false }, foldChecks: true, isShown: true },
+    { name: "a say", step: { id: "look", say: "Xyzzy." }, foldChecks: true, isShown: true },
+    { name: "fold: true", step: { id: "look", say: "Xyzzy.", fold: true }, isShown: false },
+  ])("is always under Details, and shown at once: $isShown, for $name", async ({ step, foldChecks, isShown }) => {
+    const play = playBook(bookOf([step, TASK], { foldChecks }));
+    play.tell(known("look", true));
+    expect(firstScreens(play.events()).map((screen) => screen.includes("Xyzzy"))).toEqual([isShown, isShown, isShown]);
+    expect(draw(play.events()).messages).toHaveLength(2);
+    expect(await detailsOf(play.events())).toContain("Xyzzy");
+  });
+
+  it.each([true, false])("moves to Slack's next message unless the task was posted: %s", (wasPosted) => {
+    const play = playBook(bookOf([{ id: "warn", say: "Xyzzy." }, TASK]));
+    play.tell({ type: "confirm-manual", step: "work", ...alice });
+    const postedAt = (key: string) => (wasPosted && key === "run:R1/manual:work:1" ? T0 : undefined);
+    const end = messageOf("run:R1/end", play.events(), { waits: { ...WAITS, postedAt } });
+    expect(visibleText(end).includes("Xyzzy")).toBe(!wasPosted);
+  });
+});
+
+describe("every surface", () => {
+  it.each([
+    { manual: "Explanation.", order: /the-command[^]*Explanation/u },
+    { manual: "First drain the node. Explanation.", order: /Explanation[^]*the-command/u },
+    { manual: "Explanation:", order: /Explanation[^]*the-command/u },
+  ])("puts the command first, unless the text leads up to it: $manual", ({ manual, order }) => {
+    for (const screen of firstScreens(playBook(bookOf([{ ...TASK, manual }])).events())) expect(screen).toMatch(order);
+  });
+
+  it("keeps help one step away, with its values", () => {
+    const play = playBook(bookOf([{ ...TASK, help: "Kick ${inputs.node}." }]));
+    for (const screen of firstScreens(play.events())) expect(screen).not.toContain("Kick");
+    expect(String(pageOfRun(loaded(play.events()), T0).body)).toContain("Kick vault-2.");
+    expect(JSON.stringify(renderRun(play.open(), new Set(), false, { details: true }))).toContain("Kick vault-2.");
+  });
+
+  it("drops a withdrawn instruction with its title, commands and help", async () => {
+    const remedy = { kind: "stop", node: "${inputs.node}" };
+    const play = playBook(bookOf([{ ...TASK, title: "Halt it", help: "Try the-command twice.", remedy }]));
+    const verdict = (objection: string) =>
+      play.tell({ type: "record-check", step: "work", at: T0 + 1, outcome: { ok: true, value: { objection } } });
+    verdict("");
+    for (const screen of firstScreens(play.events())) expect(screen).toMatch(/Halt it \(vault-2\)[^]*the-command/u);
+    verdict("prod would lose quorum.");
+    const screens = firstScreens(play.events());
+    for (const screen of screens) expect(screen).toContain("would lose quorum");
+    const behind = [await detailsOf(play.events()), helpOf(play.open()), closedMessage(play.open(), "manual", "work")];
+    expect(JSON.stringify([screens, behind])).not.toMatch(/the-command|Halt it|Explanation/u);
+  });
+
+  it("says at a gate why it is asked, that a drill is real, and what to do meanwhile", () => {
+    const begun = { ...started("R1"), drill: true, inputs: { cluster: "prod", reason: "root token leaked" } };
+    const [step, gate] = gateOpened();
+    for (const screen of firstScreens([begun, { ...step, meanwhile: "Call the key holders." }, gate] as RunEvent[]))
+      expect(screen).toMatch(/calls are real[^]*root token leaked[^]*calls are real[^]*Call the key holders/u);
+  });
+
+  it("draws no tick for a run that has not fixed it", () => {
+    const play = playBook(bookOf([{ id: "tell", say: "Sealed." }, TASK]));
+    const end: RunEvent = { type: "RunFinished", at: T0, result: "stopped", text: "Not fixed: sealed.", by: undefined };
+    const events = [...play.events(), end];
+    for (const screen of firstScreens(events)) expect(screen).toMatch(/not fixed/iu);
+    expect(JSON.stringify([draw(events), firstScreens(events)])).not.toMatch(/[✓✔]|check_mark|Stopped/u);
+  });
+});
+
+it.each([
+  { step: { say: "Start the runbook lost-peer." }, offered: ["lost-peer"] },
+  {
+    step: { say: "If so, start the\nrunbook `lost-peer`; then start this runbook again." },
+    offered: ["lost-peer", "outer"],
+  },
+  { step: { say: "It is lost.", offer: "lost-peer" }, offered: ["lost-peer"] },
+  { step: { say: "Do not start the runbook lost-peer." }, offered: [] },
+  { step: { say: "Start the runbook of your team." }, offered: [] },
+])("offers $offered for $step.say", ({ step, offered }) => {
+  const { run } = loaded(playBook(bookOf([{ id: "end", finish: "stopped", ...step }])).events());
+  const titleOf = (id: string) => (["lost-peer", "outer"].includes(id) ? id : undefined);
+  expect(screenOf(run, { now: T0, titleOf }).offers.map(({ id }) => id)).toEqual(offered);
+});
