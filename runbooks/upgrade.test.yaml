@@ -496,6 +496,11 @@ tests:
     cluster: { version: 2.7.2, faults: [{ mount: ldap }] }
     expect: { outcome: stopped, says: ["Not fixed: auth/ldap/ did not load."] }
 
+  - name: OpenBao 2.7 lacks the seal, which people confirm with the release notes
+    cluster: { seal: gcpckms }
+    people: [{ at: between, answer: 0 }, { at: notes_of_target, abort: no plugin yet }]
+    expect: { outcome: aborted, says: ["Do not continue until every node has the KMS plugin for `gcpckms`"] }
+
   - name: a single server without raft
     cluster: { storage: file }
     expect:

@@ -182,7 +182,8 @@ steps:
             (${result.remaining_versions}). An earlier upgrade was never finished. First use this runbook to bring them
             to the newest of these versions.
   - id: needs_plugins
-    when: has(steps.removed) && steps.removed.found
+    # A missing seal plugin shows at the first standby. A mount fails only once there is no way back.
+    when: has(steps.removed) && steps.removed.mounts.size() > 0
     steps:
       - id: plugins
         title: Are the plugins ready?
@@ -260,6 +261,9 @@ steps:
   - id: notes_of_target
     title: Read the notes of the version itself
     manual:
+      - when: has(steps.removed) && steps.removed.seal != ""
+        say: |
+          *Do not continue until every node has the KMS plugin for `${steps.removed.seal}`*, or it will not start.
       - Read the release notes and the upgrade guide of *${inputs.version}*.
       - when: has(steps.between)
         say: "Releases between: ${steps.between.answer}."

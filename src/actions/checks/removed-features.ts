@@ -11,7 +11,7 @@ const PLUGINS: ReadonlySet<string> = new Set(["kerberos", "ldap", "openldap", "r
 
 export const removedFeatures = defineCheck({
   name: "vault.removed-features",
-  summary: "Look for seals, plugins and storage in use that OpenBao 2.7 no longer has built in",
+  summary: "Look for what is in use and OpenBao 2.7 removed",
   input: z.strictObject({
     target: z
       .string()
