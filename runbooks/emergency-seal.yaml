@@ -74,6 +74,12 @@ goal:
         - elseWhen: result.scaled_up
           say: THE STATEFULSET IS SCALED UP NOW. This run does not watch any more.
         - else: Kubernetes does not say whether the StatefulSet is still scaled to 0.
+  - check: vault.open-nodes
+    when: "!it_is_over && !no_pods && steps.closed.silent > 0 && !has(steps.silent)"
+    expect: result.silent == 0
+    shows:
+      yes: Every node answers.
+      no: "nobody has confirmed that these are stopped, and they may be unsealed: ${result.silent_nodes}."
 steps:
   # No first-look here, because seconds count. Its diagnosis would add 4 s when a node is frozen, and more than 5 s when
   # an audit device blocks as well. These two checks need no token, so no audit device holds them up.

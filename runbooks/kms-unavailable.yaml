@@ -74,6 +74,8 @@ goal:
       no: ${inputs.cluster} has no leader.
   - check: cluster.problems
     expect: result.is.key_service_away != "there"
+    # The active node tries its KMS once a minute.
+    timeout: 90s
     shows:
       yes: No node reports a KMS failure.
       no: ${inputs.cluster} still cannot use its KMS. Do not restart any node.

@@ -61,6 +61,13 @@ goal:
     shows:
       yes: ${inputs.node} is no longer a lost member.
       no: ${inputs.node} is still a member of raft, and not healthy.
+  - check: vault.health
+    when: has(steps.whole) && inputs.node in steps.whole.voter_names
+    with: { node: "${inputs.node}" }
+    expect: result.unsealed
+    shows:
+      yes: It is unsealed.
+      no: ${inputs.node} is a voter, but sealed or down.
 steps:
   - id: look
     title: Take a first look

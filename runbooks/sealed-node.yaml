@@ -65,6 +65,7 @@ goal:
     when: has(steps.listed)
     with: { node: "${inputs.node}" }
     expect: result.caught_up
+    timeout: 10s
     shows:
       yes: It has caught up.
       no: ${inputs.node} is unsealed, but has not caught up with the active node.

@@ -568,7 +568,8 @@ steps:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${node}" }
           every: 2s
-          until: node_is_upgraded || (another_is_lost && result.margin < 0)
+          # With no voter to spare the step stays: it is withdrawn if the node still runs, and else brings it back.
+          until: node_is_upgraded || (another_is_lost && result.margin != 0)
           progress:
             - when: node_is_upgraded
               say: it reports the new version

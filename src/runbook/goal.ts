@@ -4,7 +4,7 @@ import type { CheckStep, Runbook } from "./schema.ts";
 const GOAL = "$goal";
 
 /** The goal's checks as steps `$goal1`, `$goal2` …, so that they are compiled and linted like any other check. */
-export function goalSteps({ goal = [] }: Runbook): readonly CheckStep[] {
+export function goalSteps({ goal = [] }: Runbook): readonly (CheckStep & { readonly timeout?: number | undefined })[] {
   return goal.map((check, index) => ({ ...check, id: `${GOAL}${index + 1}`, onFailure: "stop" }));
 }
 

@@ -286,6 +286,9 @@ const OnCancel = z.strictObject({
 export const GoalCheck = CheckStep.pick({ check: true, with: true }).extend({
   when: Expression.optional().describe("This part of the goal applies only if this is true."),
   expect: Expression.describe("What must be true of `result`."),
+  timeout: Interval.optional().describe(
+    "How long to keep reading while it does not hold; default: one reading decides.",
+  ),
   shows: z
     .strictObject({
       yes: Text.describe("What was reached."),

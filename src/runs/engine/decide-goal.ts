@@ -1,3 +1,4 @@
+import { goalSteps } from "../../runbook/goal.ts";
 import { advance, attemptEvaluation } from "./advance.ts";
 import { valuesAt } from "./blocks.ts";
 import type { Command } from "./commands.ts";
@@ -18,9 +19,10 @@ export function recordGoal(
   program: Program,
 ): Decision {
   const { step, at, outcome } = command;
+  const isEarly = at < goal.since + (goalSteps(run.runbook).find(({ id }) => id === step)?.timeout ?? -Infinity);
   if (!outcome.ok) {
     const { retryable, message } = outcome.failure;
-    return retryable && at < goal.since + RETRY_FOR_MS ? nothing : happened(notVerified(message, at));
+    return retryable && (isEarly || at < goal.since + RETRY_FOR_MS) ? nothing : happened(notVerified(message, at));
   }
   const result = outcome.value;
   const judged = attemptEvaluation(() => {
@@ -31,6 +33,7 @@ export function recordGoal(
   });
   if (!judged.ok) return happened(notVerified(judged.failure.message, at));
   const { holds, text } = judged.value;
+  if (!holds && isEarly) return nothing;
   const read = { type: "StepSucceeded", at, step, result, text, by: undefined } as const;
   if (holds) return happened(...followedBy(run, [read], (state) => goOn(state, { ...goal, since: at }, program)));
   return happened(

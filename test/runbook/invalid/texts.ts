@@ -51,6 +51,12 @@ export const texts: readonly InvalidRunbook[] = [
     ],
   },
   {
+    name: "invalid-remedy-node",
+    findings: [
+      '12:13: restart needs its "node", or "outage: true" if the whole cluster is meant to go down (remedy-node)',
+    ],
+  },
+  {
     name: "invalid-command-quoted",
     findings: ["18:14: remove the quotes around ${…}; values are quoted automatically (quoted-in-command)"],
   },

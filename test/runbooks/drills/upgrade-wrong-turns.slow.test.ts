@@ -1,10 +1,11 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
+import { viewRun } from "../../../src/runs/engine/view.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { abortedBy, answeredBy, carryOut, doneBy, inTurn, type Script } from "./carry-out.ts";
+import { seeRun, type Moment, abortedBy, answeredBy, carryOut, doneBy, inTurn, type Script } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
 import { OFFERED, preparedBy, saidIn, startedNew, turnOf, unsealed, upgraded, VERSIONS } from "./upgrade-hands.ts";
@@ -97,7 +98,10 @@ describeOnBoth(
           ...NOTES,
           "rolling.swap": upgraded(touched),
           "rolling.unseal": unsealed,
-          "rolling.stop_leader": async (moment) => await turnOf(moment).kill("SIGTERM"),
+          "rolling.stop_leader": async (moment) => {
+            await loseStandbyForAWhile(moment);
+            await turnOf(moment).kill("SIGTERM");
+          },
           "rolling.swap_leader": async (moment) => await startedNew(product, turnOf(moment), touched),
         },
       );
@@ -118,3 +122,21 @@ describeOnBoth(
     });
   },
 );
+
+/** The order to stop the leader must go with the standby, and come back with it. */
+async function loseStandbyForAWhile(moment: Moment): Promise<void> {
+  const { world, loaded } = moment;
+  const leader = turnOf(moment);
+  const standby = world.cluster.nodes.find((node) => node !== leader) ?? leader;
+  const see = async (state: string): Promise<unknown> =>
+    (await seeRun(world, loaded.run.id, `has its order ${state}`, ({ run }) => viewRun(run).guard?.state === state))
+      .run;
+
+  await standby.kill();
+  expect(await see("withdrawn")).toMatchObject({
+    phase: { commands: [], text: expect.stringContaining(`Do not stop ${leader.name}: prod would have no quorum`) },
+  });
+  await standby.start();
+  await standby.unseal();
+  expect(await see("shown")).toMatchObject({ phase: { commands: [expect.stringContaining("systemctl stop")] } });
+}

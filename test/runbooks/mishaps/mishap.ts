@@ -64,7 +64,9 @@ export async function playMishap(rehearsed: Rehearsed, mishap: Mishap): Promise<
     changes.push({ when: mishap.at, is: "begun", do: [mishap.change] });
   const faults = new Set<string>();
   const { events, problems } = await play({ ...rehearsed, test: { ...test, changes } }, undefined, (_test, stage) => {
-    const { state } = stage.cluster;
+    const { state, change } = stage.cluster;
+    // After a mishap some of the test's work fails, such as joining a cluster that has no leader.
+    Object.assign(stage.cluster, { change: async (each: Change) => await change(each).catch(() => undefined) });
     const before: ClusterState = { ...state, members: [...state.members], system: { ...state.system } };
     const act = improvise(rehearsed, stage, mishap);
     const judge = watchOrders(runbook.id, stage, (fault) => faults.add(fault));

@@ -30,7 +30,7 @@ const compare = ({ version }: NodeState, { inputs }: End): number =>
 /** The status of an audited request at the leader; 0 unless it is answered at once. */
 function lookUp({ stage, state }: End, token: string): number {
   if (state.leader === undefined) return 0;
-  const request = { method: "GET", path: "auth/token/lookup-self", query: new URLSearchParams(), body: {} };
+  const request = { method: "GET", path: "sys/audit", query: new URLSearchParams(), body: {} };
   const reply = stage.cluster.ask(state.leader, { ...request, token, forwardingForbidden: false });
   return reply.kind === "answer" && reply.takesMs === undefined ? reply.answer.status : 0;
 }
