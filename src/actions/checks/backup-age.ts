@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { whyStale } from "../../diagnosis/problems/stale-backup.ts";
 import { defineCheck } from "../action.ts";
+import { inTime } from "../sentence.ts";
 import { type NewestBackup, requiredService } from "../services.ts";
 
 /** Uses the latest listing of all the cluster's backup destinations. Does not call Vault. */
@@ -22,6 +23,10 @@ export const backupAge = defineCheck({
         "What was ignored, as text: damaged files, files with another suffix, folders, destinations that cannot be listed, jobs that failed or are suspended.",
       ),
   }),
+  sentence: (result) =>
+    result.known
+      ? `The newest backup is ${inTime(result.age_seconds)} old (${result.destination}${result.reported ? ", as reported" : ""}).`
+      : "No backup is known.",
   policy: [],
   read: async ({ cluster, clock, services, signal }, { destination }) => {
     const backups = requiredService(services.backups, {

@@ -16,6 +16,7 @@ export const clusterRemedy = defineCheck({
     begun: z.boolean().default(false).describe("The person may be doing it already."),
   }),
   output: z.object({ objection: z.string().describe("Why it would do harm now; empty if nothing speaks against it.") }),
+  sentence: ({ objection }, { kind }) => objection || `No known problem forbids this ${kind}.`,
   policy: DIAGNOSIS_POLICY,
   read: async ({ cluster, services, signal }, asked) => {
     if (isAlwaysAllowed(asked)) return { objection: "" };
