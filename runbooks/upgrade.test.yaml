@@ -487,7 +487,7 @@ tests:
       - { at: rehearsed, after: 1m, confirm: true }
       - { at: snapshot, approve: true }
     expect:
-      calls: [vault.snapshot-save on vault-0]
+      calls: [vault.snapshot-save on vault-1]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
       says: [auth/ldap/ did not load on 2.7.2]

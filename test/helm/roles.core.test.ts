@@ -125,6 +125,25 @@ describeWith(["helm"], "the chart's Roles", () => {
       }),
     },
     {
+      name: "an extension with a part and a stop condition, beside a part that nothing uses",
+      values: values([cluster({ kubernetes })], {
+        builtin: false,
+        extra: {
+          "sealed-node.yaml": "extends: sealed-node\nadd: { before-unseal: [{ use: ours }] }",
+          "ours.part.yaml": stringify({
+            steps: [
+              {
+                id: "ours",
+                stop: { check: "kubernetes.self-healing", when: "result.active.size() > 0", say: "No." },
+                steps: [{ id: "pause", do: "kubernetes.pause-rollout" }],
+              },
+            ],
+          }),
+          "unused.part.yaml": "steps: [{ id: down, do: kubernetes.scale-to-zero }]",
+        },
+      }),
+    },
+    {
       name: "shipped runbooks that yours replace",
       values: values([cluster({ kubernetes })], {
         extra: {
