@@ -64,10 +64,10 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
 /** What these steps must be permitted. Without a token the diagnosis says what it does not know, so it needs nothing. */
 function policyNeeded(runbook: Runbook): ReturnType<typeof policyFor> {
   const withoutDiagnosis = [...checks].map(([name, check]) => {
-    const policy = name === "vault.survivors" ? MEMBERS_POLICY : name === "cluster.problems" ? [] : check.policy;
+    const policy = name === "vault.survivors" ? MEMBERS_POLICY : name.startsWith("cluster.") ? [] : check.policy;
     return [name, { ...check, policy: policy.filter(isRequired) }] as const;
   });
-  return policyFor({ runbooks: [runbook], checks: new Map(withoutDiagnosis), actions });
+  return policyFor({ runbooks: [{ ...runbook, goal: undefined }], checks: new Map(withoutDiagnosis), actions });
 }
 
 describe("the runbooks", () => {

@@ -84,7 +84,7 @@ export function flowOf(book: RunbookWithIncludes, summaries: Summaries, inputs: 
   return {
     summary: summaryOf(all, wantsLock(book, summaries)),
     steps,
-    ends: endsOf(all),
+    ends: endsOf(all, runbook.goal !== undefined),
     onAbort: { says: abortWords(book, all), steps: tellSteps(numbered(runbook.onCancel?.steps ?? [], "A"), after) },
     names: namesOf(book, own),
   };
@@ -132,7 +132,7 @@ function summaryOf(all: readonly FlowStep[], locks: boolean): readonly string[] 
   ];
 }
 
-function endsOf(all: readonly FlowStep[]): readonly string[] {
+function endsOf(all: readonly FlowStep[], hasGoal: boolean): readonly string[] {
   const [resolved = [], stopped = []] = ["resolved", "stopped"].map((outcome) =>
     all.filter(({ end }) => end?.outcome === outcome),
   );
@@ -141,6 +141,7 @@ function endsOf(all: readonly FlowStep[]): readonly string[] {
   const refused = all.some(({ kind }) => kind === "do") ? " A gate that is rejected or expires fails its step." : "";
   return [
     `*Resolved* after the last step${resolved.length === 0 ? "" : `, or in ${stepsWords(resolved, "or")}`}.`,
+    ...(hasGoal ? ["*Stopped* instead, unless a new reading shows that the goal is reached."] : []),
     ...(stopped.length === 0 ? [] : [`*Stopped* in ${stepsWords(stopped, "or")}.`]),
     ...(fatal.length === 0 ? [] : [`*Failed* if ${stepsWords(fatal, "or")} fails.`]),
     `If a step fails, the run waits until a person retries, skips or aborts${unless}.${refused}`,

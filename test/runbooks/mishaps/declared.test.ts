@@ -1,11 +1,9 @@
-import { describe, expect, it, jest } from "@jest/globals";
+import { describe, expect, it } from "@jest/globals";
 import type { ManualRemedy } from "../../../src/lib/manual-remedy.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
 import { RUNBOOKS } from "../../results/subjects.ts";
+import { readShipped } from "../../support/shipped-runbook.ts";
 import { ordersIn } from "./orders.ts";
-import { testsOf } from "./search.ts";
-
-jest.setTimeout(60_000);
 
 /** The remedies whose guard covers a command. */
 const COVERED_BY: Readonly<Record<ManualRemedy, readonly (ManualRemedy | undefined)[]>> = {
@@ -17,9 +15,9 @@ const COVERED_BY: Readonly<Record<ManualRemedy, readonly (ManualRemedy | undefin
 };
 
 describe.each(RUNBOOKS)("the runbook %s", (id) => {
-  it("declares its goal, and the remedy of every command that stops, wipes, unseals or recovers a node", async () => {
-    const entries = (await testsOf(id)).slice(0, 1).map(({ entry }) => entry);
-    const unguarded = entries.flatMap(allSteps).flatMap(({ path, step }) => {
+  it("declares its goal, and the remedy of every command that stops, wipes, unseals or recovers a node", () => {
+    const { runbook } = readShipped(id);
+    const unguarded = allSteps({ runbook, included: {} }).flatMap(({ path, step }) => {
       if (!("manual" in step)) return [];
       const orders = ordersIn(JSON.stringify(step.manual), JSON.stringify(step.commands));
       return orders
@@ -29,6 +27,6 @@ describe.each(RUNBOOKS)("the runbook %s", (id) => {
 
     expect(unguarded).toEqual([]);
     // first-look only reads, and so has nothing to reach.
-    expect(entries.map(({ runbook }) => runbook.goal !== undefined)).toEqual([id !== "first-look"]);
+    expect(runbook.goal !== undefined).toBe(id !== "first-look");
   });
 });

@@ -4,8 +4,8 @@ import type { ManualRemedy } from "../../../src/lib/manual-remedy.ts";
 const COMMANDS: readonly (readonly [ManualRemedy, RegExp])[] = [
   ["peers.json", /peers\.json/u],
   ["wipe", /delete pvc|\b(?:mv|rm)\b[^|;&"]*(?:RAFT_PATH|vault\.db|\/raft)/u],
-  ["restart", /systemctl restart|delete pod|rollout restart|commands\.restart/u],
-  ["stop", /systemctl (?:stop|kill|disable --now)|--replicas=0|\bp?kill (?!-HUP)|commands\.stop/u],
+  ["restart", /systemctl restart|delete pod|rollout restart|restartCommand/u],
+  ["stop", /systemctl (?:stop|kill|disable --now)|--replicas=0|\bp?kill (?!-HUP)|stopCommand/u],
   ["unseal", /operator unseal/u],
 ];
 

@@ -32,7 +32,7 @@ function lookUp({ stage, state }: End, token: string): number {
   if (state.leader === undefined) return 0;
   const request = { method: "GET", path: "sys/audit", query: new URLSearchParams(), body: {} };
   const reply = stage.cluster.ask(state.leader, { ...request, token, forwardingForbidden: false });
-  return reply.kind === "answer" && reply.takesMs === undefined ? reply.answer.status : 0;
+  return reply.kind === "answer" && reply.takesMs === undefined ? reply.answer.statusCode : 0;
 }
 
 /** What "Resolved" promises, by runbook. */
@@ -61,6 +61,7 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
   "lease-explosion": (end) => isLed(end) && end.state.leases.total <= end.before.leases.total * 1.1 + 5,
   "lost-member": ({ state, before }) => state.members.length < before.members.length,
   "lost-peer": (end) => isLed(end) && named(end).every((node) => !isMember(end.state, node) || isOpen(node)),
+  "move-leader": (end) => isLed(end) && end.state.leader !== end.inputs["node"],
   "no-leader": isLed,
   "rebuild-from-snapshot": isWhole,
   "reopen-after-seal": isWhole,
