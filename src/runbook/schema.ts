@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { parseDuration } from "../lib/duration.ts";
-import { MANUAL_REMEDIES } from "../lib/manual-remedy.ts";
+import { Remedy } from "./remedy-schema.ts";
 import { CauseSentence, Command, MAX_COMMANDS, MAX_SENTENCES, Sentences, Template, Text } from "./text.ts";
 
 const Id = z.string().regex(/^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/u, "a lower-case name with dashes, like lost-peer");
@@ -183,23 +183,6 @@ export const ManualWatch = z.strictObject({
   /** For instance "`${result.progress}` of `${result.threshold}` key shares". */
   progress: Text.optional().describe("The result in a sentence, shown while waiting."),
   every: Interval.prefault("5s").describe("Time between two polls."),
-});
-
-/** What a manual step does to nodes. The diagnosis withholds the step while that would do harm. */
-export const Remedy = z.strictObject({
-  kind: z.enum(MANUAL_REMEDIES).describe("What the person does; of several things, the most dangerous."),
-  when: Expression.optional().describe("The step asks for the remedy only if this is true; default: always."),
-  node: Template.optional().describe("The node, or an expression that gives a list. For peers.json, the survivors."),
-  outage: z
-    .union([z.boolean(), Expression], "true, false or a condition")
-    .optional()
-    .describe("The cluster is meant to go down, or is being rebuilt, so its quorum is not protected."),
-  irreversible: z
-    .union([z.literal(false), Template], "what is lost, or false")
-    .optional()
-    .describe(
-      "What cannot be undone. A person confirms it before the instruction is shown. wipe and peers.json always ask, unless this is false.",
-    ),
 });
 
 /** With `watch`, the step ends by itself once the effect is seen. */

@@ -53,6 +53,7 @@ describe("the age of the newest backup", () => {
   ])("$name", async ({ at, gives }) => {
     expect(await backupAge.read(contextWith(newest(at)), {})).toEqual({
       ...gives,
+      recent: false,
       reported: false,
       left_out: "s3: denied; nas: ignored",
     });

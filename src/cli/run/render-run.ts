@@ -184,7 +184,7 @@ function standing(run: OpenRun | FinishedRun, draw: Draw): readonly RunLine[] {
     case "asking":
       return [
         {
-          key: `asking:${phase.step}:${phase.guard?.revision ?? attemptsOf(run, phase.step)}`,
+          key: `asking:${phase.step}:${attemptsOf(run, phase.step)}${revisionOf(phase)}`,
           lines: [
             ...draw(phase.text, phase.step, "    "),
             `    answer with ${answerWords(phase.answer)}: sealwatch answer ${run.id} VALUE`,
@@ -211,6 +211,10 @@ function standing(run: OpenRun | FinishedRun, draw: Draw): readonly RunLine[] {
   }
 }
 
+function revisionOf({ guard }: { readonly guard?: { readonly revision: number } }): string {
+  return guard === undefined ? "" : `:${guard.revision}`;
+}
+
 function manualLines(
   run: OpenRun,
   phase: Extract<OpenRun["phase"], { name: "manual" }>,
@@ -219,10 +223,7 @@ function manualLines(
   const work = [...draw(phase.text, phase.step, "    "), ...phase.commands.map((command) => `    $ ${command}`)];
   const mayConfirm = viewRun(run).choices.includes("confirm-manual");
   const lines = mayConfirm ? [...work, `    when it is done: sealwatch confirm ${run.id}`] : work;
-  return [
-    { key: `manual:${phase.step}${phase.guard === undefined ? "" : `:${phase.guard.revision}`}`, lines },
-    ...progressLines(phase, draw),
-  ];
+  return [{ key: `manual:${phase.step}${revisionOf(phase)}`, lines }, ...progressLines(phase, draw)];
 }
 
 function progressLines(

@@ -179,8 +179,7 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
 function applyToOpen(run: OpenRun, event: OpenEvent, own: Own): OpenRun | FinishedRun {
   if (!Object.hasOwn(APPLY, event.type)) throw unknownEvent(run, event);
   // TypeScript cannot see that the entry and the event have the same type.
-  const change = APPLY[event.type] as Apply<OpenEvent["type"]>;
-  return withGuardedTitle(run, change(run, event, own));
+  return withGuardedTitle(run, (APPLY[event.type] as Apply<OpenEvent["type"]>)(run, event, own));
 }
 
 /** Refuses to guess at an event that a newer version wrote. */

@@ -1,0 +1,22 @@
+import { z } from "zod";
+import { MANUAL_REMEDIES } from "../lib/manual-remedy.ts";
+import { Template } from "./text.ts";
+
+const Condition = z.string().min(1);
+
+/** What a manual step does to nodes. The diagnosis withholds the step while that would do harm. */
+export const Remedy = z.strictObject({
+  kind: z.enum(MANUAL_REMEDIES).describe("What the person does; of several things, the most dangerous."),
+  when: Condition.optional().describe("The step asks for the remedy only if this is true; default: always."),
+  node: Template.optional().describe("The node, or an expression that gives a list. For peers.json, the survivors."),
+  outage: z
+    .union([z.boolean(), Condition], "true, false or a condition")
+    .optional()
+    .describe("The cluster is meant to go down, or is being rebuilt, so its quorum is not protected."),
+  irreversible: z
+    .union([z.literal(false), Template], "what is lost, or false")
+    .optional()
+    .describe(
+      "What cannot be undone. A person confirms it before the instruction is shown. wipe and peers.json always ask, unless this is false.",
+    ),
+});
