@@ -487,7 +487,7 @@ tests:
       - { at: rehearsed, after: 1m, confirm: true }
       - { at: snapshot, approve: true }
     expect:
-      calls: [vault.snapshot-save on vault-0]
+      calls: [vault.snapshot-save on vault-1]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
       says: [auth/ldap/ did not load on 2.7.2]
@@ -495,6 +495,11 @@ tests:
   - name: OpenBao 2.7 runs everywhere, and a second run still finds the mount that did not load
     cluster: { version: 2.7.2, faults: [{ mount: ldap }] }
     expect: { outcome: stopped, says: ["Not fixed: auth/ldap/ did not load."] }
+
+  - name: OpenBao 2.7 lacks the seal, which people confirm with the release notes
+    cluster: { seal: gcpckms }
+    people: [{ at: between, answer: 0 }, { at: notes_of_target, abort: no plugin yet }]
+    expect: { outcome: aborted, says: ["Do not continue until every node has the KMS plugin for `gcpckms`"] }
 
   - name: a single server without raft
     cluster: { storage: file }
