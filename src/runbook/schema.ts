@@ -1,5 +1,6 @@
 import { z } from "zod";
-import { parseDuration } from "../lib/duration.ts";
+import { atLeast, Duration, Interval } from "./duration-schema.ts";
+import { Gate } from "./gate-schema.ts";
 import { shownAsk, shownDo, shownManual, shownRunbook, shownStep } from "./presentation.ts";
 import { Remedy } from "./remedy-schema.ts";
 import { CauseSentence, Command, MAX_COMMANDS, MAX_SENTENCES, Sentences, Template, Text } from "./text.ts";
@@ -15,25 +16,7 @@ const ActionName = z
   .regex(/^(?:[a-z]+[.][a-z]+(?:-[a-z]+)*|[a-z][a-z0-9]*(?:-[a-z0-9]+)*)$/u, "a name like vault.seal-status");
 export const Expression = z.string().min(1);
 
-/** The pattern and examples are for editors, which validate the text before it is parsed. */
-const DurationText = z
-  .string("a time with its unit, like 30s, 5m or 1h30m")
-  .meta({ pattern: "^(?:\\d+(?:ms|s|m|h|d))+$", examples: ["30s", "5m", "1h30m"] });
-
-/** Text such as `90s` or `1h30m`, parsed to milliseconds. */
-export const Duration = DurationText.transform((text, context) => {
-  const milliseconds = parseDuration(text);
-  if (milliseconds !== undefined) return milliseconds;
-  context.addIssue({ code: "custom", message: `"${text}" is not a duration; write for instance 30s, 5m or 1h30m` });
-  return z.NEVER;
-});
-
-/** Polling faster is useless, and a shorter timeout or expiry is a typo. */
-const atLeast = (minimumMs: number, words: string) =>
-  Duration.refine((milliseconds) => milliseconds >= minimumMs, `a time of at least ${words} is wanted`);
-
-/** A duration of at least a second, because 0 would be a busy loop. */
-export const Interval = atLeast(1000, "1s");
+export { Duration, Gate, Interval };
 
 const about = {
   description: z.string().optional().describe("Description that people see beside the field."),
@@ -96,20 +79,6 @@ export const Answer = z.discriminatedUnion("type", [
   DurationValue,
   BoolValue,
 ]);
-
-/** A gate may only be stricter than the action's danger requires; the rule weak-gate refuses less. */
-export const Gate = z.strictObject({
-  approvals: z.int().min(1).max(5).optional().describe("Number of different people who must approve."),
-  expires: atLeast(60_000, "1m").optional().describe("How long the gate stays open."),
-  votesExpire: atLeast(60_000, "1m")
-    .optional()
-    .describe("How long one approval stays valid while waiting for the others."),
-  groups: z
-    .array(z.string().min(1))
-    .min(1)
-    .optional()
-    .describe("Groups of the configuration; every approver must be in one of them."),
-});
 
 const With = z
   .record(z.string(), z.union([Template, z.number(), z.boolean()]))
@@ -346,7 +315,6 @@ export const Runbook = z.strictObject({
 
 export type Input = z.infer<typeof Input>;
 export type Answer = z.infer<typeof Answer>;
-export type Gate = z.infer<typeof Gate>;
 export type CheckStep = z.infer<typeof CheckStep>;
 export type WaitStep = z.infer<typeof WaitStep>;
 export type DoStep = z.infer<typeof DoStep>;

@@ -203,12 +203,10 @@ async function everythingAgrees({ slack, app }: NightWorld, card: StandInMessage
     40_000,
   );
   const loaded = await app.core.runs.get(runId);
-  for (const step of loaded?.run.steps.filter(({ status }) => status === "done") ?? []) {
-    await slack.waitForMessage(
-      (message) => message.threadTs === card.ts && holds(message, step.title.replaceAll("&", "&amp;")),
-      40_000,
-    );
-  }
+  await slack.waitForMessage(
+    (message) => message.threadTs === card.ts && holds(message, `sha256:${loaded?.head}`),
+    40_000,
+  );
   expect(await app.core.store.runs.verify(runId)).toBeUndefined();
   const group = (await app.core.store.alerts.list()).find(({ key }) => key === loaded?.run.origin.alertGroup);
   expect({ run: loaded?.run.status, alert: group?.status }).toEqual({ run: "finished", alert: "resolved" });

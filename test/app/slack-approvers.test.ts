@@ -55,7 +55,7 @@ describe("a reversible gate", () => {
   it("asks its starter alone and says so, and wakes the approvers only with the reminder", async () => {
     await using world = await atGate(REVERSIBLE);
     expect(mentioned(world.slack.messages().find(isGate))).toEqual(["U0ALICE"]);
-    expect(textOf(world.slack.messages().find(isGate))).toContain("*alice* started the run and may approve alone.");
+    expect(textOf(world.slack.messages().find(isGate))).toContain("Needs alice or any other responder (0 of 1)");
     expect(textOf(world.slack.messages()[0])).toContain("*Waiting for* alice or any other responder");
     await world.time.pass(6 * 60_000);
     const reminder = await world.slack.waitForMessage(byKey("run:R1/remind:gate:step_down.1"));

@@ -1,7 +1,7 @@
 import { shellWord } from "../../lib/shell-word.ts";
 import { allSteps } from "../../runbook/steps.ts";
 import { LAST_LINES, printedNow, viewPrinted, type PrintedView } from "../../runs/engine/printed.ts";
-import type { FinishedRun, LockHolder, Manual, OpenRun } from "../../runs/engine/run.ts";
+import type { Asking, FinishedRun, LockHolder, Manual, OpenRun } from "../../runs/engine/run.ts";
 import { answerWords, choiceCommand, viewRun } from "../../runs/engine/view.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { answerOptions, exitLabels, taskOf } from "../../runs/screen/request.ts";
@@ -25,7 +25,7 @@ export function standing(run: OpenRun | FinishedRun, draw: Draw): readonly RunLi
     case "asking":
       return [
         {
-          key: `asking:${phase.step}:${attemptsOf(run, phase.step)}.${phase.guard?.revision}`,
+          key: requestKey(run, phase),
           lines: [
             ...titleLines(run, draw),
             ...draw(phase.text, phase.step, "    "),
@@ -60,13 +60,15 @@ export function standing(run: OpenRun | FinishedRun, draw: Draw): readonly RunLi
     case "waiting":
     case "attempted":
     case "probing":
-      return [
-        ...(phase.progress === undefined ? [] : [{ key: `working:${phase.step}`, lines: titleLines(run, draw) }]),
-        ...progressLines(phase, draw),
-      ];
+      return workLines(run, phase, draw);
     default:
       return [];
   }
+}
+
+function workLines(run: OpenRun, phase: Parameters<typeof progressLines>[0], draw: Draw): readonly RunLine[] {
+  if (phase.progress === undefined) return [];
+  return [{ key: `working:${phase.step}`, lines: titleLines(run, draw) }, ...progressLines(phase, draw)];
 }
 
 function endLine(run: FinishedRun, draw: Draw): RunLine {
@@ -86,7 +88,7 @@ function titleLines(run: OpenRun, draw: Draw): readonly string[] {
 }
 
 function manualLines(run: OpenRun, phase: Manual, draw: Draw): readonly RunLine[] {
-  const { step, guard } = phase;
+  const { step } = phase;
   const task = taskOf(run, phase);
   const text = draw(task.text, step, "    ");
   const commands = task.commands.map((command) => `    $ ${command}`);
@@ -98,7 +100,7 @@ function manualLines(run: OpenRun, phase: Manual, draw: Draw): readonly RunLine[
     ...(skip === undefined ? [] : [`    or: sealwatch skip ${run.id} --reason ${shellWord(skip)}`]),
     ...offerLines(run),
   ];
-  return [{ key: `manual:${step}:${attemptsOf(run, step)}.${guard?.revision}`, lines }, ...progressLines(phase, draw)];
+  return [{ key: requestKey(run, phase), lines }, ...progressLines(phase, draw)];
 }
 
 function progressLines(
@@ -134,4 +136,8 @@ function attemptsOf(run: OpenRun, step: string): number {
 export function printedLines(printed: PrintedView | undefined, indent: string): readonly string[] {
   if (printed === undefined) return [];
   return [`${indent}${printed.caption}`, ...printed.text.split("\n").map((line) => `${indent}│ ${line}`.trimEnd())];
+}
+
+function requestKey(run: OpenRun, { name, step, guard }: Asking | Manual): string {
+  return `${name}:${step}:${attemptsOf(run, step)}.${guard?.revision ?? 0}`;
 }

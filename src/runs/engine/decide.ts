@@ -18,7 +18,6 @@ import type { OpenRun, Run } from "./run.ts";
 import { expireVotes } from "./vote-expiry.ts";
 
 /** Decides what a command leads to. Pure: the same command on the same run always gives the same events. */
-// oxlint-disable-next-line complexity -- one case a command, one line a case: the table of what can be asked
 export function decide(command: RunCommand, run: Run, program: Program): Decision {
   if (command.type === "start") return start(command, run, program);
   if ("by" in command && command.by.isAssistant === true)
@@ -26,8 +25,11 @@ export function decide(command: RunCommand, run: Run, program: Program): Decisio
   if (run.status === "none") return refuse("no-such-run", "there is no such run");
   if (run.status === "finished")
     return "by" in command ? refuse("ended", `this run has ended (${run.result}): ${run.text}`) : nothing;
-  const stopped = decideStop(command, run, program);
-  if (stopped !== undefined) return stopped;
+  return decideStop(command, run, program) ?? decideOpen(command, run, program);
+}
+
+// oxlint-disable-next-line complexity -- one case a command, one line a case: the table of what can be asked
+function decideOpen(command: Exclude<RunCommand, { type: "start" }>, run: OpenRun, program: Program): Decision {
   switch (command.type) {
     case "record-check":
       return recordCheck(command, run, program);

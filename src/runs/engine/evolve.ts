@@ -1,5 +1,4 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { stepKind, type Step } from "../../runbook/schema.ts";
 import { cancelPaths, pathsInside, productIn, scopeAt, stepOf } from "./blocks.ts";
@@ -7,6 +6,7 @@ import { briefed } from "./briefing.ts";
 import { pastFailure, withPlaceholder } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { probingAfter, unknownAfter, withPrinted } from "./evolve-call.ts";
+import { gateClosed, type GateClosing } from "./evolve-gate.ts";
 import { countingVotes } from "./gate-terms.ts";
 import { withGuardedTitle } from "./guard.ts";
 import { planHash } from "./plan.ts";
@@ -292,11 +292,6 @@ function voted(run: OpenRun, event: Extract<RunEvent, { type: "GateVoted" }>): O
   return { ...inPhase(run, { ...run.phase, gate }), gates };
 }
 
-type GateClosing = Extract<
-  RunEvent,
-  { type: "GateAgreed" | "GateBroken" | "GateRejected" | "GateExpired" | "GateVoided" }
->;
-
 /** After approval or break-glass, the preconditions are read again. */
 function passed(run: OpenRun, event: GateClosing): OpenRun {
   return run.phase.name === "gate" ? inPhase(gateClosed(run, event), { ...run.phase, name: "rechecking" }) : run;
@@ -304,34 +299,6 @@ function passed(run: OpenRun, event: GateClosing): OpenRun {
 
 function closed(run: OpenRun, event: GateClosing): OpenRun {
   return inPhase(gateClosed(run, event), { name: "between" });
-}
-
-function gateClosed(run: OpenRun, event: GateClosing): OpenRun {
-  const gates = run.gates.map((record) =>
-    record.gate.id === event.gate ? { ...record, ...closing(record.gate, event), closedAt: event.at } : record,
-  );
-  return { ...run, gates };
-}
-
-function closing(gate: Gate, event: GateClosing): Partial<GateRecord> {
-  switch (event.type) {
-    case "GateAgreed":
-      return { outcome: "agreed", text: `approved by ${gate.votes.map((vote) => vote.by.name).join(" and ")}` };
-    case "GateBroken":
-      return {
-        outcome: "broken",
-        brokenBy: event.by,
-        text: `BREAK-GLASS by ${event.by.name} alone: ${event.reason}`,
-      };
-    case "GateRejected":
-      return { outcome: "rejected", text: `rejected by ${event.by.name}: ${event.reason}` };
-    case "GateExpired":
-      return { outcome: "expired", text: "expired: too few people approved in time" };
-    case "GateVoided":
-      return { outcome: "voided", text: `void: ${event.differences.join("; ")}` };
-    default:
-      return exhaustive(event);
-  }
 }
 
 /** Attempts from version 0.1 do not store a deadline. */

@@ -1,5 +1,5 @@
 import type { types } from "@slack/bolt";
-import { covers, Role } from "../../people/access/person.ts";
+import { covers, type Role } from "../../people/access/person.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { helpOf } from "../../runs/screen/request.ts";
 import type { Bot } from "../bot.ts";

@@ -37,7 +37,7 @@ export function runCard(run: AnyRun, draw: RunContext, remarks: readonly Block[]
 }
 
 /** Whole sentences only, because half an instruction may say the opposite. The last message has all of them. */
-function outcomeLine(run: FinishedRun): string {
+export function outcomeLine(run: FinishedRun): string {
   return nowWords({ ...run, text: run.text.split(/(?<=[.!?]\*?)\s/u)[0] ?? "" });
 }
 

@@ -1,5 +1,5 @@
 import type { Condition } from "../../diagnosis/condition.ts";
-import { Html, html } from "../../lib/html.ts";
+import { html, type Html } from "../../lib/html.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import type { FinishedRun, StepRecord } from "../../runs/engine/run.ts";
 import { viewRun } from "../../runs/engine/view.ts";

@@ -4,6 +4,7 @@ import type { Store } from "../../../src/runs/store/store.ts";
 import { isPart } from "../../../src/sandbox/slack/part.ts";
 import type { StandInMessage } from "../../../src/sandbox/slack/workspace.ts";
 import { isAsked, outcomeHead } from "../../../src/slack/draw/gate.ts";
+import { outcomeLine } from "../../../src/slack/draw/run-card.ts";
 import { nowWords, type AnyRun } from "../../../src/slack/draw/run-words.ts";
 import { ACTIONS, KEYS, writeValue } from "../../../src/slack/ids.ts";
 import { buttonsOf } from "./scripted-people.ts";
@@ -50,7 +51,7 @@ function keysOf({ metadata }: StandInMessage): readonly string[] {
 
 function cardUntruths(run: AnyRun, byKey: ByKey): readonly string[] {
   const [card] = byKey.get(KEYS.runCard(run.id)) ?? [];
-  const words = nowWords(run);
+  const words = run.status === "finished" ? outcomeLine(run) : nowWords(run);
   if (card === undefined) return [`${run.id} has no card: ${words}`];
   const isTold = saysText(card, words);
   const hasButtons = buttonsOf(card).length > 0;

@@ -62,7 +62,10 @@ export const inputs: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-dead-button",
-    findings: ['13:15: "perhaps" is not an option (dead-button)', '14:12: there is no runbook "xyzzy" (dead-button)'],
+    findings: [
+      '13:15: "perhaps" is not an option; known: no, yes (dead-button)',
+      '14:12: there is no runbook "invalid-ask-secrett"; did you mean "invalid-ask-secret"? (dead-button)',
+    ],
   },
   { name: "invalid-input-range", findings: ['9:24: no value is possible: "min" is 5, and "max" is 3 (input-range)'] },
   {

@@ -56,7 +56,7 @@ describe("a changed answer", () => {
   });
 
   function atGate(approvers: readonly string[]): Play {
-    const play = playBook(bookOf([ASK, { id: "act", do: "test.remove", with: { node: "vault-2" } }], { lock: "none" }));
+    const play = playBook(bookOf([ASK, { id: "act", do: "test.remove-peer" }], { lock: "none" }));
     play.tell(answer("no"));
     const value = { clusterId: "c", preconditions: [], explain: gate().plan.explain };
     play.tell({

@@ -51,7 +51,7 @@ describe("a run's buttons", () => {
     world.runs.append("R7", upgrade, { type: "LockTaken", at: T0, step: "step_down", since: T0 });
     const steps = [
       { id: "work", manual: "Work." },
-      { id: "act", do: "test.remove", with: { node: "vault-2" } },
+      { id: "act", do: "test.remove-peer" },
     ];
     world.runs.append("R1", ...playBook(bookOf(steps)).events());
     world.runs.append("R2", ...playBook(bookOf(steps.slice(0, 1)), {}, { runId: "R2" }).events());

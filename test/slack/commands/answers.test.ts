@@ -108,7 +108,7 @@ const ROWS: readonly Row[] = [
   },
   { text: "run https://sealwatch.example/runs/R2", says: ["Approve: Make the leader step down"] },
   { text: "run <https://sealwatch.example/runs/R2?x=1>", says: ["Approve: Make the leader step down"] },
-  { text: "run R3", says: ["sealwatch.manual.done", "vault operator unseal", "Abort run…"] },
+  { text: "run R3", says: ["sealwatch.manual.done", "vault operator unseal", "Abort this run…"] },
   {
     text: "run R3",
     user: VIEWER,

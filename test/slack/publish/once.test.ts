@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { alertId, KEYS } from "../../../src/slack/ids.ts";
-import { alertGroup, noted, GROUP_KEY, started, T0 } from "../timeline.ts";
+import { checked, alertGroup, noted, GROUP_KEY, started, T0 } from "../timeline.ts";
 import { byKey, until } from "../world.ts";
 import { mortal } from "./mortal.ts";
 import { keysOf, openPress, untilSender } from "./press.ts";
@@ -69,7 +69,7 @@ describe("a message is posted once", () => {
     world.slack.failNext("chat.postMessage", "drop-after-effect");
     world.slack.failNext("conversations.replies", { status: 429, retryAfter: 5 });
     world.slack.failNext("chat.update", { error: "edit_window_closed" });
-    world.runs.append("R1", ...noted());
+    world.runs.append("R1", ...checked(), ...noted());
     await world.idle();
     expect(world.slack.messages().filter(byKey("run:R1/card"))).toHaveLength(2);
     expect(world.slack.messages().filter(byKey("run:R1/note:0"))).toHaveLength(1);
