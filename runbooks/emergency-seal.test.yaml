@@ -446,8 +446,9 @@ tests:
     expect:
       reaches: [cost, stop_open, "rounds[0].taken_over"]
       neverReaches: [measure, evidence, seal_all]
-      outcome: resolved
+      outcome: stopped
       says:
+        - "Not fixed: nobody has confirmed that these are stopped, and they may be unsealed: vault-0."
         - No node leads now, so nothing can be revoked
         - No node leads, so sealwatch cannot seal it. An OpenBao standby answers reads all the same.
       cluster: { sealed: [vault-1, vault-2] }

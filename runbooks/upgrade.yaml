@@ -598,8 +598,9 @@ steps:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${node}" }
           every: 2s
-          # With no voter to spare the step stays: it is withdrawn if the node still runs, and else brings it back.
-          until: node_is_upgraded || (another_is_lost && result.margin != 0)
+          # While the node is untouched, another loss does not end the step: its guard decides.
+          until: >-
+            node_is_upgraded || (another_is_lost && result.healthy_voters + result.lost_names.size() < result.voters)
           progress:
             - when: node_is_upgraded
               say: it reports the new version

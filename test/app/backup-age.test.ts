@@ -54,6 +54,16 @@ describe("the newest backup", () => {
     });
   });
 
+  it("of one destination is listed anew, and no other counts", async () => {
+    const { age } = opened(destination("nas", listing(1000), listing(1500)), destination("s3", listing(2000)));
+    await age.newest("prod", { signal: NEVER });
+
+    expect((await age.newest("prod", { signal: NEVER, destination: "nas" })).found).toEqual({
+      destination: "nas",
+      at: 1500,
+    });
+  });
+
   it("is told by the destinations that can be listed", async () => {
     const { age } = opened(destination("nas", LOST), destination("s3", listing(2000)));
     expect(await age.newest("prod", { signal: NEVER })).toEqual({

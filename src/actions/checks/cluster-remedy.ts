@@ -8,7 +8,7 @@ import { requiredService } from "../services.ts";
 /** A run reads it for every manual step that declares a `remedy`. */
 export const clusterRemedy = defineCheck({
   name: REMEDY_CHECK,
-  summary: "Say whether a person may restart, stop, wipe, unseal or recover nodes now",
+  summary: "Say whether a manual remedy is safe now",
   input: z.strictObject({
     kind: z.enum(MANUAL_REMEDIES).describe("What the person would do."),
     nodes: z.array(z.string()).default([]).describe("To which nodes; for peers.json, the survivors."),
