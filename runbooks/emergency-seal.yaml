@@ -1,7 +1,21 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: emergency-seal
 aliases:
-  [seal, emergency, lockdown, lock down, breach, compromised, hacked, attack, token leaked, root token leaked, panic]
+  [
+    seal,
+    emergency,
+    lockdown,
+    lock down,
+    breach,
+    compromised,
+    hacked,
+    attack,
+    token leaked,
+    root token leaked,
+    panic,
+    stop access,
+    kill switch,
+  ]
 title: Emergency seal
 meaning: >-
   An intruder gets secrets: a token leaked, a machine was taken over, or it is not yet known how far it goes. This

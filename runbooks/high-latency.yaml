@@ -1,6 +1,20 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: high-latency
-aliases: [latency, slow, slow requests, timeouts, timing out, performance, sluggish, lag, response time]
+aliases:
+  [
+    latency,
+    slow,
+    slow requests,
+    timeouts,
+    timing out,
+    performance,
+    sluggish,
+    lag,
+    response time,
+    laggy,
+    hanging,
+    overloaded,
+  ]
 title: High latency
 alerts: []
 meaning: >-

@@ -13,6 +13,12 @@ aliases:
     election,
     outage,
     down,
+    unavailable,
+    not responding,
+    raft,
+    failover,
+    split brain,
+    no node leads,
   ]
 title: Leader loss
 alerts: [VaultNoActiveNode]

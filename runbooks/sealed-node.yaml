@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: sealed-node
-aliases: [sealed, unseal, unseal node, sealed standby, sealed pod, key shares]
+aliases: [sealed, unseal, unseal node, sealed standby, sealed pod, key shares, locked]
 title: Sealed node
 alerts: [VaultNodeSealed]
 meaning: >-

@@ -28,7 +28,8 @@ export function isTypo(typed: string, word: string): boolean {
   const distance = editDistance(typed, word);
   const letters = (text: string): string => text.split("").sort().join("");
   if (distance === 2 && letters(typed) === letters(word)) return true;
-  return typed[0] === word[0] && distance <= (Math.min(typed.length, word.length) >= 7 ? 2 : 1);
+  if (typed[0] !== word[0]) return distance === 1 && word.length >= 6;
+  return distance <= (Math.min(typed.length, word.length) >= 8 ? 2 : 1);
 }
 
 function editDistance(left: string, right: string): number {

@@ -70,7 +70,7 @@ describe("the overview", () => {
     expect(html).toContain('href="/runbooks/sealed-node?cluster=prod&amp;node=vault-2"');
     expect(text).toContain("Do not restart vault-2: it would come back sealed");
     expect(text).toContain("vault-2 sealed seal shamir: 1 of 3 key shares entered https://vault-2:8200");
-    expect(text).toContain("Cluster staging well vault-0 active");
+    expect(text).toContain("Cluster staging Healthy vault-0 active");
     expect(text).toMatch(/Open runs waiting A node is lost for good prod · vault-2 · R1 · started 2m ago by Alice/u);
     expect(text).toContain("next: 1 more approver, not Alice, after Bob");
     expect(text).toMatch(/Finished runs resolved A node is lost for good/u);

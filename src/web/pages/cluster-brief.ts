@@ -1,3 +1,4 @@
+import { sealedOnPurpose } from "../../diagnosis/problems/sealed-on-purpose.ts";
 import type { ToldCluster, ToldProblem } from "../../diagnosis/told-cluster.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { runbookLink, stateChip, summaryOf, type ShownCluster } from "./cluster-panel.ts";
@@ -30,10 +31,10 @@ export function clusterBrief(clusters: readonly ShownCluster[], { mayRead }: Rea
   return { state, advice, doNot: all.flatMap((told) => told.doNot) };
 }
 
-/** The page's own problem, unless another runbook has a critical one that comes first. */
+/** The page's own problem, unless the cluster was sealed on purpose or another problem is more severe. */
 function mainProblem({ problems, condition }: ToldCluster, { runbook, node }: Subject): ToldProblem | undefined {
   const [first] = problems;
-  if (first?.severity === "critical" && first.runbook !== runbook) return first;
-  const own = problems.filter((each) => each.runbook === runbook);
+  if (first?.runbook === sealedOnPurpose.runbook) return first;
+  const own = problems.filter((each) => each.runbook === runbook && each.severity === first?.severity);
   return own.find((each) => each.node === node) ?? own[0] ?? (condition === "Healthy" ? undefined : first);
 }

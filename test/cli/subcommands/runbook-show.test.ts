@@ -104,7 +104,7 @@ If a person aborts
      │ otherwise:
      │   Some did not.
      Commands:
-     │ <program> status`);
+     │ $ <program> status`);
   });
 
   it("folds a long include away, but never its gates", async () => {

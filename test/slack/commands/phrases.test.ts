@@ -76,6 +76,8 @@ const PHRASES = {
     "we lost the leader",
     "runbook lost quorum in prod",
     "prod is down",
+    "cluster unavailable",
+    "runbook eader loss",
     "runbook leadr loss",
     "runbook loss of leader",
     "runbook no active node",
