@@ -24,7 +24,7 @@ export type Emergency = {
   readonly fix: string;
   /** Where the run stays open on purpose. */
   readonly restsAt?: string;
-  /** No more than this is allowed. */
+  /** What the texts reach on the simulation, with room for a card or a progress line that differs by the moment. */
   readonly limits: Figures;
 };
 
@@ -41,7 +41,7 @@ export const FIVE: readonly Emergency[] = [
     breakIt: async ({ seal, standby }) => await seal(standby),
     work: { key_shares: async ({ unseal }, node) => await unseal(node) },
     fix: "key_shares",
-    limits: { messages: 99, words: 9999, wordsBeforeFix: 9999, clicks: 99, cardWords: 999 },
+    limits: { messages: 3, words: 345, wordsBeforeFix: 120, clicks: 2, cardWords: 65 },
   },
   {
     runbook: "no-leader",
@@ -57,14 +57,14 @@ export const FIVE: readonly Emergency[] = [
       },
     },
     fix: "bring_back",
-    limits: { messages: 99, words: 9999, wordsBeforeFix: 9999, clicks: 99, cardWords: 999 },
+    limits: { messages: 4, words: 390, wordsBeforeFix: 200, clicks: 3, cardWords: 65 },
   },
   {
     runbook: "high-latency",
     breakIt: async ({ slowDisk }) => await slowDisk(true),
     work: { repair: async ({ slowDisk }) => await slowDisk(false) },
     fix: "repair",
-    limits: { messages: 99, words: 9999, wordsBeforeFix: 9999, clicks: 99, cardWords: 999 },
+    limits: { messages: 3, words: 305, wordsBeforeFix: 110, clicks: 2, cardWords: 65 },
   },
   {
     runbook: "emergency-seal",
@@ -76,7 +76,7 @@ export const FIVE: readonly Emergency[] = [
     },
     fix: "seal_all",
     restsAt: "guard",
-    limits: { messages: 99, words: 9999, wordsBeforeFix: 9999, clicks: 99, cardWords: 999 },
+    limits: { messages: 7, words: 960, wordsBeforeFix: 765, clicks: 10, cardWords: 65 },
   },
   {
     runbook: "upgrade",
@@ -89,6 +89,6 @@ export const FIVE: readonly Emergency[] = [
       unseal: async ({ unseal }, node) => await unseal(node),
     },
     fix: "swap",
-    limits: { messages: 99, words: 9999, wordsBeforeFix: 9999, clicks: 99, cardWords: 999 },
+    limits: { messages: 14, words: 1200, wordsBeforeFix: 395, clicks: 9, cardWords: 65 },
   },
 ];
