@@ -1,6 +1,6 @@
-import { allSteps, definitionPath } from "../../runbook/steps.ts";
+import { allSteps, definitionPath, stepAtPath } from "../../runbook/steps.ts";
 import { isInside } from "../engine/blocks.ts";
-import type { OpenRun } from "../engine/run.ts";
+import type { OpenRun, StepRecord } from "../engine/run.ts";
 import type { RunService } from "../runner/ports.ts";
 import type { AnyRun } from "./remarks.ts";
 
@@ -33,6 +33,11 @@ function mayAskForLock(run: OpenRun): boolean {
   if (run.phase.name === "locking") return true;
   if (run.needsLock !== true) return false;
   const calls = allSteps(run).filter(({ step }) => "do" in step);
-  const ahead = run.steps.filter(({ status }) => status === "pending").map(({ id }) => definitionPath(id));
+  // A runbook that is included under a condition is a side road: its calls count once it has begun.
+  const isSideRoad = ({ id, kind }: StepRecord): boolean =>
+    kind === "include" && stepAtPath(run, id)?.when !== undefined;
+  const ahead = run.steps
+    .filter((step) => step.status === "pending" && !isSideRoad(step))
+    .map(({ id }) => definitionPath(id));
   return calls.some(({ path }) => ahead.some((id) => path === id || isInside(path, id)));
 }

@@ -37,5 +37,7 @@ export function firstFinding(run: AnyRun): string | undefined {
     return step !== undefined && "check" in step && step.check === "cluster.problems";
   });
   const says = found === undefined || isRemark(run, found) ? undefined : run.results[found.id]?.["says"];
-  return typeof says === "string" && says !== "" ? says : undefined;
+  if (typeof says !== "string" || says === "") return undefined;
+  const [worst, ...others] = says.split("\n");
+  return others.length === 0 ? worst : `${worst} (+${others.length} more)`;
 }

@@ -10,6 +10,7 @@ import { ACTIONS, writeValue } from "../ids.ts";
 import { clusterState } from "./cluster-words.ts";
 import { buttons, context, header, section, type Block, type Button, type Content } from "./content.ts";
 import { isAsked, shortageWords } from "./gate.ts";
+import { MAX } from "./limits.ts";
 import { bold, code, line, link } from "./mrkdwn.ts";
 import { blockerBlocks, changeButtons, choiceButtons, detailsButton } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
@@ -104,7 +105,7 @@ function cardButtons(run: OpenRun): readonly Button[] {
 
 function phaseLine({ phases }: Screen): Block {
   const named = phases.map(({ name, tone }) => `${TONE_SIGNS[tone]} ${tone === "current" ? bold(name) : line(name)}`);
-  return context(named.join("\u2003"));
+  return named.length <= MAX.contextElements ? context(...named) : context(named.join(" "));
 }
 
 const TASK_STATES: Readonly<Record<Tone, types.TaskCardBlock["status"]>> = {

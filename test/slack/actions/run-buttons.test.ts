@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { DRILL_WARNING } from "../../../src/runs/engine/drill-warning.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { ACTIONS, BLOCKS, numbered, VIEWS } from "../../../src/slack/ids.ts";
-import { bookOf, playBook } from "../../runs/engine/nested-specification.ts";
+import { bookOf, innerOf, playBook } from "../../runs/engine/nested-specification.ts";
 import { asked, bob, gateOpened, started, T0, TYPED } from "../timeline.ts";
 import { buttonsOf, byKey, openWorld, textOf, type World } from "../world.ts";
 
@@ -54,7 +54,11 @@ describe("a run's buttons", () => {
       { id: "act", do: "test.remove-peer" },
     ];
     world.runs.append("R1", ...playBook(bookOf(steps)).events());
-    world.runs.append("R2", ...playBook(bookOf(steps.slice(0, 1)), {}, { runId: "R2" }).events());
+    const rarely = { id: "rare", when: 'inputs.node == "x"', include: "inner", with: { word: "a" } };
+    world.runs.append(
+      "R2",
+      ...playBook(bookOf([steps[0], rarely]), { inner: innerOf(steps) }, { runId: "R2" }).events(),
+    );
     expect(await click(world, "U0CAROL", "card", ACTIONS.stopBlocker)).toContain("You need the role responder");
     expect(textOf(world.slack.messages().find(byKey("run:R1/card")))).toMatch(/bob's run \W+Upgrade\W+holds the lock/u);
     expect(buttonsOf(world.slack.messages().find(byKey("run:R2/card")))).not.toContain(ACTIONS.stopBlocker);
