@@ -116,7 +116,8 @@ function improvise(rehearsed: Rehearsed, stage: Stage, mishap: Mishap): People["
       await instance.service.ask({ type: "answer", runId: run.id, by, step: phase.step, value: "continue" });
       return { did: "something" };
     }
-    const givesUp = mishap.skips.includes(phase.step) || waitedMs > PATIENCE_MS;
+    const work = rehearsed.test.changes.flatMap(({ when, after = 0 }) => (when === phase.step ? [after] : []));
+    const givesUp = mishap.skips.includes(phase.step) || waitedMs > Math.max(0, ...work) + PATIENCE_MS;
     const deed = waitedMs < 0 ? undefined : deedAt(run, rehearsed, givesUp);
     if (deed === undefined) return { did: "nothing" };
     const people = [{ at: phase.step, by: "admin", ...deed }];
