@@ -48,3 +48,7 @@ tests:
   - name: there is no leader
     cluster: { faults: [{ stop: [vault-0, vault-1] }] }
     expect: { outcome: stopped, says: [prod has no leader] }
+
+  - name: a dry run names the call, and makes none
+    dryRun: true
+    expect: { outcome: planned, says: ["Would call: PUT sys/step-down on vault-0"] }
