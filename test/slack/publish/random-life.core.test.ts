@@ -212,7 +212,9 @@ describe("publishers that crash, lose their lock and meet every fault of slack",
           const closed = world.slack
             .messages()
             .filter(({ metadata }) => !asked.has(/"key":"([^"]+)"/u.exec(JSON.stringify(metadata))?.[1] ?? ""));
-          expect(closed.flatMap(buttonsOf)).toEqual([]);
+          // The reply about an alert that fires again keeps its button.
+          const questions = closed.filter(({ metadata }) => !JSON.stringify(metadata).includes("/again:"));
+          expect(questions.flatMap(buttonsOf)).toEqual([]);
         },
       ),
       // What fails depends on the order in which answers come, too: a smaller life need not fail again.
