@@ -1,4 +1,3 @@
-import { sealedOnPurpose } from "../../diagnosis/problems/sealed-on-purpose.ts";
 import type { ToldCluster, ToldProblem } from "../../diagnosis/told-cluster.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { runbookLink, stateChip, summaryOf, type ShownCluster } from "./cluster-panel.ts";
@@ -34,7 +33,7 @@ export function clusterBrief(clusters: readonly ShownCluster[], { mayRead }: Rea
 /** The page's own problem, unless the cluster was sealed on purpose or another problem is more severe. */
 function mainProblem({ problems, condition }: ToldCluster, { runbook, node }: Subject): ToldProblem | undefined {
   const [first] = problems;
-  if (first?.runbook === sealedOnPurpose.runbook) return first;
+  if (first?.runbook === "reopen-after-seal") return first;
   const own = problems.filter((each) => each.runbook === runbook && each.severity === first?.severity);
   return own.find((each) => each.node === node) ?? own[0] ?? (condition === "Healthy" ? undefined : first);
 }
