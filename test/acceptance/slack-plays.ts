@@ -219,7 +219,8 @@ export const PLAYS: readonly Play[] = [
     breakIt: ({ cluster }) => cluster.seal("vault-1"),
     mend: { "each.key_shares": ({ cluster }) => cluster.unseal("vault-1") },
   },
-  { runbook: "stale-backup", begin: { form: { destination: "nightly" } } },
+  // People confirm every step, but nobody takes a backup.
+  { runbook: "stale-backup", begin: { form: { destination: "nightly" } }, ends: "stopped" },
   { runbook: "upgrade", begin: { command: "runbook upgrade prod version=2.7.2 snapshot=before.snap stable=1s" } },
 ];
 
@@ -248,7 +249,7 @@ export function describePlays(mode: "socket" | "http"): void {
         JSON.stringify(message.metadata ?? {}).includes(`run:${runId}/end`),
       );
       expect(JSON.stringify(end.blocks)).toContain(`sha256:${ended.head}`);
-      expectNoButtons(world, runId, play.ends === undefined ? "Resolved" : "Stopped");
+      expectNoButtons(world, runId, play.ends === undefined ? /Resolved/u : /Stopped|Not fixed/u);
       expectNothingRefused(world);
       expectNoSecret(world);
     },
@@ -256,14 +257,14 @@ export function describePlays(mode: "socket" | "http"): void {
 }
 
 /** No button still asks something, and the card says how it ended. */
-function expectNoButtons({ slack }: PlaysWorld, runId: string, outcome: string): void {
+function expectNoButtons({ slack }: PlaysWorld, runId: string, outcome: RegExp): void {
   const mine = slack.messages().filter((message) => JSON.stringify(message.metadata ?? {}).includes(`run:${runId}/`));
   expect(mine.length).toBeGreaterThan(1);
   expect(mine.flatMap(actionsOf).filter((id) => id !== ACTIONS.details && !id.startsWith(ACTIONS.followUp))).toEqual([
     ACTIONS.postmortem,
   ]);
   const card = mine.find((message) => JSON.stringify(message.metadata).includes(`run:${runId}/card`));
-  expect(JSON.stringify(card?.blocks)).toContain(outcome);
+  expect(JSON.stringify(card?.blocks)).toMatch(outcome);
 }
 
 function expectNothingRefused({ slack }: PlaysWorld): void {
