@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: audit-device-failure
+aliases: [audit, audit log, audit blocked, audit broken]
 title: Audit devices fail
 alerts: [VaultAuditBlocked]
 meaning: >-
@@ -13,6 +14,11 @@ verify: >-
   Every node answers a small audited read in less than a second, several times. The count of failures does not grow.
   Each device's file or receiver has new records. A person must look at that, because Vault also counts a device whose
   disk is full.
+byHand:
+  - Find the failing device in the active node's log.
+  - "File: check its disk with `df -h`. Socket or pipe: bring back its reader."
+  - Do not restart a node or send SIGHUP while a device blocks.
+  - Check that every device gets new records.
 escalate: >-
   Wake the owner of the disk or the receiver of the audit log (the log shipper, the SIEM). If records were lost, tell
   security: there is a gap in the evidence.
@@ -40,6 +46,22 @@ names:
   one_does_not_write: problems.is.audit_device_fails == "there" || problems.is.audit_device_left_out == "there"
   idle_devices: steps.counted.idle
   all_answer: result.fast && result.hung.size() == 0 && result.failed.size() == 0
+goal:
+  - check: vault.answer-time
+    with: { reads: 3 }
+    expect: result.node != "" && !result.suspected && result.hung.size() + result.failed.size() == 0
+    shows:
+      yes: Audited requests are answered.
+      no:
+        - when: result.node == ""
+          say: ${inputs.cluster} has no leader.
+        - else: audited requests are still slow or failing.
+  - check: cluster.problems
+    when: "!has(steps.again)"
+    expect: result.is.audit_device_fails != "there" && result.is.audit_device_left_out != "there"
+    shows:
+      yes: No audit device is known to fail.
+      no: not every device writes. ${result.says} ${result.helps}
 steps:
   - id: look
     title: Take a first look

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: break-glass-root
+aliases: [root token, generate root, break glass, lost root token, locked out]
 title: Make a root token in an emergency
 meaning: >-
   Work must be done that no login is allowed to do, or no administrator can log in. Enough key holders together can make
@@ -34,6 +35,13 @@ names:
   has_token: has(steps.got) && steps.got.answer
   not_ours: before.started && !(has(steps.ours) && steps.ours.answer)
   in_doubt: "!has(steps.revoke) || still_open || replaced"
+goal:
+  - check: vault.token
+    with: { accessor: "${steps.accessor.answer}" }
+    expect: "!result.exists"
+    shows:
+      yes: The root token is revoked.
+      no: the root token is still valid.
 steps:
   - id: look
     title: Take a first look

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: certificate-expiry
+aliases: [cert, tls, ssl, x509, cert expired, renew certificate]
 title: A node's certificate ends
 alerts: [VaultCertificateEndsSoon, VaultCertificateEndsInDays, VaultCertificateEndsInHours, VaultCertificateEnded]
 meaning: >-
@@ -11,6 +12,11 @@ impact: >-
 verify: >-
   In a new connection each node shows a certificate that sealwatch trusts, that has the old names and does not end soon.
   No node is sealed. sealwatch needs no token for this.
+byHand:
+  - "Check the new certificate: `openssl x509 -in CERT_FILE -noout -dates -ext subjectAltName`"
+  - Put it and its key in place of the old files.
+  - Send SIGHUP to one server at a time, and check which certificate it serves.
+  - "Do not restart: that seals a Shamir node."
 escalate: >-
   If you cannot get a certificate before the end, wake the owner of the certificate authority. If this cluster is that
   authority and has ended certificates on every node, wake the owner of the cluster.
@@ -32,6 +38,13 @@ names:
   new: result.nodes.filter(each, each.name == node)[0]
   lost_names: old.names.filter(name, old.verdict != "other-name" && !(name in new.names))
   got_sealed: new.state == "sealed" && old.state != "sealed"
+goal:
+  - check: vault.certificates
+    with: { days: "${inputs.days}" }
+    expect: result.due_names.size() + result.unseen_names.size() == 0
+    shows:
+      yes: No certificate is due.
+      no: no good certificate was seen on ${result.due_names + result.unseen_names}.
 steps:
   - id: look
     title: What is wrong?

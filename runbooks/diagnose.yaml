@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: diagnose
+aliases: [triage, troubleshoot, what is wrong, broken, errors, not working, health check]
 title: Find out what is wrong with a cluster
 alerts: []
 meaning: >-
@@ -14,6 +15,10 @@ verify: >-
   The run ends by itself when the alert's problem and all critical ones are gone. Without either, it waits until all
   problems are gone. For an alert that this look does not judge, it waits until you confirm that the alert has ended.
   It does not end as resolved while the alert's problem is present or cannot be checked.
+byHand:
+  - "Read the alert's description: it names the first step."
+  - Run `sealwatch status <cluster>`, and begin with the first problem.
+  - "Ask each node yourself: `vault status -address=NODE_ADDRESS`"
 escalate: >-
   If the advice does not help, or needs a right that you do not have, wake the owner of the cluster.
 owner: the maintainers of sealwatch
@@ -24,6 +29,19 @@ inputs:
 names:
   found: steps.look
   unconfirmed: steps.look.alert_beyond || steps.look.alert_is == "unknown"
+goal:
+  - check: cluster.problems
+    with: { alert: "${inputs.alert}" }
+    expect: >-
+      result.critical == 0 && result.alert_is in ["", "not-there"] && (result.count == 0 || found.critical > 0 ||
+      found.alert_is == "there" || unconfirmed) && (unconfirmed || !found.worst_names.exists(name, name in
+      result.unknown_names))
+    shows:
+      yes: sealwatch finds no critical problem.
+      no:
+        - when: result.count > 0
+          say: ${result.says}
+        - else: sealwatch cannot check ${result.unknown_names}.
 steps:
   - id: look
     title: Look at the cluster

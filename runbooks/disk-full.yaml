@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: disk-full
+aliases: [disk, disk space, no space left, out of space, volume full, storage full]
 title: A node's disk fills up
 alerts: [VaultDiskLow, VaultDiskFull]
 meaning: >-
@@ -11,6 +12,11 @@ impact: >-
 verify: >-
   The disk has room, the node is unsealed and has applied what the leader had committed, and audited reads are answered.
   A person looks at each audit file, and reads `df` on a node that gives no figure, such as a standby of Vault.
+byHand:
+  - "Find what fills it: `df -h`, `df -i`, `lsof -nP +L1`"
+  - Grow the volume, or move rotated logs to another disk.
+  - Do not delete Vault's data, or a file that the server has open.
+  - Check that every audit file gets new records.
 escalate: >-
   If nothing can be moved and the volume cannot grow, wake the owner of the machine. If audit records were lost, tell
   security: there is a gap in the evidence.
@@ -40,6 +46,23 @@ names:
     !needs_room || (has(steps.room) && steps.room.nodes.exists(each, each.name == node && each.state == "room"))
   room_was_typed: has(steps.df) && steps.df.answer <= inputs.percent
   others_can_lead: steps.look.nodes.margin > 0 && full_nodes.all(name, name == node)
+goal:
+  - check: vault.disks
+    with: { mountpoint: "${inputs.mountpoint}", percent: "${inputs.percent}" }
+    expect: result.full_names.size() == 0
+    shows:
+      yes: No node reports a full disk.
+      no: the disk is still full on ${result.full_names}.
+  - check: vault.health
+    when: has(steps.runs)
+    with: { node: "${node}" }
+    expect: result.unsealed
+    shows:
+      yes: ${node} is unsealed.
+      no:
+        - when: result.reachable
+          say: ${node} is still sealed.
+        - else: ${node} does not answer.
 steps:
   - id: look
     title: Take a first look
@@ -172,6 +195,7 @@ steps:
   - id: start
     title: Start and unseal `${node}`
     when: "!steps.runs.unsealed"
+    remedy: { kind: unseal, node: "${node}" }
     manual:
       - when: "!steps.runs.reachable"
         say: A server ends when it cannot write `vault.db`. Start it with the data that it has.
@@ -180,7 +204,7 @@ steps:
         or unseal, start the runbook sealed-node or lost-peer.
     commands:
       - when: "!steps.runs.reachable"
-        run: systemctl start ${service}
+        run: ${startCommand(node)}
       - ${program} operator unseal -address=${disk.address}
     watch:
       check: vault.health

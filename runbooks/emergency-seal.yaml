@@ -1,6 +1,22 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: emergency-seal
-title: Stop the access to secrets
+aliases:
+  [
+    seal,
+    emergency,
+    lockdown,
+    lock down,
+    breach,
+    compromised,
+    hacked,
+    attack,
+    token leaked,
+    root token leaked,
+    panic,
+    stop access,
+    kill switch,
+  ]
+title: Emergency seal
 meaning: >-
   An intruder gets secrets: a token leaked, a machine was taken over, or it is not yet known how far it goes. This
   runbook is the emergency stop. It first offers smaller measures, which are often enough.
@@ -12,6 +28,12 @@ verify: >-
   Every node says in its own sys/seal-status that it is sealed, or a person saw on its machine that its process is
   stopped, or Kubernetes says that the StatefulSet has no pod. A read with a valid token gets nothing on any node,
   standbys included.
+byHand:
+  - Would revoking the leaked token be enough? A seal stops every client.
+  - Make sure that the key holders can reopen the cluster.
+  - "Auto-unseal: switch off whatever restarts nodes."
+  - "Seal each active node in turn: `vault operator seal -address=NODE_ADDRESS`"
+  - Ask every node with `vault status`. Stop those that are still unsealed.
 escalate: >-
   Wake two approvers for the seal, and the person who leads the incident. Before you seal, reach enough holders of key
   shares, or the owner of the KMS key: without them the cluster cannot be opened again.
@@ -28,9 +50,11 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-28
 drillEvery: 180d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
 names:
+  own_stop: stopCommand("") != "systemctl stop " + service
   nodes: steps.situation
   leader: steps.leader
   # A node that does not answer may be unsealed.
@@ -61,10 +85,30 @@ names:
   # These are for the rounds of the watch.
   at_zero_now: at_zero || (has(steps.size) && steps.size.replicas == 0)
   leads_again: has(steps.leads) && steps.leads.known
+goal:
+  - check: vault.open-nodes
+    when: "!it_is_over"
+    with: { scaled_to_zero: "${at_zero}" }
+    expect: "!result.open && !result.scaled_up && !result.scale_unknown"
+    shows:
+      yes: No node answers as unsealed.
+      no:
+        - when: result.open
+          say: "NOT SEALED NOW: ${result.open_nodes}. This run does not watch any more."
+        - elseWhen: result.scaled_up
+          say: THE STATEFULSET IS SCALED UP NOW. This run does not watch any more.
+        - else: Kubernetes does not say whether the StatefulSet is still scaled to 0.
+  - check: vault.open-nodes
+    when: "!it_is_over && !no_pods && steps.closed.silent > 0 && !has(steps.silent)"
+    expect: result.silent == 0
+    shows:
+      yes: Every node answers.
+      no: "nobody has confirmed that these are stopped, and they may be unsealed: ${result.silent_nodes}."
 steps:
   # No first-look here, because seconds count. Its diagnosis would add 4 s when a node is frozen, and more than 5 s when
   # an audit device blocks as well. These two checks need no token, so no audit device holds them up.
   - id: situation
+    phase: Decide
     title: Look at all nodes
     check: vault.cluster-nodes
     shows: >-
@@ -109,6 +153,7 @@ steps:
 
   # One token.
   - id: which_list
+    phase: Revoke
     title: Which list?
     when: has(steps.measure) && steps.measure.answer == "one token"
     ask: >-
@@ -293,10 +338,12 @@ steps:
 
   # Everything.
   - id: kubernetes
+    phase: Prepare
     title: Does it run on Kubernetes?
     check: kubernetes.access
     shows: ${result.summary}.
   - id: set
+    fold: false
     title: Read the StatefulSet
     when: k8s.reads
     check: kubernetes.stateful-set
@@ -311,6 +358,7 @@ steps:
       - &no_volumes
         else: SCALING IT TO 0 MAY DELETE THE DATA, so sealwatch does not.
   - id: healers
+    fold: false
     title: What would start its pods again?
     when: k8s.reads
     check: kubernetes.self-healing
@@ -370,6 +418,8 @@ steps:
       - sealwatch audit-log search --file AUDIT_LOG --from 24h --accessor HASH_IN_THE_LOG --list leaked
       - ${program} audit list -address=${leader.address}
       - read -rs VALUE && printf %s "$VALUE" | ${program} write -address=${leader.address} sys/audit-hash/DEVICE input=-
+  - point: before-seal
+    when: must_close
   - id: stop_healers
     title: Stop self-healing
     when: k8s.acts && has(steps.healers) && steps.healers.active.size() > 0
@@ -456,6 +506,7 @@ steps:
     onFailure: continue
     shows: [*volumes, *no_volumes]
   - id: scale
+    phase: Seal
     title: Stop every pod
     when: scales_first
     do: kubernetes.scale-to-zero
@@ -471,6 +522,7 @@ steps:
           their machines.
       - else: No node leads, so sealwatch cannot seal the cluster.
   - id: seal_all
+    help: "If the seal fails or hangs, skip it: this run then shows how to close the nodes on their machines."
     title: Seal every node
     when: had_leader
     do: vault.seal-cluster
@@ -502,6 +554,7 @@ steps:
   - id: stop_open
     title: Close what is not sealed
     when: not_sealed.size() > 0
+    remedy: { kind: stop, outage: true }
     manual:
       - "Not sealed: ${not_sealed}."
       - when: scaled
@@ -540,9 +593,9 @@ steps:
           `bao operator seal -address=https://NODE:8200`.
     commands:
       - when: "!k8s.configured && restart_seals"
-        run: sudo systemctl restart ${service}
+        run: ${restartCommand(not_sealed)}
       - elseWhen: "!k8s.configured"
-        run: sudo systemctl stop ${service}
+        run: ${stopCommand(not_sealed)}
       - when: "!k8s.configured"
         run: kubectl scale statefulset NAME --replicas=0
       - elseWhen: "!scaled && !shamir && !may_lose_data"
@@ -584,6 +637,7 @@ steps:
   - id: silent
     title: Look at the machines that do not answer
     when: "!no_pods && (steps.closed.silent > 0 || steps.closed.expected == 0)"
+    remedy: { kind: stop, outage: true }
     manual:
       - when: steps.closed.silent > 0
         say: sealwatch gets no answer from ${steps.closed.silent_nodes}.
@@ -606,6 +660,8 @@ steps:
     commands:
       - when: k8s.configured
         run: kubectl get pods -n ${k8s.namespace} -o wide
+      - elseWhen: own_stop
+        run: ${stopCommand(steps.closed.silent_nodes)}
       - else: sudo systemctl kill --signal=SIGKILL ${service}; systemctl is-active ${service}
       - when: "!k8s.configured"
         run: kubectl scale statefulset NAME --replicas=0
@@ -626,7 +682,9 @@ steps:
         say: It also asks Kubernetes whether the StatefulSet is scaled up.
 
   # The watch.
+  - point: after-seal
   - id: rounds
+    phase: Watch
     title: Watch for a node that comes back
     forEach: "[1, 2, 3]"
     as: round
@@ -728,6 +786,7 @@ steps:
             what did that: a supervisor, a liveness probe, an autoscaler, configuration management, a machine that came
             back.
       - id: healers_now
+        fold: false
         title: Is self-healing active?
         when: can_scale
         check: kubernetes.self-healing
@@ -756,6 +815,7 @@ steps:
             say: "`${result.node}` LEADS: THE CLUSTER SERVES EVERYBODY."
           - else: No node leads yet.
       - id: leads
+        fold: false
         title: Does a node lead again?
         when: "!has(steps.scale_again)"
         check: vault.leader
@@ -782,6 +842,7 @@ steps:
       - id: stop_again
         title: Stop the node that is open
         when: "!has(steps.still) || steps.still.open || steps.still.scaled_up"
+        remedy: { kind: stop, outage: true }
         manual:
           - when: has(steps.still) && steps.still.open
             say: "*Still unsealed: ${steps.still.open_nodes}.*"
@@ -806,7 +867,9 @@ steps:
           - 3. Then stop what started it, and disable the KMS key if it is still enabled.
           - This step ends by itself when no node answers as unsealed. Then the watch goes on.
         commands:
-          - when: "!k8s.configured"
+          - when: "!k8s.configured && own_stop"
+            run: ${stopCommand(steps.?still.?open_nodes.orValue(steps.guard.open_nodes))}
+          - elseWhen: "!k8s.configured"
             run: sudo systemctl disable --now ${service}
           - when: "!k8s.configured"
             run: kubectl scale statefulset NAME --replicas=0

@@ -1,6 +1,21 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: high-latency
-title: Requests are slow
+aliases:
+  [
+    latency,
+    slow,
+    slow requests,
+    timeouts,
+    timing out,
+    performance,
+    sluggish,
+    lag,
+    response time,
+    laggy,
+    hanging,
+    overloaded,
+  ]
+title: High latency
 alerts: []
 meaning: >-
   Requests take long, or get no answer. Almost always one thing behind them is slow: an audit device, a disk, the
@@ -11,6 +26,11 @@ impact: >-
 verify: >-
   Three measurements in a row find fast requests. The queue of revocations and the number of concurrent requests are
   back to normal.
+byHand:
+  - "Do not restart the active node: the load only moves."
+  - "On it, check disks and memory: `iostat -x 5 3`, `df -h`, `vmstat 1 5`"
+  - Check the storage backend and each audit device's target.
+  - Find the busiest client in the audit log, and limit its mount with a rate limit quota.
 escalate: >-
   For a slow disk or network, wake its owner. For one noisy client, wake the client's owner. Wake the owner of the
   cluster when no request is answered, or when no cause is found.
@@ -25,6 +45,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-26
 drillEvery: 90d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
 names:
@@ -36,8 +57,15 @@ names:
   machines_are_slow: cause in ["storage", "network", "memory", "unknown"]
   has_history: has(steps.requests_before) && steps.requests_before.found
   again: steps.again
+goal:
+  - check: vault.latency
+    expect: result.cause == "healthy"
+    shows:
+      yes: Requests are fast.
+      no: "requests are still slow: ${result.reason}."
 steps:
   - id: look
+    phase: Measure
     title: Take a first look
     include: first-look
   - id: leaderless
@@ -120,6 +148,7 @@ steps:
       - when: measured.local
         say: "It is `${measured.node}` alone: the other nodes are fast."
       - else: Nothing says that it is `${measured.node}` alone.
+  - point: before-fix
   - id: audit
     title: An audit device is the cause
     when: cause == "audit"
@@ -151,6 +180,7 @@ steps:
       serving.
     finish: stopped
   - id: limit
+    phase: Fix
     title: Limit the client's mount
     when: cause == "client"
     do: vault.rate-limit-quota-set
@@ -268,12 +298,15 @@ steps:
       say: >-
         `${again.fast_follower}` is fast, but has not caught up or is not healthy, so a step-down would make things
         worse. Repair `${again.node}`, or wait until the follower has caught up and start this runbook again.
+  - point: before-step-down
+    when: has(steps.caught_up)
   - id: step_down
     title: Step down
     when: has(steps.caught_up)
     do: vault.step-down
     with: { node: "${again.node}" }
   - id: well
+    phase: Verify
     title: Is it fast again?
     wait: vault.latency
     until: result.cause == "healthy"
@@ -297,6 +330,7 @@ steps:
     otherwise:
       finish: stopped
       say: "It was fast only twice, and is slow again: ${result.cause}, ${result.reason}. Start this runbook again."
+  - point: after-fix
   - id: done
     title: What it was
     say:

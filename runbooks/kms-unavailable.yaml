@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: kms-unavailable
+aliases: [kms, hsm, kms down, auto-unseal broken, auto-unseal failed, transit seal]
 title: The key service that unseals the cluster does not work
 alerts: [VaultKmsUnavailable, VaultKmsKeyDisabled, VaultKmsKeyPendingDeletion, VaultSealBackendFailing]
 meaning: >-
@@ -13,6 +14,11 @@ verify: >-
   vault_seal_unreachable_time is 0 again: it tries the key service once a minute while that fails, and otherwise every
   10 minutes. sealwatch sees no fault in a key of `kmsKeys`. With several seals, read sys/seal-backend-status yourself:
   it must call each of them healthy.
+byHand:
+  - Do not restart any unsealed node. Pause rollouts and node drains.
+  - Read the KMS error in a node's log, and call the key's owner.
+  - Enable the key, cancel its deletion, or restore Vault's access to it.
+  - "Do not wake the holders of recovery keys: those cannot unseal."
 escalate: >-
   Wake the owner of the key: of the cloud account, the HSM, or the other cluster. If the key is destroyed or about to be
   deleted, also wake the owner of this cluster at once: the nodes that are still unsealed then hold the only copy of the
@@ -58,6 +64,27 @@ names:
   not_unsealed: >-
     result.sealed_nodes + result.unreachable_nodes + result.unknown_nodes + result.uninitialized_nodes
     + result.removed_nodes
+goal:
+  - check: vault.cluster-nodes
+    expect: result.unsealed == result.expected
+    shows:
+      yes: Every node is unsealed.
+      no:
+        - when: result.sealed > 0
+          say: "still sealed: ${result.sealed_nodes}."
+        - else: only ${result.unsealed} of ${result.expected} nodes are unsealed.
+  - check: vault.leader
+    expect: result.known
+    shows:
+      yes: "`${result.node}` is active."
+      no: ${inputs.cluster} has no leader.
+  - check: cluster.problems
+    expect: result.is.key_service_away != "there"
+    # The active node tries its KMS once a minute.
+    timeout: 90s
+    shows:
+      yes: No node reports a KMS failure.
+      no: ${inputs.cluster} still cannot use its KMS. Do not restart any node.
 steps:
   - id: look
     title: Take a first look
@@ -78,6 +105,7 @@ steps:
         This cluster has a Shamir seal: people with key shares unseal it, not a key service. If a node is sealed, start
         the runbook sealed-node.
   - id: metric
+    fold: false
     title: What does the active node say of its key service?
     when: leader.known
     check: vault.metric
@@ -125,6 +153,7 @@ steps:
     as: node
     steps:
       - id: log
+        fold: false
         title: What does `${node}` log of its seal?
         check: kubernetes.logs
         with: { node: "${node}", pattern: "${key_service_lines}", lines: 6 }
@@ -184,6 +213,7 @@ steps:
         - `destroyed`: the key cannot be brought back.
     answer: { type: enum, options: [disabled, deletion-pending, denied, unreachable, destroyed, works, unknown] }
   - id: restarters
+    fold: false
     title: What could restart a pod by itself?
     when: steps.kube.reads && !key_works
     check: kubernetes.stateful-set
@@ -485,6 +515,7 @@ steps:
         do: kubernetes.restart-pod
         with: { node: "${node}", uid: "${steps.pod.uid}", unsealed: false }
       - id: same
+        fold: false
         title: Is it still the same pod?
         when: may_restart && has(steps.pod) && !has(steps.evict)
         check: kubernetes.pod
@@ -497,6 +528,7 @@ steps:
       - id: again
         title: Restart `${node}`
         when: may_restart && !restarted
+        remedy: { kind: restart, node: "${node}" }
         manual:
           - when: has(steps.budget) && !steps.budget.allows
             say: >
@@ -518,7 +550,7 @@ steps:
             minute, the key service does not work for *this* node: read its log, and restart no other node.
         commands:
           - when: "!on_kubernetes"
-            run: systemctl restart ${service}
+            run: ${restartCommand(node)}
           - when: on_kubernetes
             run: kubectl delete pod ${pod_name} -n ${in_namespace}
           - else: kubectl delete pod ${node} -n NAMESPACE
@@ -548,6 +580,7 @@ steps:
         timeout: 3m
         onFailure: continue
       - id: new_log
+        fold: false
         title: What does its new pod log of the seal?
         when: restarted && !has(steps.unseals)
         check: kubernetes.logs

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: lease-explosion
+aliases: [too many leases, too many tokens, lease count, lease flood]
 title: Far too many leases
 alerts: []
 meaning: >-
@@ -11,6 +12,11 @@ impact: >-
 verify: >-
   The number of leases on the active node falls, or at least stops rising. The leases of the largest prefix are revoked,
   or end by themselves. The number of irrevocable leases has not risen. No quota of this runbook is left.
+byHand:
+  - Find the path and the client that create the leases in the audit log.
+  - Stop that client, or set a rate limit quota on the path.
+  - Let the leases expire.
+  - "Do not revoke a whole mount or `auth/`: every client would fail."
 escalate: >-
   Wake the owner of the client that makes the leases: only they can repair it. Before you revoke leases, wake the owner
   of the database or the cloud account behind their mount.
@@ -38,6 +44,12 @@ names:
   target: steps.target
   minutes_left: count(target.longest_seconds / 60, "minute")
   wants_to_revoke: has(steps.next) && steps.next.answer == "revoke"
+goal:
+  - check: vault.leases-count
+    expect: "!has(steps.stopped) || result.total <= steps.stopped.total + steps.stopped.total / 50 + 5"
+    shows:
+      yes: No further growth of leases was seen.
+      no: "leases are still growing: ${steps.stopped.total} before, ${result.total} now."
 steps:
   - id: look
     title: Take a first look

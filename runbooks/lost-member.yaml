@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: lost-member
+aliases: [stale peer, ghost voter, replaced node]
 title: Raft counts a machine that was replaced
 alerts: [VaultVoteWithoutNode]
 meaning: >-
@@ -10,6 +11,10 @@ impact: >-
   needed: the next loss stops the cluster.
 verify: >-
   Raft's configuration, read from the active node, does not list the member any more.
+byHand:
+  - Compare `vault operator raft list-peers` with your machines.
+  - Have the machine's owner confirm that it is gone for good.
+  - "Only then, and with all other voters healthy, remove it: `vault operator raft remove-peer NODE_ID`"
 escalate: >-
   When you do not know the member's address, wake the owner of the cluster: it may be a node that is missing in sealwatch's
   configuration.
@@ -24,6 +29,12 @@ names:
   leader: steps.look.leader
   lost: steps.members.lost_members[0]
   still_lost: steps.whole.lost_members.map(member, member.id)
+goal:
+  - check: vault.raft-configuration
+    expect: "!(lost.id in result.ids)"
+    shows:
+      yes: "`${lost.id}` is removed."
+      no: "`${lost.id}` is still a member of raft."
 steps:
   - id: look
     title: Take a first look

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: lost-peer
+aliases: [node down, dead node, lost node, node crashed, node unreachable, remove peer, replace node]
 title: A node is lost for good
 alerts: [VaultQuorumAtRisk, VaultNodeUnreachable]
 meaning: >-
@@ -11,6 +12,10 @@ impact: >-
 verify: >-
   Raft's configuration, read from the active node, does not list the removed node any more. Once the replacement votes,
   the cluster can lose as many nodes as before.
+byHand:
+  - "Ask it from another machine: `vault status -address=<address>`"
+  - Check the process, log, disk and network of <node>. Bring it back with its data.
+  - Do not remove it from raft before its machine is gone for good and the other voters are healthy.
 escalate: >-
   Wake the owner of the cluster if no node leads, or if the removal would leave too few healthy voters. Do not wipe,
   remove or reinitialise a surviving node: its data directory may be the only copy.
@@ -54,6 +59,20 @@ names:
   pod_renewed: has(steps.evict) || (old_claim_gone && old_pod_gone)
   claim_by_hand: on_kubernetes && !has(steps.wipe) && !old_claim_gone
   pod_stranded: (host_away && !old_pod_gone) || (has(steps.pod_now) && steps.pod_now.terminating)
+goal:
+  - check: vault.raft-peers
+    with: { node: "${inputs.node}" }
+    expect: "!result.peer_known || (result.peer_healthy && result.peer_answers)"
+    shows:
+      yes: ${inputs.node} is no longer a lost member.
+      no: ${inputs.node} is still a member of raft, and not healthy.
+  - check: vault.health
+    when: has(steps.whole) && inputs.node in steps.whole.voter_names
+    with: { node: "${inputs.node}" }
+    expect: result.unsealed
+    shows:
+      yes: It is unsealed.
+      no: ${inputs.node} is a voter, but sealed or down.
 steps:
   - id: look
     title: Take a first look
@@ -324,6 +343,7 @@ steps:
   - id: joined
     title: Let the replacement join
     when: replacing
+    remedy: { kind: wipe, node: "${inputs.node}", irreversible: false }
     manual:
       - when: "!on_kubernetes"
         say: >-
@@ -364,7 +384,7 @@ steps:
       - when: claim_by_hand
         run: kubectl delete pvc ${steps.?claims.?data_name.orValue("DATA_CLAIM")} -n ${in_namespace} --wait=false
       - when: "!on_kubernetes"
-        run: systemctl start ${service}
+        run: ${startCommand("")}
       - elseWhen: pod_renewed
         run: kubectl get pod ${pod_name} -n ${in_namespace}
       - elseWhen: pod_stranded

@@ -1,6 +1,26 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: no-leader
-title: No node leads
+aliases:
+  [
+    leader,
+    leader lost,
+    leader down,
+    leaderless,
+    leadership,
+    no active node,
+    quorum,
+    quorum lost,
+    election,
+    outage,
+    down,
+    unavailable,
+    not responding,
+    raft,
+    failover,
+    split brain,
+    no node leads,
+  ]
+title: Leader loss
 alerts: [VaultNoActiveNode]
 meaning: >-
   No node calls itself active. Either too few nodes are unsealed and reachable to elect a leader, or there are enough
@@ -12,6 +32,11 @@ impact: >-
 verify: >-
   The same node has called itself active for at least half a minute, and all unsealed nodes name it. This runbook reads
   that from every node's own sys/leader, several times.
+byHand:
+  - Do not wipe, remove or initialize any node.
+  - "Ask every node: `vault status -address=NODE_ADDRESS`"
+  - Start stopped nodes with their data, and unseal sealed ones, unless they were sealed on purpose.
+  - All unsealed? Check their logs, storage, clocks and port 8201 between them.
 escalate: >-
   When fewer than a majority of the data directories are left, wake the owner of the cluster before you touch one. Going
   on with the survivors alone may lose what was committed last, and the owner must decide that.
@@ -27,6 +52,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-26
 drillEvery: 90d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   leader_sick:
@@ -50,8 +76,18 @@ names:
   after: steps.after
   only_leader_is_short: has(host) && host.alone_name == steps.now.node
   only_leader_clock_is_off: clocks.odd_names == [steps.now.node]
+goal:
+  - check: vault.stability
+    expect: result.known && result.stable
+    shows:
+      yes: "`${result.leader}` is active."
+      no:
+        - when: result.known
+          say: the leader of ${inputs.cluster} is not stable.
+        - else: ${inputs.cluster} still has no leader.
 steps:
   - id: look
+    phase: Diagnose
     title: Take a first look
     include: first-look
   - id: deliberate
@@ -171,6 +207,7 @@ steps:
       (${nodes.storage}), so check that first if a node does not start.
     finish: stopped
   - id: alive
+    fold: false
     title: Who is left?
     when: leaderless && !nodes.majority
     check: vault.survivors
@@ -189,6 +226,7 @@ steps:
         The survivors' data directories (${survivors}) may be the only copy of everything: wipe, initialise, remove and
         upgrade nothing.
   - id: way
+    phase: Recover
     title: Can enough nodes come back?
     when: majority_lost
     ask: >-
@@ -199,6 +237,7 @@ steps:
   - id: bring_back
     title: Bring nodes back with their data
     when: has(steps.way) && steps.way.answer == "yes"
+    remedy: { kind: unseal, node: "${lost}" }
     manual:
       - "Bring back ${lost}, as many as you can: same address, same data directory, same configuration."
       - 1. Do not restart the survivors (${survivors}). Unseal those that are sealed.
@@ -208,7 +247,7 @@ steps:
         them leads, and this step ends by itself.
       - If it turns out that the data is gone, skip this step and say so. The run then goes on with the survivors alone.
     commands:
-      - systemctl start ${service}
+      - ${startCommand(lost)}
       - journalctl -u ${service} -n 100
     watch:
       check: vault.stability
@@ -230,6 +269,8 @@ steps:
       say: >-
         `${result.node}` leads again: a majority came back by itself. Do not go on with the survivors alone. Find out
         why the nodes were away.
+  - point: before-recovery
+    when: has(steps.still)
   - id: copies
     title: Copy what is left
     when: has(steps.still)
@@ -250,12 +291,18 @@ steps:
   - id: stop
     title: Stop every server
     when: has(steps.still)
+    remedy:
+      kind: peers.json
+      node: ${survivors}
+      irreversible: >-
+        You stop ${survivors} and rebuild the cluster without ${lost}. Writes that only the lost nodes had are lost
+        for good.
     manual: |-
       1. Stop the server on every survivor: ${survivors}.
       2. Make sure that ${lost} can never start again with old data: two clusters with one identity are worse than none.
       This step ends by itself when no node answers any more.
     commands:
-      - systemctl stop ${service}
+      - ${stopCommand(survivors)}
     watch:
       check: vault.cluster-nodes
       until: result.reachable == 0
@@ -266,6 +313,7 @@ steps:
   - id: peers
     title: Let the survivors go on alone
     when: has(steps.stop)
+    remedy: { kind: peers.json, node: "${survivors}", irreversible: false }
     manual:
       - >-
         1. Write the *same* file `RAFT_PATH/raft/peers.json` on every survivor, owned by the user of the server.
@@ -291,7 +339,7 @@ steps:
       - >-
         Tell the users of the cluster: what was committed last may be lost, and what was never confirmed may appear.
     commands:
-      - systemctl start ${service}
+      - ${startCommand(survivors)}
       - ${program} operator unseal -address=NODE_ADDRESS
     watch:
       check: vault.stability
@@ -455,6 +503,8 @@ steps:
       - "If the trouble is its own machine alone, it can hand over to a healthy node: requests fail for some seconds."
       - If the trouble is the network or all machines, handing over does not help. Shall it hand over?
     answer: { type: bool }
+  - point: before-step-down
+    when: has(steps.hand_over) && steps.hand_over.answer
   - id: step_down
     title: Make the leader step down
     when: has(steps.hand_over) && steps.hand_over.answer
@@ -530,6 +580,7 @@ steps:
         - when: result.changes > 0
           say: The lead changed ${count(result.changes, "time")} in five seconds.
   - id: final
+    phase: Verify
     title: Is there one leader, and does it stay?
     wait: vault.stability
     until: result.stable && result.leads_seconds >= 15
@@ -551,6 +602,7 @@ steps:
     shows: >-
       ${result.unsealed} of ${count(result.expected, "node")} unsealed, ${result.sealed} sealed, ${result.unreachable}
       unreachable, ${result.uninitialized} empty.
+  - point: after-recovery
   - id: done
     title: What comes next
     say:

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: replication-dr
+aliases: [replication, dr failover, promote secondary, replication lag]
 title: Replication is broken, or its primary is lost
 alerts: [VaultReplicationBroken, VaultReplicationLagging]
 meaning: >-
@@ -13,6 +14,10 @@ impact: >-
 verify: >-
   `vault read sys/replication/status` shows the state `stream-wals` on the secondary, and each secondary as `connected`
   on the primary.
+byHand:
+  - "On both clusters: `vault read sys/replication/status`"
+  - Check the network between them on port 8201.
+  - Do not promote the secondary before the old primary is fenced.
 escalate: >-
   Only the owner of Vault decides on a promotion: wake them, and the key holders. Call HashiCorp's support before a
   reindex, and before you force a promotion.
@@ -38,6 +43,13 @@ names:
   lost: has(steps.primary) && steps.primary.answer == "lost for good"
   alone: lost || (status.mode == "primary" && status.secondaries == 0)
   rejoins: has(steps.old) && steps.old.answer == "it runs, fenced"
+goal:
+  - check: vault.replication
+    with: { kind: "${inputs.replication}" }
+    expect: result.healthy
+    shows:
+      yes: Replication is healthy.
+      no: replication is not healthy (${result.state}).
 steps:
   - id: look
     title: Take a first look

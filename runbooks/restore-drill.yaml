@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: restore-drill
+aliases: [test restore, test backup, verify backup]
 title: Prove that a backup can be restored
 meaning: >-
   Checksums prove that a backup is whole, but not that its keys still exist or that it holds the data. This runbook
@@ -27,6 +28,13 @@ names:
   whole: steps.whole
   before: steps.before
   after: steps.after
+goal:
+  - check: backup.last-drill
+    with: { destination: "${inputs.destination}" }
+    expect: has(steps.drill) && result.passed
+    shows:
+      yes: The restore drill passed.
+      no: no restore drill passed in this run.
 steps:
   - id: whole
     title: Is there a whole snapshot?

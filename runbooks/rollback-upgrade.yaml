@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: rollback-upgrade
+aliases: [rollback, roll back, downgrade, undo upgrade, revert upgrade, upgrade failed]
 title: Go back after an upgrade
 meaning: >-
   An upgrade went wrong, and you want the old version back. There is no downgrade: an older version may be unable to
@@ -62,6 +63,21 @@ names:
   first_pod: stateful_set + "-0"
   address: steps.empty.address
   unseals_itself: steps.empty.auto_unseal
+goal:
+  - check: vault.versions
+    with: { target: "${inputs.version}" }
+    expect: "!result.target_older && result.unknown_names.size() == 0"
+    shows:
+      yes: No node is newer than ${inputs.version}.
+      no:
+        - when: result.target_older
+          say: a node still runs ${result.newest}.
+        - else: no version is reported by ${result.unknown_names}.
+  - check: vault.leader
+    expect: result.known
+    shows:
+      yes: "`${result.node}` is active."
+      no: ${inputs.cluster} has no leader.
 steps:
   - id: look
     title: Take a first look
@@ -230,6 +246,7 @@ steps:
       - id: replace_pod
         title: Empty it, and replace its pod
         when: on_kubernetes && !has(steps.restart)
+        remedy: { kind: wipe, node: "${standby}" }
         manual:
           - On *${standby}* only, a standby; `${steps.safe.leader}` leads with the old version and has all the data.
           - when: "!has(steps.template)"
@@ -282,6 +299,7 @@ steps:
       - id: replace
         title: Empty it, and install the old program
         when: "!on_kubernetes"
+        remedy: { kind: wipe, node: "${standby}", irreversible: false }
         manual:
           - On *${standby}* only, a standby; `${steps.safe.leader}` leads with the old version and has all the data.
           - 1. Stop the process.
@@ -293,10 +311,10 @@ steps:
             HashiCorp's Vault refuses it, remove it from raft first (runbook lost-peer).
           - Never do this on the leader, and never on two nodes at once.
         commands:
-          - systemctl stop ${service}
+          - ${stopCommand(standby)}
           - mv RAFT_PATH RAFT_PATH.after-upgrade
-          - install -m 0755 ./${program} /usr/bin/
-          - systemctl start ${service}
+          - ${installCommand(standby, inputs.version)}
+          - ${startCommand(standby)}
         watch:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${standby}" }
@@ -315,6 +333,7 @@ steps:
       - id: unseal
         title: Unseal it
         when: "!steps.seal.auto_unseal"
+        remedy: { kind: unseal, node: "${standby}" }
         manual:
           - |
             Have key holders run the command below, against this node's own address, until the node is unsealed.
@@ -465,6 +484,7 @@ steps:
   - id: stop_all
     title: Stop every node
     when: "!has(steps.scale_down)"
+    remedy: { kind: stop, outage: true }
     manual:
       - "1. Keep writers and automation away: what they write from now on is lost."
       - >-
@@ -475,7 +495,7 @@ steps:
     commands:
       - when: on_kubernetes
         run: kubectl scale statefulset ${stateful_set} -n ${space} --replicas=0
-      - else: systemctl stop ${service}
+      - else: ${stopCommand("")}
     watch:
       check: vault.cluster-nodes
       until: result.unreachable == result.expected
@@ -483,6 +503,7 @@ steps:
       progress: ${result.unreachable} of ${result.expected} stopped
   - id: aside
     title: Move the data aside
+    remedy: { kind: wipe, outage: true, irreversible: false }
     manual:
       - "Start nothing yet. On *every* node:"
       - >-
@@ -504,7 +525,7 @@ steps:
         run: kubectl get statefulset,pvc -n ${space} -o wide
       - else: mv RAFT_PATH RAFT_PATH.after-upgrade
       - when: "!on_kubernetes"
-        run: install -m 0755 ./${program} /usr/bin/
+        run: ${installCommand("", inputs.version)}
   - id: emptied
     title: Are all volumes empty?
     when: acts
@@ -531,7 +552,7 @@ steps:
         run: kubectl get pod ${first_pod} -n ${space}
       - elseWhen: on_kubernetes
         run: kubectl scale statefulset ${stateful_set} -n ${space} --replicas=1
-      - else: systemctl start ${service}
+      - else: ${startCommand(inputs.node)}
     watch:
       check: vault.health
       with: { node: "${inputs.node}" }
@@ -552,6 +573,7 @@ steps:
     shows: Empty, seal `${result.type}`, at ${result.address}.
   - id: throw_away
     title: Initialise it as a throw-away cluster
+    remedy: { kind: unseal, node: "${inputs.node}", outage: true }
     manual:
       - Initialise *${inputs.node}* with one throw-away key share. Keep that share in your terminal only.
       - when: "!unseals_itself"
@@ -634,6 +656,7 @@ steps:
   - id: halt
     title: Stop it once
     when: unseals_itself && !has(steps.halt_pod)
+    remedy: { kind: stop, node: "${inputs.node}", outage: true }
     manual:
       - Stop the process of *${inputs.node}*, and leave its data as it is. On Kubernetes, delete the pod.
       - It looks well, but until it is restarted, the nodes that join it stay sealed.
@@ -641,7 +664,7 @@ steps:
     commands:
       - when: on_kubernetes
         run: kubectl delete pod ${first_pod} -n ${space}
-      - else: systemctl stop ${service}
+      - else: ${stopCommand(inputs.node)}
     watch:
       check: vault.restore-target
       with: { node: "${inputs.node}" }
@@ -653,6 +676,7 @@ steps:
         - else: it does not answer
   - id: reopen
     title: Restart it, and unseal it with the old keys
+    remedy: { kind: restart, node: "${inputs.node}", outage: true }
     manual:
       - when: has(steps.start_pod) || (on_kubernetes && has(steps.halt))
         say: 1. Kubernetes starts *${inputs.node}* again.
@@ -668,7 +692,7 @@ steps:
           the key share: type it into the prompt only.
     commands:
       - when: "!on_kubernetes"
-        run: systemctl restart ${service}
+        run: ${restartCommand(inputs.node)}
       - elseWhen: has(steps.halt_pod) && !has(steps.start_pod)
         run: kubectl scale statefulset ${stateful_set} -n ${space} --replicas=1
       - elseWhen: has(steps.start_pod) || unseals_itself
@@ -744,6 +768,7 @@ steps:
     with: { replicas: "${nodes.expected}" }
   - id: join
     title: Let the others join
+    remedy: { kind: unseal, outage: true }
     manual:
       - "Take the other nodes one after the other:"
       - when: has(steps.scale_to_all)
@@ -760,7 +785,7 @@ steps:
         run: kubectl get pods -n ${space}
       - elseWhen: on_kubernetes
         run: kubectl scale statefulset ${stateful_set} -n ${space} --replicas=${nodes.expected}
-      - else: systemctl start ${service}
+      - else: ${startCommand("")}
       - when: on_kubernetes && !unseals_itself
         run: kubectl exec -it POD -n ${space} -- ${program} operator unseal
     watch:

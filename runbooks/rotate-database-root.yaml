@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: rotate-database-root
+aliases: [database password, db password, rotate db]
 title: Rotate the root password of a database connection
 meaning: >-
   A database secrets engine logs in to its database with a password that is old, or that people know. Vault replaces it
@@ -32,6 +33,13 @@ names:
   leader: steps.look.leader
   found: steps.settings
   config: inputs.mount + "/config/" + inputs.connection
+goal:
+  - check: vault.database-connection
+    with: { mount: "${inputs.mount}", connection: "${inputs.connection}" }
+    expect: result.found && has(steps.rotate) && has(steps.after)
+    shows:
+      yes: Vault has logged in with the new password.
+      no: "`${config}` is not known to work with a new password."
 steps:
   - id: look
     title: Take a first look

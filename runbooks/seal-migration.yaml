@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: seal-migration
+aliases: [migrate seal, change seal, switch to auto-unseal]
 title: Migrate the seal, from Shamir to auto-unseal or back
 meaning: >-
   You change what unseals the cluster: a key service instead of key shares, or the other way round. The data stays, and
@@ -48,6 +49,16 @@ names:
   has_standby: >-
     has(steps.next) && !steps.next.migrated && steps.next.old_names.size() > 0
     && (steps.next.single || steps.next.old_names[0] != steps.next.leader)
+goal:
+  - check: vault.seal-migration
+    with: { to: "${inputs.to}" }
+    expect: result.migrated && result.settled && result.types.size() == 1
+    shows:
+      yes: Every node has the seal ${result.types}.
+      no:
+        - when: result.settled
+          say: the nodes have the seal ${result.types}.
+        - else: ${result.waits_for}.
 steps:
   - id: start
     title: Where does the cluster stand?
@@ -73,6 +84,7 @@ steps:
         shows: "`${node}` is configured for the seal `${result.type}`."
       - id: resume
         title: Unseal it with -migrate
+        remedy: { kind: unseal, node: "${node}" }
         manual:
           - A migration was begun, and *${node}* waits for it.
           - when: steps.start.leader == "" && !steps.start.migrated
@@ -247,6 +259,7 @@ steps:
       - id: configure
         title: Restart it with the new configuration
         when: has_standby
+        remedy: { kind: restart, node: "${standby}", outage: steps.next.single }
         manual:
           - On *${standby}* only. Touch no other node until this run asks for it.
           - when: to_shamir
@@ -261,7 +274,7 @@ steps:
             If it does not answer, read the end of its log: without its key service it does not start. With the old
             configuration it starts again.
         commands:
-          - systemctl restart ${service}
+          - ${restartCommand(standby)}
         watch:
           check: vault.seal-migration
           with: &at_standby { to: "${inputs.to}", node: "${standby}" }
@@ -280,6 +293,7 @@ steps:
       - id: migrate
         title: Unseal it with -migrate
         when: has(steps.configure) && steps.configure.stage == "waiting"
+        remedy: { kind: unseal, node: "${standby}" }
         manual:
           - Have ${holders} each run the command below, against this node's own address.
           - when: to_shamir
@@ -399,6 +413,7 @@ steps:
       - id: stop
         title: Give it the final configuration, and stop it
         when: has(steps.steady)
+        remedy: { kind: restart, node: "${node}", outage: steps.steady.single }
         manual:
           - On *${node}* only.
           - when: to_shamir
@@ -411,7 +426,7 @@ steps:
           - when: steps.steady.leader == node
             say: It leads, so requests fail until a node leads again.
         commands:
-          - systemctl stop ${service}
+          - ${stopCommand(node)}
         watch:
           check: vault.seal-migration
           with: *at_node
@@ -435,7 +450,7 @@ steps:
             If it does not answer, read the end of its log. `cannot seal migrate` means that it still has the old
             configuration.
         commands:
-          - systemctl start ${service}
+          - ${startCommand(node)}
         watch:
           check: vault.seal-migration
           with: *at_node
@@ -454,6 +469,7 @@ steps:
       - id: unseal
         title: Unseal it
         when: has(steps.start_again) && steps.start_again.stage != "new"
+        remedy: { kind: unseal, node: "${node}" }
         manual:
           - Have ${holders} each run the command below, against this node's own address.
           - when: steps.start_again.stage == "waiting"

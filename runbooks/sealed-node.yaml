@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: sealed-node
-title: A node is sealed
+aliases: [sealed, unseal, unseal node, sealed standby, sealed pod, key shares, locked]
+title: Sealed node
 alerts: [VaultNodeSealed]
 meaning: >-
   The node runs, but it has no key to its own data. Until it is unsealed it answers no request and has no vote.
@@ -11,6 +12,12 @@ impact: >-
 verify: >-
   The node's own sys/health says unsealed, autopilot calls it healthy, and its index has caught up with the leader's.
   This runbook checks all three.
+byHand:
+  - Ask whether it was sealed on purpose. Do not unseal it until you know.
+  - "Read the seal type: `vault status -address=<address>`"
+  - "Shamir seal: each key holder runs `vault operator unseal -address=<address>`"
+  - "Auto-unseal: look for the KMS error in the log of <node>, and fix that first."
+  - Check that `vault status` shows `Sealed false`.
 escalate: >-
   With a Shamir seal, wake the holders of key shares: as many different people as the threshold says. With auto-unseal,
   wake the owner of the KMS key. If the key service says that the key is gone, wake the owner of the cluster at once:
@@ -27,6 +34,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-26
 drillEvery: 90d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   node:
@@ -46,8 +54,32 @@ names:
   # OpenBao does not tell a node that it was removed, and leaves it unsealed.
   serves_old_secrets: has(problems) && inputs.node in problems.nodes.stale_node
   spared: "has(steps.deliberate) ? steps.deliberate.nodes.sealed_on_purpose : []"
+goal:
+  - check: vault.health
+    with: { node: "${inputs.node}" }
+    expect: result.unsealed
+    shows:
+      yes: ${inputs.node} is unsealed.
+      no:
+        - when: result.reachable
+          say: ${inputs.node} is still sealed.
+        - else: ${inputs.node} does not answer.
+  - check: vault.leader
+    expect: result.known
+    shows:
+      yes: "`${result.node}` is active."
+      no: ${inputs.cluster} has no leader.
+  - check: vault.caught-up
+    when: has(steps.listed)
+    with: { node: "${inputs.node}" }
+    expect: result.caught_up
+    timeout: 10s
+    shows:
+      yes: It has caught up.
+      no: ${inputs.node} is unsealed, but has not caught up with the active node.
 steps:
   - id: look
+    phase: Diagnose
     title: Take a first look
     include: first-look
   - id: deliberate
@@ -96,6 +128,7 @@ steps:
     check: kubernetes.access
     shows: ${result.summary}.
   - id: pod
+    fold: false
     title: How is its pod?
     when: steps.kube.reads
     check: kubernetes.pod
@@ -106,6 +139,7 @@ steps:
       - when: result.last_exit.startsWith("OOMKilled")
         say: The server ran out of memory, and may do so again until the pod gets more.
   - id: host
+    fold: false
     title: How is the pod's host?
     when: has(steps.pod) && steps.pod.host != ""
     check: kubernetes.host
@@ -113,6 +147,7 @@ steps:
     onFailure: continue
     shows: ${result.summary}.
   - id: events
+    fold: false
     title: What has Kubernetes warned of?
     when: steps.kube.reads
     check: kubernetes.events
@@ -126,6 +161,7 @@ steps:
           ```
       - else: No warning in the last hour.
   - id: crash
+    fold: false
     title: What did it log before its last restart?
     when: has(steps.pod) && steps.pod.restarts > 0
     check: kubernetes.logs
@@ -141,6 +177,7 @@ steps:
         say: Kubernetes no longer has that log.
       - else: That log has no error from the last hour.
   - id: log
+    fold: false
     title: What does its log say of the seal?
     when: has(steps.pod) && steps.pod.found
     check: kubernetes.logs
@@ -316,9 +353,12 @@ steps:
           say: "Do not unseal it: from 1.19 on Vault refuses the shares, and an older one would serve only old data."
         - else: "Do not unseal it: OpenBao does not tell it that it was removed, and it would serve only old data."
         - Stop it and wipe its raft data before it joins again. Wipe this node's data only.
+  - point: before-unseal
   - id: migration
+    phase: Unseal
     title: Finish the seal migration
     when: has(steps.seal) && steps.seal.migration
+    remedy: { kind: unseal, node: "${inputs.node}" }
     manual: |-
       A seal migration is pending on `${inputs.node}`, so the usual way does not unseal it.
       Ask the person who began the migration. To finish it, enter the key shares of the *old* seal with `-migrate`.
@@ -372,17 +412,20 @@ steps:
       - id: key_shares
         title: Enter the key shares at `${node}`
         when: has(steps.now) && steps.now.sealed
+        remedy: { kind: unseal, node: "${node}" }
         manual:
           - when: on_kubernetes
             say: >
-              ${steps.now.threshold} of the ${steps.now.shares} holders of key shares each run the command below, which
+              ${steps.now.threshold} of the ${steps.now.shares} holders of key shares each run this command, which
               opens a prompt in this node's pod.
           - else: >
-              ${steps.now.threshold} of the ${steps.now.shares} holders of key shares each run the command below,
+              ${steps.now.threshold} of the ${steps.now.shares} holders of key shares each run this command,
               against this node's own address.
           - >
-            It asks for the share. Type it into the prompt only: never into Slack, never on the command line. sealwatch
-            knows neither the shares nor who holds them; ask the owner of the cluster.
+            It asks for the share. Type it into the prompt only: never into Slack, never on the command line.
+          - when: key_holders == ""
+            say: |
+              sealwatch knows neither the shares nor who holds them; ask the owner of the cluster.
           - >
             The count below names its attempt. If the attempt changes or the count falls back, the unsealing was reset
             or the node restarted: all holders enter their shares again.
@@ -413,6 +456,7 @@ steps:
     when: "!has(steps.seal) || (steps.seal.auto_unseal && !steps.seal.migration)"
     include: kms-unavailable
   - id: unsealed
+    phase: Verify
     title: Does it serve again?
     wait: vault.health
     with: { node: "${inputs.node}" }
@@ -511,6 +555,7 @@ steps:
             say: Autopilot does not call it healthy yet.
         timeout: 3m
         onFailure: continue
+  - point: after-unseal
   - id: done
     title: What comes next
     say:

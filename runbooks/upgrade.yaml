@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: upgrade
-title: Upgrade the cluster, node by node
+aliases: [update, rolling upgrade, version upgrade, new version, bump version, patch]
+title: Upgrade
 meaning: >-
   You install a newer version while the cluster serves: one standby after the other, the leader last. Clients notice
   only the change of leader, which takes seconds.
@@ -10,6 +11,10 @@ impact: >-
 verify: >-
   Every node reports the new version, is unsealed and is a healthy voter, and a node with the new version leads. This
   runbook checks each node before it goes on to the next.
+byHand:
+  - Read the upgrade notes. Back up the storage, and check that every node is healthy.
+  - "One standby at a time: install, restart, unseal, and wait until it is healthy."
+  - Do the active node last, with SIGTERM. From then on, only the backup leads back.
 escalate: >-
   If an upgraded node does not come back, or autopilot does not call it healthy, stop and wake the owner of the cluster.
   Do not take a second node away. While an old node leads, you can replace an upgraded standby without any loss (runbook
@@ -27,6 +32,7 @@ owner: the maintainers of sealwatch
 reviewed: 2026-12-26
 drillEvery: 180d
 lock: exclusive
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   version:
@@ -61,8 +67,33 @@ names:
   evicted: has(steps.restart)
   node_is_upgraded: node in result.done_names
   another_is_lost: result.lost_names.size() > 0
+goal:
+  - check: vault.versions
+    with: { target: "${inputs.version}" }
+    expect: result.target_names.size() >= nodes.expected
+    shows:
+      yes: Every node runs ${inputs.version}.
+      no: only ${result.target_names.size()} of ${nodes.expected} nodes report ${inputs.version}.
+  - check: vault.cluster-nodes
+    expect: result.unsealed == result.expected
+    shows:
+      yes: Every node is unsealed.
+      no:
+        - when: result.sealed > 0
+          say: "still sealed: ${result.sealed_nodes}."
+        - else: only ${result.unsealed} of ${result.expected} nodes are unsealed.
+  - check: vault.leader
+    expect: result.known
+    shows:
+      yes: "`${result.node}` is active."
+      no: ${inputs.cluster} has no leader.
+  - check: vault.mounts
+    when: "!has(steps.mounts)"
+    expect: result.failed.size() == 0
+    shows: { yes: "${result.summary}", no: "${result.summary}" }
 steps:
   - id: look
+    phase: Prepare
     title: Take a first look
     include: first-look
   - id: situation
@@ -123,6 +154,13 @@ steps:
       Already at ${inputs.version}: ${steps.versions.target_names}. An upgrade was begun and not finished. This run goes
       on with the other nodes. Do not leave the versions mixed: a failover from a newer node to an older one is not
       supported.
+  - id: removed
+    title: Does the cluster use what the new version removed?
+    when: "!on_vault"
+    check: vault.removed-features
+    with: { target: "${inputs.version}" }
+    expect: "!result.found && result.unchecked.size() == 0"
+    otherwise: { say: "${result.summary}" }
   - id: ready
     title: May a node be taken away?
     check: vault.upgrade-order
@@ -150,6 +188,21 @@ steps:
             No node may be taken away now: the nodes that are left have different versions
             (${result.remaining_versions}). An earlier upgrade was never finished. First use this runbook to bring them
             to the newest of these versions.
+  - id: needs_plugins
+    # A missing seal plugin shows at the first standby. A mount fails only once there is no way back.
+    when: has(steps.removed) && steps.removed.mounts.size() > 0
+    steps:
+      - id: plugins
+        title: Are the plugins ready?
+        ask: ${steps.removed.summary} Are these plugins installed on every node, and declared in its configuration?
+        answer: { type: bool }
+      - id: no_plugins
+        title: Install the plugins first
+        when: "!has(steps.plugins) || !steps.plugins.answer"
+        say: >-
+          Do not upgrade yet. ${steps.removed.summary} Install the plugins from
+          https://github.com/openbao/openbao-plugins, then start this runbook again.
+        finish: stopped
   - id: ceremonies
     title: Are key holders at work?
     check: vault.key-ceremonies
@@ -215,6 +268,9 @@ steps:
   - id: notes_of_target
     title: Read the notes of the version itself
     manual:
+      - when: has(steps.removed) && steps.removed.seal != ""
+        say: |
+          *Do not continue until every node has the KMS plugin for `${steps.removed.seal}`*, or it will not start.
       - Read the release notes and the upgrade guide of *${inputs.version}*.
       - when: has(steps.between)
         say: "Releases between: ${steps.between.answer}."
@@ -255,7 +311,9 @@ steps:
         say: >-
           3. On Kubernetes: the chart's new values are applied, the StatefulSet's update strategy is `OnDelete`, and no
           pod has been deleted yet.
+  - point: before-upgrade
   - id: snapshot
+    phase: Back up
     title: Take a snapshot
     when: on_raft && !steps.ready.leader_done
     do: vault.snapshot-save
@@ -301,6 +359,7 @@ steps:
           version may be unable to read that snapshot: keep the backup from before it too.
       - If the leader changes, so does the order. The node that leads is always upgraded last.
   - id: image
+    phase: Upgrade
     title: Give the StatefulSet the new image
     when: has(steps.set) && steps.set.version != inputs.version
     manual:
@@ -417,6 +476,8 @@ steps:
           - when: result.auto_unseal
             say: Seal `${result.type}`, which unseals by itself.
           - else: Seal `${result.type}`, ${result.threshold} of ${count(result.shares, "key share")}.
+      - point: before-node
+        when: node != ""
       - id: budget
         title: Does the disruption budget allow it?
         when: node != "" && acts
@@ -510,6 +571,7 @@ steps:
       - id: swap
         title: Upgrade this standby
         when: node != "" && !node_is_leader && !evicted
+        remedy: { kind: restart, node: "${node}" }
         manual:
           - On *${node}* only, a standby. Touch no other node until this run asks for it.
           - when: on_kubernetes
@@ -536,18 +598,18 @@ steps:
         commands:
           - when: on_kubernetes
             run: kubectl delete pod ${pod_name} -n ${space}
-          - else: systemctl stop ${service}
+          - else: ${stopCommand(node)}
           - when: "!on_kubernetes"
-            run: install -m 0755 ./${program} /usr/bin/
+            run: ${installCommand(node, inputs.version)}
           - when: "!on_kubernetes"
-            run: setcap cap_ipc_lock=+ep /usr/bin/${program}
-          - when: "!on_kubernetes"
-            run: systemctl start ${service}
+            run: ${startCommand(node)}
         watch:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${node}" }
           every: 2s
-          until: node_is_upgraded || another_is_lost
+          # While the node is untouched, another loss does not end the step: its guard decides.
+          until: >-
+            node_is_upgraded || (another_is_lost && result.healthy_voters + result.lost_names.size() < result.voters)
           progress:
             - when: node_is_upgraded
               say: it reports the new version
@@ -557,6 +619,12 @@ steps:
       - id: stop_leader
         title: Shut the leader down
         when: node_is_leader && !evicted
+        remedy:
+          kind: stop
+          node: ${node}
+          irreversible: >-
+            ${node} is the last node with the old version. Once a node is active with ${inputs.version}, the only way
+            back is the backup, and every write since is lost.
         manual:
           - All other nodes are at ${inputs.version}.
           - >-
@@ -574,11 +642,11 @@ steps:
         commands:
           - when: on_kubernetes
             run: kubectl delete pod ${pod_name} -n ${space}
-          - else: systemctl stop ${service}
+          - else: ${stopCommand(node)}
         watch:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${node}" }
-          until: result.leader != node || another_is_lost
+          until: result.leader != node
           every: 1s
           progress:
             - when: result.leader == ""
@@ -602,6 +670,7 @@ steps:
       - id: rescue
         title: No upgraded node leads
         when: node_is_leader && !has(steps.elected)
+        remedy: { kind: stop, outage: true }
         manual:
           - >-
             *The cluster serves nothing.* If an upgraded node is stopped or sealed, bring it back. Otherwise read the
@@ -667,9 +736,8 @@ steps:
             - when: result.leader == ""
               say: "*No node with the new version took over.* Touch nothing else."
             - else: >-
-                *An OLD node took over: `${result.leader}` leads with ${result.leader_version}.* It runs the old
-                program. Shut it down with SIGTERM, install the new program, and start it. Touch nothing else. An
-                upgraded node must lead before this run goes on.
+                *An OLD node took over: `${result.leader}` leads with ${result.leader_version}.* Do not stop it now.
+                Bring every node back, abort this run and start the runbook again: it upgrades that node when it is safe.
             - when: "!result.settled"
               say: "Not ready: ${result.waits_for}."
             - ${result.health}, ${result.quorum} needed.
@@ -684,6 +752,7 @@ steps:
       - id: swap_leader
         title: Upgrade the old leader
         when: node_is_leader && !evicted
+        remedy: { kind: restart, node: "${node}" }
         manual:
           - when: has(steps.new_leads) && steps.new_leads.leader != ""
             say: "`${steps.new_leads.leader}` leads with ${steps.new_leads.leader_version}."
@@ -696,11 +765,9 @@ steps:
           - when: on_kubernetes
             run: kubectl get pod ${pod_name} -n ${space}
           - when: "!on_kubernetes"
-            run: install -m 0755 ./${program} /usr/bin/
+            run: ${installCommand(node, inputs.version)}
           - when: "!on_kubernetes"
-            run: setcap cap_ipc_lock=+ep /usr/bin/${program}
-          - when: "!on_kubernetes"
-            run: systemctl start ${service}
+            run: ${startCommand(node)}
         watch:
           check: vault.upgrade-order
           with: { target: "${inputs.version}", node: "${node}" }
@@ -726,6 +793,7 @@ steps:
         timeout: 3m
         onFailure: continue
       - id: new_pod
+        fold: false
         title: What is the state of its pod?
         when: evicted && !has(steps.started)
         check: kubernetes.pod
@@ -733,6 +801,7 @@ steps:
         shows: ${result.summary}.
         onFailure: continue
       - id: log
+        fold: false
         title: What does its log say?
         when: has(steps.new_pod)
         check: kubernetes.logs
@@ -772,9 +841,10 @@ steps:
       - id: unseal
         title: Unseal it
         when: has(steps.seal) && !steps.seal.auto_unseal
+        remedy: { kind: unseal, node: "${node}" }
         manual:
           - >
-            Have ${steps.seal.threshold} of the ${count(steps.seal.shares, "key holder")} each run the command below,
+            Have ${steps.seal.threshold} of the ${count(steps.seal.shares, "key holder")} each run this command,
             against this node's own address.
           - "It asks for the key share. Type it into the prompt only: never into Slack, never on the command line."
         commands:
@@ -827,7 +897,10 @@ steps:
             - else: No node is known to be at ${inputs.version}.
             - ${result.health}.
         otherwise: *stop_for_lost_nodes
+      - point: after-node
+        when: node != ""
   - id: proof
+    phase: Verify
     title: Do all nodes run the new version?
     check: vault.upgrade-order
     with: { target: "${inputs.version}" }
@@ -849,6 +922,7 @@ steps:
           say: "Not ready: ${result.waits_for}."
         - "Start this runbook again: it goes on here. Do not leave the versions mixed."
   - id: rollout
+    fold: false
     title: Is the rollout paused?
     when: acts
     check: kubernetes.stateful-set
@@ -862,6 +936,16 @@ steps:
     title: Give the StatefulSet its strategy back
     when: has(steps.rollout) && steps.rollout.paused
     do: kubernetes.resume-rollout
+  - id: mounts
+    title: Did every mount load?
+    check: vault.mounts
+    expect: result.failed.size() == 0
+    otherwise:
+      finish: stopped
+      say: >-
+        ${result.failed} did not load on ${inputs.version}, so requests there fail. Install and register the plugin on
+        every node; the active node's log names it. Do not disable the mount: that deletes its data.
+  - point: after-upgrade
   - id: done
     title: What comes next
     say:

@@ -41,6 +41,7 @@ import { clocks } from "./checks/clocks.ts";
 import { clusterNodes } from "./checks/cluster-nodes.ts";
 import { clusterPorts } from "./checks/cluster-ports.ts";
 import { clusterProblems } from "./checks/cluster-problems.ts";
+import { clusterRemedy } from "./checks/cluster-remedy.ts";
 import { disks } from "./checks/disks.ts";
 import { databaseConnectionCheck } from "./checks/database-connection.ts";
 import { health } from "./checks/health.ts";
@@ -69,6 +70,7 @@ import { leasePrefix } from "./checks/lease-prefix.ts";
 import { leases } from "./checks/leases.ts";
 import { leasesCount } from "./checks/leases-count.ts";
 import { metric } from "./checks/metric.ts";
+import { mounts } from "./checks/mounts.ts";
 import { newMember } from "./checks/new-member.ts";
 import { openNodes } from "./checks/open-nodes.ts";
 import { prometheusQuery } from "./checks/prometheus-query.ts";
@@ -76,6 +78,7 @@ import { prometheusQueryRange } from "./checks/prometheus-query-range.ts";
 import { quota } from "./checks/quota.ts";
 import { raftConfiguration } from "./checks/raft-configuration.ts";
 import { raftPeers } from "./checks/raft-peers.ts";
+import { removedFeatures } from "./checks/removed-features.ts";
 import { replication } from "./checks/replication.ts";
 import { restoreTarget } from "./checks/restore-target.ts";
 import { rootGeneration } from "./checks/root-generation.ts";
@@ -107,6 +110,7 @@ const CHECKS = [
   clusterNodes,
   clusterPorts,
   clusterProblems,
+  clusterRemedy,
   disks,
   databaseConnectionCheck,
   health,
@@ -137,6 +141,7 @@ const CHECKS = [
   leases,
   leasesCount,
   metric,
+  mounts,
   newMember,
   openNodes,
   prometheusQuery,
@@ -144,6 +149,7 @@ const CHECKS = [
   quota,
   raftConfiguration,
   raftPeers,
+  removedFeatures,
   replication,
   restoreTarget,
   runLatest,

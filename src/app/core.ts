@@ -137,6 +137,7 @@ export function openRuns(
     logger,
     readRights,
     team: () => current().access,
+    site: (cluster) => current().clusters.find(({ name }) => name === cluster),
     breakGlass: () => breakGlassRoleIn(current().access),
     ...(options.observeRuns === undefined ? {} : { observer: options.observeRuns }),
   });

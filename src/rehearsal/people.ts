@@ -1,5 +1,7 @@
 import type { Actor } from "../people/access/person.ts";
+import { CONTINUE, isWithdrawn } from "../runs/engine/guard.ts";
 import type { FinishedRun, OpenRun, Phase } from "../runs/engine/run.ts";
+import { watchedStops } from "../runs/engine/stops.ts";
 import type { RunRequest } from "../runs/runner/ports.ts";
 import type { Instance } from "./stage/instance.ts";
 import type { Stage } from "./stage/stage.ts";
@@ -34,6 +36,7 @@ class ScriptedPeople implements People {
   #actor = 0;
   #due: number | undefined;
   #expiring: string | undefined;
+  #idle: { readonly events: number; readonly since: number } | undefined;
 
   constructor(scenes: readonly Scene[], around: Around) {
     this.#scenes = scenes;
@@ -43,13 +46,25 @@ class ScriptedPeople implements People {
   act = async (run: OpenRun, instance: Instance): Promise<Acted> => {
     this.#noteExpiry(run);
     const scene = this.#scenes[this.#next];
+    const confirmation = unscriptedConfirmation(run, scene);
+    if (confirmation !== undefined) return await this.#ask(confirmation, "starter", { run, instance });
     if (scene !== undefined && fits(scene, run)) {
       if (this.#isTooEarly(scene)) return { did: "nothing" };
       return deedOf(scene) === "expire" ? this.#letExpire(run) : await this.#play(scene, run, instance);
     }
     if (!waitsForHuman(run) || this.#around.stage.pendingChanges() > 0) return { did: "nothing" };
-    return this.#around.stage.crashed() ? await this.#repeat(run, instance) : nobody(run, scene);
+    return this.#around.stage.crashed() ? await this.#repeat(run, instance) : this.#miss(run);
   };
+
+  /** Nobody is missed until each stop condition has been polled again, also by an instance that first takes over. */
+  #miss(run: OpenRun): Acted {
+    const { time, events } = this.#around.stage;
+    const now = time.clock.now();
+    if (this.#idle?.events !== events.length) this.#idle = { events: events.length, since: now };
+    const waited = now - this.#idle.since;
+    const mayStop = watchedStops(run).some(({ everyMs }) => waited < everyMs + 60_000);
+    return mayStop ? { did: "nothing" } : nobody(run, this.#scenes[this.#next]);
+  }
 
   leftOver = (run: OpenRun | FinishedRun | undefined): readonly string[] => {
     if (run !== undefined) this.#noteExpiry(run);
@@ -119,7 +134,7 @@ class ScriptedPeople implements People {
       for (const name of actorsOf(again)) await this.#ask(again, name, { run, instance });
       return { did: "something" };
     }
-    if (!isLeftToPeople(run, this.#around.stage)) return nobody(run, this.#scenes[this.#next]);
+    if (!isLeftToPeople(run, this.#around.stage)) return this.#miss(run);
     const by = personNamed(this.#around.cast, "admin");
     await instance.service.ask({ type: "abort", runId: run.id, by, reason: "the crash left it to people" });
     return { did: "ended" };
@@ -131,6 +146,13 @@ class ScriptedPeople implements People {
     this.#due = undefined;
     return { did: "something" };
   }
+}
+
+/** A test need not script the confirmation of a point of no return, which an included runbook may gain at any time. */
+function unscriptedConfirmation({ phase }: OpenRun, next: Scene | undefined): Scene | undefined {
+  if (phase.name !== "asking" || phase.guard === undefined) return undefined;
+  const isScripted = next?.at === phase.step && next.answer !== undefined;
+  return isScripted ? undefined : { at: phase.step, by: "starter", answer: CONTINUE };
 }
 
 /** Whether the program died during a call, and that same step is now unknown or stuck. */
@@ -213,12 +235,13 @@ function fits(scene: Scene, run: OpenRun): boolean {
   const { phase } = run;
   if (phase.name === "between" || phase.step !== scene.at) return false;
   if (scene.refused !== undefined) return STANDS.includes(phase.name);
+  if (scene.confirm !== undefined && isWithdrawn(phase)) return false;
   const possible = PHASES[deedOf(scene)] ?? STANDS;
   return possible.includes(phase.name) || (possible === STANDS && scene.after !== undefined);
 }
 
 function waitsForHuman({ phase }: OpenRun): boolean {
-  if (phase.name === "manual") return phase.watch === undefined;
+  if (phase.name === "manual") return phase.watch === undefined && !isWithdrawn(phase);
   return ["gate", "held", "asking", "stuck", "unknown"].includes(phase.name);
 }
 

@@ -3,9 +3,10 @@ import { elementTypeOf } from "./expression/environment.ts";
 import type { Names } from "./expression/expand-names.ts";
 import { createPlaceCompiler, type PlaceCompiler } from "./places.ts";
 import type { Scope, ValueType } from "./expression/types.ts";
+import type { CompiledRemedy } from "./remedy.ts";
 import type { CausesStep, CheckStep, DoStep, ForEachStep, ManualStep, Runbook, Step, WaitStep } from "./schema.ts";
 import { calledBy, scopeOf, withResult, type Declarations, type ScopeSource } from "./scope.ts";
-import { ownSteps, type OwnStep } from "./steps.ts";
+import { ownGoalSteps, ownSteps, type OwnStep } from "./steps.ts";
 
 /** A compiled step with its expressions and their problems. Do NOT run it if there are problems. */
 export type StepCompilation = OwnStep &
@@ -21,7 +22,7 @@ export function compileSteps(
 ): readonly StepCompilation[] {
   const items = new Map<ForEachStep, ValueType>();
   const scopesOf = shareScopes({ runbook, declarations, items, typesOf });
-  return ownSteps(runbook).map((own) => {
+  return [...ownSteps(runbook), ...ownGoalSteps(runbook)].map((own) => {
     const scopes = scopesOf(own);
     const compilation = compileStep(own, scopes, runbook.names ?? {});
     const { compiled } = compilation;
@@ -68,12 +69,15 @@ function withNames(text: string, names: Names): string {
 
 function compileStep(own: OwnStep, scopes: Scopes, names: Names): StepCompilation {
   const places = createPlaceCompiler(own.at, names);
-  const { id, title, when, onFailure } = own.step;
+  const { id, title, when, onFailure, help } = own.step;
+  const meanwhile = "do" in own.step ? own.step.meanwhile : undefined;
   const common = {
     id,
     title: title === undefined ? undefined : places.template(["title"], title, scopes.before),
     when: when === undefined ? undefined : places.condition(["when"], when, scopes.before),
     onFailure,
+    ...(help !== undefined && { help: places.text(["help"], help, scopes.before) }),
+    ...(meanwhile !== undefined && { meanwhile: places.text(["meanwhile"], meanwhile, scopes.before) }),
   };
   const compiled = { ...common, ...compileKind(own.step, places, scopes) };
   return { ...own, compiled, places: places.places, lists: places.lists, problems: places.problems };
@@ -166,6 +170,7 @@ function compileManual(step: ManualStep, places: PlaceCompiler, { before, after 
   const { watch } = step;
   return {
     kind: "manual",
+    ...(step.remedy && { remedy: compileRemedy(step.remedy, places, before) }),
     text: places.text(["manual"], step.manual, before),
     commands: places.chains(["commands"], step.commands, before),
     watch:
@@ -179,5 +184,19 @@ function compileManual(step: ManualStep, places: PlaceCompiler, { before, after 
               watch.progress === undefined ? undefined : places.text(["watch", "progress"], watch.progress, after),
             everyMs: watch.every,
           },
+  };
+}
+
+function compileRemedy(remedy: NonNullable<ManualStep["remedy"]>, places: PlaceCompiler, scope: Scope): CompiledRemedy {
+  const { kind, when, node, outage = false, irreversible } = remedy;
+  return {
+    kind,
+    when: when === undefined ? undefined : places.condition(["remedy", "when"], when, scope),
+    node: node === undefined ? undefined : places.template(["remedy", "node"], node, scope),
+    outage: typeof outage === "string" ? places.condition(["remedy", "outage"], outage, scope) : outage,
+    irreversible:
+      typeof irreversible === "string"
+        ? places.template(["remedy", "irreversible"], irreversible, scope)
+        : irreversible,
   };
 }

@@ -3,6 +3,7 @@ import type { Expression } from "./expression/compile-expression.ts";
 import { evaluateCondition, type ExpressionValues } from "./expression/evaluate.ts";
 import { renderPromql } from "./expression/promql.ts";
 import { renderValue, type Template } from "./expression/template.ts";
+import type { CompiledRemedy } from "./remedy.ts";
 import type { Chains, CompiledCauses, CompiledText } from "./render-text.ts";
 import type { Answer, Gate, Runbook } from "./schema.ts";
 
@@ -12,6 +13,8 @@ export type CompiledWith = Readonly<Record<string, Template | number | boolean>>
 type Common = {
   readonly id: string;
   readonly title: Template | undefined;
+  readonly help?: CompiledText;
+  readonly meanwhile?: CompiledText;
   readonly when: Expression | undefined;
   readonly onFailure: "ask" | "stop" | "continue";
 };
@@ -51,6 +54,7 @@ type CompiledDo = Common & {
 type CompiledManual = Common & {
   readonly kind: "manual";
   readonly text: CompiledText;
+  readonly remedy?: CompiledRemedy;
   readonly commands: Chains;
   readonly watch: CompiledWatch | undefined;
 };

@@ -1,5 +1,8 @@
 import { z } from "zod";
-import { parseDuration } from "../lib/duration.ts";
+import { atLeast, Duration, Interval } from "./duration-schema.ts";
+import { Gate } from "./gate-schema.ts";
+import { shownAsk, shownDo, shownManual, shownRunbook, shownStep } from "./presentation.ts";
+import { Remedy } from "./remedy-schema.ts";
 import { CauseSentence, Command, MAX_COMMANDS, MAX_SENTENCES, Sentences, Template, Text } from "./text.ts";
 
 const Id = z.string().regex(/^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/u, "a lower-case name with dashes, like lost-peer");
@@ -13,25 +16,7 @@ const ActionName = z
   .regex(/^(?:[a-z]+[.][a-z]+(?:-[a-z]+)*|[a-z][a-z0-9]*(?:-[a-z0-9]+)*)$/u, "a name like vault.seal-status");
 export const Expression = z.string().min(1);
 
-/** The pattern and examples are for editors, which validate the text before it is parsed. */
-const DurationText = z
-  .string("a time with its unit, like 30s, 5m or 1h30m")
-  .meta({ pattern: "^(?:\\d+(?:ms|s|m|h|d))+$", examples: ["30s", "5m", "1h30m"] });
-
-/** Text such as `90s` or `1h30m`, parsed to milliseconds. */
-export const Duration = DurationText.transform((text, context) => {
-  const milliseconds = parseDuration(text);
-  if (milliseconds !== undefined) return milliseconds;
-  context.addIssue({ code: "custom", message: `"${text}" is not a duration; write for instance 30s, 5m or 1h30m` });
-  return z.NEVER;
-});
-
-/** Polling faster is useless, and a shorter timeout or expiry is a typo. */
-const atLeast = (minimumMs: number, words: string) =>
-  Duration.refine((milliseconds) => milliseconds >= minimumMs, `a time of at least ${words} is wanted`);
-
-/** A duration of at least a second, because 0 would be a busy loop. */
-export const Interval = atLeast(1000, "1s");
+export { Duration, Gate, Interval };
 
 const about = {
   description: z.string().optional().describe("Description that people see beside the field."),
@@ -95,20 +80,6 @@ export const Answer = z.discriminatedUnion("type", [
   BoolValue,
 ]);
 
-/** A gate may only be stricter than the action's danger requires; the rule weak-gate refuses less. */
-export const Gate = z.strictObject({
-  approvals: z.int().min(1).max(5).optional().describe("Number of different people who must approve."),
-  expires: atLeast(60_000, "1m").optional().describe("How long the gate stays open."),
-  votesExpire: atLeast(60_000, "1m")
-    .optional()
-    .describe("How long one approval stays valid while waiting for the others."),
-  groups: z
-    .array(z.string().min(1))
-    .min(1)
-    .optional()
-    .describe("Groups of the configuration; every approver must be in one of them."),
-});
-
 const With = z
   .record(z.string(), z.union([Template, z.number(), z.boolean()]))
   .refine((values) => Object.keys(values).length <= 40, "at most 40 values")
@@ -137,6 +108,7 @@ export const Shows = z.union([
 const common = {
   id: Name.describe("Name of the step; later steps read its result as steps.<id>."),
   title: Template.optional().describe("What people see instead of the id."),
+  ...shownStep,
   when: Expression.optional().describe("The step is skipped unless this is true."),
   onFailure: z
     .enum(["ask", "stop", "continue"])
@@ -150,7 +122,7 @@ export const CheckStep = z.strictObject({
   with: With,
   expect: Expression.optional().describe("What should be true of `result`."),
   shows: Shows.optional().describe(
-    "The result in a sentence for people; default: every output. With `expect`, give `yes` and `no`, or `both`: a single text describes the expected outcome.",
+    "The result in a sentence for people; default: the check's own sentence. With `expect`, give `yes` and `no`, or `both`: a single text describes the expected outcome.",
   ),
   otherwise: Otherwise.optional().describe("What happens when the expectation does not hold."),
 });
@@ -160,7 +132,9 @@ export const WaitStep = z.strictObject({
   wait: ActionName.describe("The check to poll."),
   with: With,
   until: Expression.describe("What must become true of `result`."),
-  progress: Text.optional().describe("The result in a sentence, shown while waiting; default: every output."),
+  progress: Text.optional().describe(
+    "The result in a sentence, shown while waiting; default: the check's own sentence.",
+  ),
   every: Interval.prefault("5s").describe("Time between two polls."),
   timeout: Interval.prefault("10m").describe("The step fails after this time."),
 });
@@ -168,6 +142,7 @@ export const WaitStep = z.strictObject({
 export const DoStep = z.strictObject({
   ...common,
   do: ActionName.describe("The action to carry out."),
+  ...shownDo,
   with: With,
   gate: Gate.optional().describe("Stricter approval rules than the action's danger requires."),
   shows: Text.optional().describe("The result in a sentence, shown before the proof once the call has taken effect."),
@@ -186,11 +161,13 @@ export const ManualWatch = z.strictObject({
 export const ManualStep = z.strictObject({
   ...common,
   manual: Text.describe("What a person has to do."),
+  ...shownManual,
   commands: z
     .array(Command)
     .max(MAX_COMMANDS)
     .default([])
     .describe("Commands to copy; values are quoted for the shell."),
+  remedy: Remedy.optional().describe("What the work does to nodes, so that it is withdrawn while it is unsafe."),
   watch: ManualWatch.optional().describe("A check that detects when the work is done."),
 });
 
@@ -198,6 +175,7 @@ export const AskStep = z.strictObject({
   ...common,
   ask: Text.describe("The question."),
   answer: Answer.describe("The type and limits of the answer."),
+  ...shownAsk,
 });
 
 export const SayStep = z.strictObject({
@@ -263,6 +241,21 @@ const OnCancel = z.strictObject({
     .describe("Checks and messages: in what state the cluster was left, and what people must undo."),
 });
 
+/** One thing that must be true for a run to end as resolved. */
+export const GoalCheck = CheckStep.pick({ check: true, with: true }).extend({
+  when: Expression.optional().describe("This part of the goal applies only if this is true."),
+  expect: Expression.describe("What must be true of `result`."),
+  timeout: Interval.optional().describe(
+    "How long to keep reading while it does not hold; default: one reading decides.",
+  ),
+  shows: z
+    .strictObject({
+      yes: Text.describe("What was reached."),
+      no: Text.describe('What is still wrong; it follows "Not fixed:".'),
+    })
+    .describe("The result in a sentence, under `yes` and `no`."),
+});
+
 const Expressions = z
   .record(Name, Expression)
   .refine((named) => Object.keys(named).length <= 100, "at most 100 names")
@@ -271,12 +264,23 @@ const Expressions = z
 /** One runbook file: text for people and steps for the engine. */
 export const Runbook = z.strictObject({
   id: Id.describe("Name of the runbook and of its file."),
+  aliases: z
+    .array(z.string().min(1).max(60))
+    .max(30)
+    .optional()
+    .describe("Other words that people type to find it, such as `leader loss`."),
   title: z.string().min(1).describe("The title that people see."),
   alerts: z.array(z.string()).max(50).default([]).describe("Alerts that this runbook answers."),
   /** The four questions of a person who has just been woken up. */
   meaning: z.string().min(1).describe("What the alert means."),
   impact: z.string().min(1).describe("What it does to users."),
   verify: z.string().min(1).describe("How to confirm the problem, and how to see that it is over."),
+  byHand: z
+    .array(z.string().min(1).max(200))
+    .min(1)
+    .max(6)
+    .optional()
+    .describe("The short manual procedure on the alert's page. `<address>` and inputs such as `<node>` are filled in."),
   escalate: z.string().min(1).describe("Whom to call, and when."),
   departs: z.string().optional().describe("Where this runbook departs from the usual advice, and why."),
   rollback: z.string().min(1).optional().describe("How to go back, or why there is no way back."),
@@ -286,6 +290,7 @@ export const Runbook = z.strictObject({
     .optional()
     .describe("When it was last checked against the real system."),
   drillEvery: atLeast(86_400_000, "1d").optional().describe("How often it should be run as a drill, for instance 90d."),
+  ...shownRunbook,
   lock: z
     .enum(["exclusive", "none"])
     .optional()
@@ -298,13 +303,18 @@ export const Runbook = z.strictObject({
     .describe("What a run is started with."),
   names: Expressions.describe("Short names for expressions; each stands for its expression wherever it is used."),
   gives: Expressions.describe("Values for a runbook that includes this one; it reads them as steps.<id>.<name>."),
+  goal: z
+    .array(GoalCheck)
+    .min(1)
+    .max(10)
+    .optional()
+    .describe("Checks that are read anew before a run ends as resolved. Unless all hold, it ends as stopped."),
   steps: z.array(Step).min(1).max(100).describe("What is done, in order."),
   onCancel: OnCancel.optional().describe("What is checked and reported when a run is aborted."),
 });
 
 export type Input = z.infer<typeof Input>;
 export type Answer = z.infer<typeof Answer>;
-export type Gate = z.infer<typeof Gate>;
 export type CheckStep = z.infer<typeof CheckStep>;
 export type WaitStep = z.infer<typeof WaitStep>;
 export type DoStep = z.infer<typeof DoStep>;

@@ -1,12 +1,17 @@
 import type { z } from "zod";
 import type { Danger } from "../lib/danger.ts";
 import { BUILT_IN_NAMES } from "./expression/built-ins.ts";
+import type { ExpressionValues } from "./expression/evaluate.ts";
 import { RESERVED_NAMES, TYPE_NAMES, zodObjectType, type Scope, type ValueType } from "./expression/types.ts";
 import type { ValueSpec } from "./input-value.ts";
 import type { ForEachStep, Runbook, Step } from "./schema.ts";
 import type { OwnStep } from "./steps.ts";
 
-export type CheckDeclaration = { readonly input: z.ZodObject; readonly output: z.ZodObject };
+export type CheckDeclaration = {
+  readonly input: z.ZodObject;
+  readonly output: z.ZodObject;
+  readonly sentence?: (result: ExpressionValues, input: ExpressionValues) => string;
+};
 
 type ActionDeclaration = CheckDeclaration & { readonly danger: Exclude<Danger, "observe"> };
 
@@ -69,6 +74,7 @@ export function calledBy(step: Step): { readonly kind: "check" | "action"; reado
 }
 
 export function givesResult(step: Step): boolean {
+  if ("remedy" in step) return true;
   return calledBy(step) !== undefined || "ask" in step || "causes" in step || "include" in step || "forEach" in step;
 }
 
@@ -82,7 +88,8 @@ function resultType(step: Step, { declarations: { checks, actions }, typesOf }: 
   if ("causes" in step) return CAUSES;
   if ("forEach" in step) return COUNTS;
   const called = calledBy(step);
-  if (called === undefined) return undefined;
+  // It has no values, but `has(steps.ID)` tells a remedy that was confirmed from one that was skipped.
+  if (called === undefined) return "remedy" in step ? { object: {} } : undefined;
   const declared = (called.kind === "check" ? checks : actions).get(called.name);
   return declared === undefined ? "any" : zodObjectType(declared.output);
 }

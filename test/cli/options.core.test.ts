@@ -44,6 +44,7 @@ const ANSWERS: Readonly<Record<string, string>> = {
   confirm: "confirm confirm",
   retry: "retry retry",
   reopen: "reopen reopen",
+  "change-answer": "change-answer change-answer",
   skip: "skip skip --reason no",
   "mark-done": "mark-done mark-done --reason no",
   abort: "abort abort --reason no",
@@ -129,6 +130,12 @@ const cases: Readonly<Record<string, Case>> = {
   "logout --json": { with: "logout --json --server=http://127.0.0.1:1", shows: isJson },
   "runs --id-token-file": { with: "runs --server=http://127.0.0.1:1 --id-token-file no-token", shows: /no-token/u },
   "status --watch": { without: "status", with: "status --watch", until: "as of", shows: /^as of/mu },
+  "follow --details": {
+    without: "follow kept",
+    with: "follow kept --details",
+    until: "when it is done",
+    shows: /Escalation/u,
+  },
   "follow --json": { with: "follow kep --json", shows: isJson },
   "alerts --json": { without: "alerts --list", with: "alerts --list --json", shows: isJson },
   "slack manifest --json": { without: "slack manifest", with: "slack manifest --json", shows: isJson },
@@ -155,6 +162,7 @@ const cases: Readonly<Record<string, Case>> = {
     shows: ({ out }) => /^metrics: http:\/\/127\.0\.0\.1:(?!9410)\d+/mu.test(out),
   },
   "demo --tour": { without: "demo --port=0", with: "demo --tour", until: "vault: a", shows: /03:0\d {2}/u },
+  "demo --upgrade-bin": { with: "demo --port=0 --upgrade-bin /nowhere/bao", shows: /needs --vault-bin/u },
   "demo --vault-bin": { with: "demo --port=0 --vault-bin /nowhere/bao", shows: /\/nowhere\/bao/u },
 
   "doctor --hardening": { without: "doctor", with: "doctor --hardening", shows: /snapshots-elsewhere/u },
@@ -240,6 +248,8 @@ const cases: Readonly<Record<string, Case>> = {
   "runbook new --example": { with: "runbook new a --title t --kind look --example a=b", shows: /--example is only/u },
   "runbook new --config": { with: "runbook new a --config missing.yaml", shows: /missing\.yaml/u },
   "runbook new --directory": { with: "runbook new b --title t --kind look --directory new", shows: /new.b\.yaml/u },
+  "runbook list --config": { with: "runbook list --config missing.yaml", shows: /missing\.yaml/u },
+  "runbook list --json": { without: "runbook list", with: "runbook list --json", shows: isJson },
   "runbook show --config": { with: "runbook show stale-backup --config missing.yaml", shows: /missing\.yaml/u },
   "runbook show --full": {
     without: "runbook show stale-backup",

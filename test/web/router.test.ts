@@ -66,11 +66,11 @@ describe("the overview", () => {
     const { status, html } = await get("/");
     const text = seen(html);
     expect(status).toBe(200);
-    expect(text).toContain(`Cluster prod NOT well ${IS_SEALED} 1 of 3 key shares entered, for 5m Start the runbook.`);
+    expect(text).toContain(`Cluster prod Degraded ${IS_SEALED} 1 of 3 key shares entered, for 5m Start the runbook.`);
     expect(html).toContain('href="/runbooks/sealed-node?cluster=prod&amp;node=vault-2"');
-    expect(text).toContain("Not now: restart, because vault-2 would come back sealed");
+    expect(text).toContain("Do not restart vault-2: it would come back sealed");
     expect(text).toContain("vault-2 sealed seal shamir: 1 of 3 key shares entered https://vault-2:8200");
-    expect(text).toContain("Cluster staging well vault-0 active");
+    expect(text).toContain("Cluster staging Healthy vault-0 active");
     expect(text).toMatch(/Open runs waiting A node is lost for good prod · vault-2 · R1 · started 2m ago by Alice/u);
     expect(text).toContain("next: 1 more approver, not Alice, after Bob");
     expect(text).toMatch(/Finished runs resolved A node is lost for good/u);
@@ -115,8 +115,8 @@ describe("the overview", () => {
 
   it("says of a cluster what cannot be said", async () => {
     const unknown = ["not known: leader-writes-nothing, because no token is configured"];
-    const { get } = await start({ look: async () => ({ ...SEALED, unknown }) });
-    expect(seen((await get("/")).html)).toContain(`${unknown[0]} vault-0 active`);
+    const { get } = await start({ look: async () => ({ ...SEALED, unknown, gaps: "Not checked." }) });
+    expect(seen((await get("/")).html)).toContain(`Not checked. ${unknown[0]}`);
   });
 });
 
@@ -130,7 +130,7 @@ describe("a runbook's page", () => {
     expect(status).toBe(200);
     for (const part of [
       "A voter does not take part. raft counts it nobody hears of it Impact Nothing fails yet .",
-      `Cluster prod now NOT well ${IS_SEALED}`,
+      `Cluster prod now Degraded ${IS_SEALED}`,
       "/vault runbook lost-peer cluster=prod node=vault-2",
       "sealwatch run lost-peer cluster=prod node=vault-2",
       "Done when Raft's configuration does not list the node any more.",
@@ -217,7 +217,7 @@ describe("a run's page", () => {
     const { html } = await get("/runs/R1");
     const text = seen(html);
     for (const part of [
-      "waiting waiting for approval Next: 1 more approver, not Alice, after Bob",
+      "waiting for 1 more approver, not Alice, after Bob",
       "vault.raft-remove-peer on cluster prod destructive",
       "Call POST sys/storage/raft/remove-peer on vault-0 , server_id vault-2",
       "3 voters, 2 healthy; after the removal 2 voters, 2 needed vault-2 does not answer",
@@ -234,9 +234,7 @@ describe("a run's page", () => {
 
   it("shows the work of a human with its commands", async () => {
     const text = seen((await (await start({ runs: shownRuns(loaded(manual)) })).get("/runs/R1")).html);
-    expect(text).toContain(
-      "Manual step Can vault-2 come back? Look at the machine. Look at its volume . ping -c1 vault-2",
-    );
+    expect(text).toContain("ping -c1 vault-2 Can vault-2 come back? Look at the machine. Look at its volume .");
     for (const command of [
       "confirm R1",
       "skip R1 --reason 'WHY'",
@@ -309,7 +307,7 @@ describe("what a run's page must say at three in the morning", () => {
 
   it("asks the question with what may be answered", async () => {
     const text = await seenOf(asking);
-    expect(text).toContain("A question Is the rack dark? Answer with one of dark, lit : dark lit");
+    expect(text).toContain("Is the rack dark? Answer with one of dark, lit");
     expect(text).toContain("sealwatch answer R1 VALUE");
   });
 
@@ -321,9 +319,7 @@ describe("what a run's page must say at three in the morning", () => {
 
   it("marks dry runs and drills before anything else", async () => {
     expect(await seenOf([began({ dryRun: true })])).toContain("Dry run: it only reads and plans");
-    expect(await seenOf([began({ drill: true })])).toContain(
-      "Drill: this run is for practice, but its calls are real.",
-    );
+    expect(await seenOf([began({ drill: true })])).toContain("calls are real: they change the cluster.");
     expect(await seenOf(manual)).not.toMatch(/Dry run|Drill/u);
   });
 
@@ -483,7 +479,8 @@ describe("every page", () => {
           look: async () => ({
             ...SEALED,
             cluster: text,
-            notNow: text,
+            doNot: [text],
+            gaps: text,
             unknown: [text],
             problems: [toldProblem(text, { detail: text, helps: text })],
           }),

@@ -4,15 +4,17 @@ import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
 import type { Member } from "../../diagnosis/facts/members.ts";
 import type { Judgement } from "../../diagnosis/judge.ts";
 import { hearsLeader } from "../../diagnosis/lead.ts";
+import { objectionsTo } from "../../diagnosis/objections.ts";
 import { objectToPeersJson } from "../../diagnosis/topology.ts";
 import { toFailure, FailureError } from "../../lib/failure.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
 import { forwardedCall } from "../../vault/endpoints/health.ts";
 import type { ActionContext } from "../action.ts";
 import { defineCheck } from "../action.ts";
+import { listed, naming } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { askWhoLeads, describeRefusing, inWords, readNodeStates, type NodeReading } from "../shared/nodes.ts";
-import { inSentences, objectionsTo } from "../shared/preconditions.ts";
+import { inSentences } from "../shared/preconditions.ts";
 import { MEMBERS_POLICY } from "../shared/raft.ts";
 import { readTopology } from "../shared/topology.ts";
 
@@ -44,6 +46,8 @@ export const survivors = defineCheck({
       .string()
       .describe("What `raft/peers.json` must say on every survivor. A blank, `<…>`, makes it invalid JSON on purpose."),
   }),
+  sentence: (result) =>
+    `Reachable with data: ${listed(result.survivor_names)}.${naming("Unavailable", result.lost_names)}${naming("Highest raft index on", result.newest_names)}`,
   policy: mergePolicy([...MEMBERS_POLICY, ...DIAGNOSIS_POLICY]),
   read: async (context) => {
     const { cluster, clock, services, signal } = context;

@@ -93,6 +93,7 @@ export function createInstance({ stage, rehearsed, number }: InstanceOptions): I
     catalog: () => new Map([[entry.runbook.id, entry]]),
     compile,
     ids: { next: (kind) => `${kind}-${++ids}` },
+    site: () => setting,
     breakGlass: () => test.breakGlass,
   });
   return { service, busy: life.busy, hanging: life.hanging, died: life.died, end: life.end };
@@ -245,7 +246,10 @@ function servicesOf({ name, snapshots, time }: Stage, setting: ClusterSetting): 
   const at = backup === undefined ? undefined : TEST_START - backup;
   return {
     backups: {
-      newest: async () => ({ found: at === undefined ? undefined : { destination: "nightly", at }, leftOut: [] }),
+      newest: async () => ({
+        found: at === undefined ? undefined : { destination: "nightly", at, intervalMs: 86_400_000 },
+        leftOut: [],
+      }),
     },
     ...(snapshots === undefined ? {} : { snapshots: createSnapshotTarget(new Map([[name, snapshots]])) }),
     ...(prometheus === undefined ? {} : { prometheus: createScriptedPrometheus(prometheus, time.clock) }),

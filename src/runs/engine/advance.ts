@@ -2,6 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import type { Danger } from "../../lib/danger.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
+import { withKeyHolders } from "../../lib/site.ts";
 import { NotKnownYet } from "../../runbook/expression/evaluate.ts";
 import { inputDefault, readInputValue } from "../../runbook/input-value.ts";
 import type { CheckStep, DoStep, ForEachStep, IncludeStep, ManualStep, Step, WaitStep } from "../../runbook/schema.ts";
@@ -11,9 +12,12 @@ import { followedBy } from "./decision.ts";
 import { endOfDryRun, leftOutChange, plannedStep } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { createReplay } from "./evolve.ts";
-import { finishEarly, givenBy } from "./finish.ts";
+import { ENDS_HERE, finishEarly, givenBy } from "./finish.ts";
+import { isClosing, reachedText, requestGoal } from "./goal.ts";
+import { guardCall, newGuard } from "./guard.ts";
 import { showValue, stepProgram, type Program, type ScopeValues, type StepProgram } from "./program.ts";
 import type { OpenRun, ResolvedCall, Run, StepRecord, Values } from "./run.ts";
+import { staleStop } from "./stops.ts";
 
 /**
  * Moves the run on until a step has to wait: ends finished blocks, begins due steps, and ends the run after the last.
@@ -32,10 +36,14 @@ export function advance(run: OpenRun, at: Timestamp, program: Program): readonly
 }
 
 function goOnce(run: OpenRun, at: Timestamp, program: Program): readonly RunEvent[] {
+  const stop = staleStop(run);
+  if (stop !== undefined) return begin(run, stop, at, program);
   const block = endedBlock(run);
   if (block !== undefined) return [endOfBlock(run, block, at, program)];
   const next = run.steps.find((step) => step.status === "pending" && isDue(run, step));
-  if (next === undefined) return [endOfRun(run, at)];
+  const reading = isClosing(run, next) ? requestGoal(run, { since: at }, program) : undefined;
+  if (reading !== undefined) return [reading];
+  if (next === undefined) return [endOfRun(run, at, program)];
   const due = attemptEvaluation(() => stepProgram(program, next.id).when(valuesAt(run, next.id, at)));
   if (!due.ok) {
     const started: RunEvent = { type: "StepStarted", at, step: next.id, title: next.title };
@@ -57,7 +65,8 @@ function begin(run: OpenRun, record: StepRecord, at: Timestamp, program: Program
   const begun = attemptEvaluation(() => {
     const compiled = stepProgram(program, id);
     const scope = valuesAt(run, id, at);
-    const started: RunEvent = { type: "StepStarted", at, step: id, title: compiled.title(scope) };
+    const asides = run.dryRun ? {} : compiled.asides?.(scope);
+    const started: RunEvent = { type: "StepStarted", at, step: id, title: compiled.title(scope), ...asides };
     const kind = beginKind(run, { path: id, step: stepOf(run, id), compiled, scope, at, program });
     return [started, ...kind];
   });
@@ -152,11 +161,17 @@ function endOfBlock(run: OpenRun, { id }: StepRecord, at: Timestamp, program: Pr
   return { type: "StepSucceeded", at, step: id, result, text, by: undefined };
 }
 
-function endOfRun(run: OpenRun, at: Timestamp): RunEvent {
+function endOfRun(run: OpenRun, at: Timestamp, program: Program): RunEvent {
   const by = run.cancelling?.by;
   if (by !== undefined) return { type: "RunFinished", at, result: "aborted", text: abortedText(run), by };
   if (run.dryRun) return endOfDryRun(run, at);
-  return { type: "RunFinished", at, result: "resolved", text: "Every step is done.", by: undefined };
+  return {
+    type: "RunFinished",
+    at,
+    result: "resolved",
+    text: reachedText(run, at, program) ?? "Every step is done.",
+    by: undefined,
+  };
 }
 
 type Beginning = {
@@ -198,7 +213,7 @@ function say(run: OpenRun, { path, step, compiled, scope, at, program }: Beginni
   const result = compiled.causes === undefined ? {} : { causes: [...compiled.causes(scope)] };
   const said = { type: "StepSucceeded", at, step: path, result, text, by: undefined } as const;
   if (finish === undefined || run.cancelling !== undefined) return [said];
-  const ended = { ...said, text: "The run ends here.", ...(finish === "stopped" && { unexpected: true as const }) };
+  const ended = { ...said, text: ENDS_HERE, ...(finish === "stopped" && { unexpected: true as const }) };
   return finishEarly(run, { finish, ended, message: text, told: text }, program);
 }
 
@@ -242,13 +257,26 @@ function beginInclude(run: OpenRun, step: IncludeStep, { path, compiled, scope, 
   return { type: "IncludeBegun", at, step: path, inputs };
 }
 
-function beginManual(step: ManualStep, { path, compiled, scope, at }: Beginning): RunEvent {
+/** A step with a remedy first asks the diagnosis (decide-guard.ts). */
+function beginManual(step: ManualStep, beginning: Beginning): RunEvent {
+  const { path, compiled, scope, at } = beginning;
+  const remedy = compiled.remedy?.(scope);
+  if (remedy === undefined) return instructionOf(step, beginning);
+  const guard = newGuard(remedy, compiled.title(scope));
+  return { type: "CheckRequested", at, step: path, call: guardCall(guard), guard };
+}
+
+export function instructionOf(
+  step: ManualStep,
+  { path, compiled, scope, at }: Omit<Beginning, "step" | "program">,
+): Extract<RunEvent, { type: "ManualBegun" }> {
   const watch =
     step.watch === undefined || compiled.watch === undefined
       ? undefined
       : { call: { name: step.watch.check, with: compiled.watch.input(scope) }, everyMs: step.watch.every };
-  const text = compiled.text(scope);
-  return { type: "ManualBegun", at, step: path, text, commands: compiled.commands(scope), watch };
+  const commands = compiled.commands(scope);
+  const text = withKeyHolders(compiled.text(scope), commands, showValue(scope.builtIn?.["key_holders"] ?? ""));
+  return { type: "ManualBegun", at, step: path, text, commands, watch };
 }
 
 /** A dry run does not ask: it takes the answer's default, or says what a person would be asked to do. */

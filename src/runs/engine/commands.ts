@@ -1,5 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
+import type { Site } from "../../lib/site.ts";
 import type { Actor, Person, Role } from "../../people/access/person.ts";
 import type { Team } from "../../people/access/team.ts";
 import type { Runbook } from "../../runbook/schema.ts";
@@ -21,6 +22,7 @@ type StartCommand = Staffed & {
   readonly drill: boolean;
   readonly cluster: string;
   readonly product?: string;
+  readonly site?: Site;
   readonly inputs: Values;
   readonly by: Actor;
   readonly origin: Origin;
@@ -41,6 +43,7 @@ export type PersonCommand = { readonly by: Actor } & (
   | { readonly type: "reject"; readonly gateId: string; readonly reason: string }
   | { readonly type: "confirm-manual"; readonly step: string }
   | { readonly type: "answer"; readonly step: string; readonly value: string }
+  | { readonly type: "change-answer"; readonly step: string }
   /** `reason` is required when the outcome of the step's call is unknown. */
   | { readonly type: "retry"; readonly step: string; readonly reason?: string }
   /** Lets the run make its calls although its alert is resolved. */
@@ -71,13 +74,20 @@ type Staffed = { readonly team?: Team | undefined };
 
 /** What the runner reports: the answers to effects, and what happened around the run. */
 type RunnerCommand =
-  | { readonly type: "record-check"; readonly step: string; readonly outcome: Outcome<Values> }
+  | {
+      readonly type: "record-check";
+      readonly step: string;
+      readonly outcome: Outcome<Values>;
+      /** The watch of an open instruction, read after the diagnosis objected to it. */
+      readonly watched?: Outcome<Values>;
+    }
   | { readonly type: "record-poll"; readonly step: string; readonly outcome: Outcome<Values> }
   | {
       readonly type: "record-preconditions";
       readonly step: string;
       readonly holder: string;
       readonly outcome: Outcome<PreconditionReading>;
+      readonly stops?: readonly StopReading[];
     }
   | { readonly type: "record-lock"; readonly step: string; readonly outcome: Outcome<LockHolder> }
   | {
@@ -108,6 +118,9 @@ type RunnerCommand =
   | { readonly type: "tick" };
 
 export type Outcome<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly failure: Failure };
+
+/** What the check of a stop condition read. */
+export type StopReading = { readonly step: string; readonly outcome: Outcome<Values> };
 
 /** What is read before a gate opens, and again after it is approved. */
 export type PreconditionReading = Staffed & {

@@ -1,13 +1,15 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { changesSomething } from "../../runbook/steps.ts";
-import { abortedText, advance } from "./advance.ts";
+import { wantsLock, abortedText, advance } from "./advance.ts";
 import type { Command, RunCommand } from "./commands.ts";
 import { interrupted, recordPerformed, recordProbe, recordProgress } from "./decide-attempt.ts";
+import { changeAnswer } from "./decide-change-answer.ts";
 import { recordCheck, recordPoll, timeOut } from "./decide-check.ts";
 import { expireGate, recordPreconditions } from "./decide-gate.ts";
 import { noteAlert, reopen } from "./decide-hold.ts";
 import { breakLock, recordLock } from "./decide-lock.ts";
 import { abort, addNote, answer, assign, attach, confirmManual, markDone, retry, skip } from "./decide-people.ts";
+import { decideStop } from "./decide-stop.ts";
 import { approve, reject } from "./decide-vote.ts";
 import { followedBy, happened, lacksRole, nothing, withAccounts, refuse, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
@@ -17,7 +19,6 @@ import { warnAtStart } from "./shortage.ts";
 import { expireVotes } from "./vote-expiry.ts";
 
 /** Decides what a command leads to. Pure: the same command on the same run always gives the same events. */
-// oxlint-disable-next-line complexity -- one case a command, one line a case: the table of what can be asked
 export function decide(command: RunCommand, run: Run, program: Program): Decision {
   if (command.type === "start") return start(command, run, program);
   if ("by" in command && command.by.isAssistant === true)
@@ -25,6 +26,11 @@ export function decide(command: RunCommand, run: Run, program: Program): Decisio
   if (run.status === "none") return refuse("no-such-run", "there is no such run");
   if (run.status === "finished")
     return "by" in command ? refuse("ended", `this run has ended (${run.result}): ${run.text}`) : nothing;
+  return decideStop(command, run, program) ?? decideOpen(command, run, program);
+}
+
+// oxlint-disable-next-line complexity -- one case a command, one line a case: the table of what can be asked
+function decideOpen(command: Exclude<RunCommand, { type: "start" }>, run: OpenRun, program: Program): Decision {
   switch (command.type) {
     case "record-check":
       return recordCheck(command, run, program);
@@ -62,6 +68,8 @@ export function decide(command: RunCommand, run: Run, program: Program): Decisio
       return breakLock(command, run, program);
     case "answer":
       return answer(command, run, program);
+    case "change-answer":
+      return changeAnswer(command, run, program);
     case "assign":
       return assign(command, run);
     case "note":
@@ -87,7 +95,8 @@ function start(command: Command<"start">, run: Run, program: Program): Decision 
       "this runbook can change the cluster, so a person must start it; an assistant may make a dry run",
     );
   const { type: _type, team: _team, by, ...facts } = command;
-  const started: RunEvent = { ...facts, type: "RunStarted", by: withAccounts(by) };
+  const lock = !command.dryRun && wantsLock(command, program) && { needsLock: true as const };
+  const started: RunEvent = { ...facts, ...lock, type: "RunStarted", by: withAccounts(by) };
   return happened(
     ...followedBy(run, [started, ...warnAtStart(command, program.actions)], (begun) =>
       advance(begun, command.at, program),

@@ -1,12 +1,16 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
+import type { Site } from "../../lib/site.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Answer, Runbook } from "../../runbook/schema.ts";
+import type { Asides } from "./briefing.ts";
 import type {
   Attempt,
   Evidence,
   Gate,
+  GoalReading,
+  Guard,
   LockHolder,
   ManualWatch,
   Origin,
@@ -36,9 +40,18 @@ export type RunEvent = { readonly at: Timestamp } & (
       readonly dryRun?: boolean;
       readonly drill?: boolean;
       readonly product?: string;
+      /** Its calls will need the cluster's lock. Earlier versions did not record this. */
+      readonly needsLock?: true;
+      readonly site?: Site;
     }
-  | { readonly type: "StepStarted"; readonly step: string; readonly title: string }
-  | { readonly type: "CheckRequested"; readonly step: string; readonly call: ResolvedCall }
+  | ({ readonly type: "StepStarted"; readonly step: string; readonly title: string } & Asides)
+  | {
+      readonly type: "CheckRequested";
+      readonly step: string;
+      readonly call: ResolvedCall;
+      readonly guard?: Guard;
+      readonly goal?: GoalReading;
+    }
   | {
       readonly type: "WaitBegun";
       readonly step: string;
@@ -52,8 +65,16 @@ export type RunEvent = { readonly at: Timestamp } & (
       readonly text: string;
       readonly commands: readonly string[];
       readonly watch: ManualWatch | undefined;
+      /** With it, the event is repeated whenever the instruction is withdrawn or comes back. */
+      readonly guard?: Guard;
     }
-  | { readonly type: "AskBegun"; readonly step: string; readonly text: string; readonly answer: Answer }
+  | {
+      readonly type: "AskBegun";
+      readonly step: string;
+      readonly text: string;
+      readonly answer: Answer;
+      readonly guard?: Guard;
+    }
   | { readonly type: "LoopBegun"; readonly step: string; readonly items: readonly Json[] }
   | { readonly type: "IncludeBegun"; readonly step: string; readonly inputs: Values }
   | { readonly type: "Polled"; readonly step: string; readonly progress: string }
@@ -112,6 +133,8 @@ export type RunEvent = { readonly at: Timestamp } & (
       readonly type: "Said";
       readonly text: string;
       readonly by: Person | undefined;
+      /** The run goes back to this question. */
+      readonly backTo?: string;
       /** The open gate loses the votes that have expired by now. */
       readonly votesExpired?: true;
       /** The store was restored from a backup. */

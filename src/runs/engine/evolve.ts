@@ -1,15 +1,19 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { stepKind, type Step } from "../../runbook/schema.ts";
 import { cancelPaths, pathsInside, productIn, scopeAt, stepOf } from "./blocks.ts";
+import { briefed } from "./briefing.ts";
 import { pastFailure, withPlaceholder } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { probingAfter, unknownAfter, withPrinted } from "./evolve-call.ts";
+import { gateClosed, type GateClosing } from "./evolve-gate.ts";
 import { countingVotes } from "./gate-terms.ts";
+import { withGuardedTitle } from "./guard.ts";
 import { planHash } from "./plan.ts";
 import { pendingTitle, type ScopeValues } from "./program.ts";
+import { rewound, undoneAttempts } from "./rewind.ts";
 import type { Attempt, Block, FinishedRun, Gate, GateRecord, Note, OpenRun, Phase, Run, StepRecord } from "./run.ts";
+import { withStops } from "./stops.ts";
 import { afterVotesExpired } from "./vote-expiry.ts";
 
 type Started = Extract<RunEvent, { type: "RunStarted" }>;
@@ -60,7 +64,7 @@ function ownRecord<T>(record: Readonly<Record<string, T>>, own: Own): Record<str
 function apply(run: Run, event: RunEvent, own: Own): Run {
   if (event.type === "RunStarted") return run.status === "none" ? begin(event) : run;
   if (run.status !== "open") return run;
-  return applyToOpen(run, event, own);
+  return applyToOpen(withStops(run, event), event, own);
 }
 
 function begin(event: Started): OpenRun {
@@ -74,6 +78,7 @@ function begin(event: Started): OpenRun {
     included: event.included ?? {},
     cluster: event.cluster,
     ...(event.product !== undefined && { product: event.product }),
+    ...(event.site !== undefined && { site: event.site }),
     inputs: event.inputs,
     startedBy: event.by,
     startedAt: event.at,
@@ -92,6 +97,7 @@ function begin(event: Started): OpenRun {
     reopened: false,
     blocks: {},
     locked: false,
+    ...(event.needsLock && { needsLock: true }),
     cancelling: undefined,
     evidence: [],
   };
@@ -119,11 +125,12 @@ type Apply<T extends OpenEvent["type"]> = (
 ) => OpenRun | FinishedRun;
 
 const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
-  StepStarted: (run, { step, title, at }, own) => stepStarted(run, { step, title, at }, own),
-  CheckRequested: (run, { step, call }) => inPhase(run, { name: "checking", step, call }),
+  StepStarted: (run, event, own) => stepStarted(briefed(run, event), event, own),
+  CheckRequested: (run, event) => inPhase(run, { ...phaseFields(event), name: "checking" }),
   WaitBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "waiting", progress: undefined }),
-  ManualBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "manual", progress: undefined }),
-  AskBegun: (run, event) => inPhase(run, { ...phaseFields(event), name: "asking" }),
+  ManualBegun: (run, event) =>
+    inPhase(briefed(run, event), { ...phaseFields(event), name: "manual", progress: undefined }),
+  AskBegun: (run, event) => inPhase(briefed(run, event), { ...phaseFields(event), name: "asking" }),
   LoopBegun: (run, { step, items }, own) => blockBegun(run, step, { items }, own),
   IncludeBegun: (run, { step, inputs }, own) => blockBegun(run, step, { inputs }, own),
   Polled: (run, { progress, at }) => polled(run, progress, at),
@@ -137,7 +144,7 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
     ended(pastFailure(run, step), step, { status: "failed", text: failure.message, by: undefined, endedAt: at }, own),
   StepSkipped: (run, { step, text, by, at }, own) =>
     ended(run, step, { status: "skipped", text, by, endedAt: at }, own),
-  StepStuck: (run, { step, failure }) => inPhase(run, { name: "stuck", step, failure }),
+  StepStuck: (run, { step, failure }) => inPhase(briefed(run, { step, failure }), { name: "stuck", step, failure }),
   StepPlanned: (run, { step, text, at, mayBeSkipped = false }, own) =>
     ended(withPlaceholder(run, step, mayBeSkipped), step, { status: "planned", text, by: undefined, endedAt: at }, own),
   LockRequested: (run, { step, call }) => inPhase(run, { name: "locking", step, call, heldBy: undefined }),
@@ -159,9 +166,10 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   OutcomeUnknown: (run, { evidence }) =>
     run.phase.name === "probing" ? inPhase(run, unknownAfter(run.phase, evidence)) : run,
   DriverChanged: (run, { driver }) => ({ ...run, driver, epoch: run.epoch + 1 }),
-  Said: (run, { at, text, by, votesExpired, restored }) => ({
+  Said: (run, { at, text, by, votesExpired, restored, backTo }) => ({
     ...noted(votesExpired ? afterVotesExpired(run, at) : run, { at, text, by }),
     ...(restored && { gatesAtRestore: run.gates.length }),
+    ...(backTo !== undefined && rewound(run, backTo)),
   }),
   EvidenceAttached: (run, { evidence }) => ({ ...run, evidence: [...run.evidence, evidence] }),
   Assigned: assigned,
@@ -176,8 +184,7 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
 function applyToOpen(run: OpenRun, event: OpenEvent, own: Own): OpenRun | FinishedRun {
   if (!Object.hasOwn(APPLY, event.type)) throw unknownEvent(run, event);
   // TypeScript cannot see that the entry and the event have the same type.
-  const change = APPLY[event.type] as Apply<OpenEvent["type"]>;
-  return change(run, event, own);
+  return withGuardedTitle(run, (APPLY[event.type] as Apply<OpenEvent["type"]>)(run, event, own));
 }
 
 /** Refuses to guess at an event that a newer version wrote. */
@@ -216,7 +223,7 @@ function stepStarted(run: OpenRun, { step: id, title, at }: Starting, own: Own):
     text: undefined,
     startedAt: step.startedAt ?? at,
     endedAt: undefined,
-    attempts: step.attempts + 1,
+    attempts: (step.attempts || undoneAttempts(run, id)) + 1,
   });
   return withStep(run, id, start, own);
 }
@@ -285,11 +292,6 @@ function voted(run: OpenRun, event: Extract<RunEvent, { type: "GateVoted" }>): O
   return { ...inPhase(run, { ...run.phase, gate }), gates };
 }
 
-type GateClosing = Extract<
-  RunEvent,
-  { type: "GateAgreed" | "GateBroken" | "GateRejected" | "GateExpired" | "GateVoided" }
->;
-
 /** After approval or break-glass, the preconditions are read again. */
 function passed(run: OpenRun, event: GateClosing): OpenRun {
   return run.phase.name === "gate" ? inPhase(gateClosed(run, event), { ...run.phase, name: "rechecking" }) : run;
@@ -297,34 +299,6 @@ function passed(run: OpenRun, event: GateClosing): OpenRun {
 
 function closed(run: OpenRun, event: GateClosing): OpenRun {
   return inPhase(gateClosed(run, event), { name: "between" });
-}
-
-function gateClosed(run: OpenRun, event: GateClosing): OpenRun {
-  const gates = run.gates.map((record) =>
-    record.gate.id === event.gate ? { ...record, ...closing(record.gate, event), closedAt: event.at } : record,
-  );
-  return { ...run, gates };
-}
-
-function closing(gate: Gate, event: GateClosing): Partial<GateRecord> {
-  switch (event.type) {
-    case "GateAgreed":
-      return { outcome: "agreed", text: `approved by ${gate.votes.map((vote) => vote.by.name).join(" and ")}` };
-    case "GateBroken":
-      return {
-        outcome: "broken",
-        brokenBy: event.by,
-        text: `BREAK-GLASS by ${event.by.name} alone: ${event.reason}`,
-      };
-    case "GateRejected":
-      return { outcome: "rejected", text: `rejected by ${event.by.name}: ${event.reason}` };
-    case "GateExpired":
-      return { outcome: "expired", text: "expired: too few people approved in time" };
-    case "GateVoided":
-      return { outcome: "voided", text: `void: ${event.differences.join("; ")}` };
-    default:
-      return exhaustive(event);
-  }
 }
 
 /** Attempts from version 0.1 do not store a deadline. */

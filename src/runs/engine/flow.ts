@@ -1,6 +1,7 @@
 import type { Danger } from "../../lib/danger.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { shellWord } from "../../lib/shell-word.ts";
+import type { Site } from "../../lib/site.ts";
 import { conditionWords, previewTemplate, valueWords } from "../../runbook/expression/in-words.ts";
 import {
   stepKind,
@@ -15,7 +16,16 @@ import { CANCEL, type RunbookWithIncludes } from "../../runbook/steps.ts";
 import { sentencesOf, type Choice } from "../../runbook/text.ts";
 import { wantsLock } from "./advance.ts";
 import { gateTerms, type GateTerms } from "./gate-terms.ts";
-import { meaningsIn, numbered, vocabularyAt, type NumberedStep, type Place, type Summaries } from "./flow-words.ts";
+import {
+  gateWords,
+  stopWords,
+  meaningsIn,
+  numbered,
+  vocabularyAt,
+  type NumberedStep,
+  type Place,
+  type Summaries,
+} from "./flow-words.ts";
 import { answerWords } from "./view.ts";
 
 /** A runbook as a person would tell it, before any run. Its strings have the formatting of a runbook's texts. */
@@ -64,9 +74,9 @@ export type FlowText = {
 type Inputs = Readonly<Record<string, string>>;
 
 /** Tells a runbook that the linter has accepted. Texts show the `inputs` that are known, and `<name>` for the others. */
-export function flowOf(book: RunbookWithIncludes, summaries: Summaries, inputs: Inputs = {}): Flow {
+export function flowOf(book: RunbookWithIncludes, summaries: Summaries, inputs: Inputs = {}, site?: Site): Flow {
   const { runbook, included } = book;
-  const top: Context = { runbook, included, summaries, inputs, visible: [], path: "", include: undefined };
+  const top: Context = { runbook, included, summaries, inputs, site, visible: [], path: "", include: undefined };
   const own = numbered(runbook.steps, "");
   const steps = tellSteps(own, top);
   const after = { ...top, visible: own, path: `${CANCEL}.` };
@@ -74,7 +84,7 @@ export function flowOf(book: RunbookWithIncludes, summaries: Summaries, inputs: 
   return {
     summary: summaryOf(all, wantsLock(book, summaries)),
     steps,
-    ends: endsOf(all),
+    ends: endsOf(all, runbook.goal !== undefined),
     onAbort: { says: abortWords(book, all), steps: tellSteps(numbered(runbook.onCancel?.steps ?? [], "A"), after) },
     names: namesOf(book, own),
   };
@@ -122,7 +132,7 @@ function summaryOf(all: readonly FlowStep[], locks: boolean): readonly string[] 
   ];
 }
 
-function endsOf(all: readonly FlowStep[]): readonly string[] {
+function endsOf(all: readonly FlowStep[], hasGoal: boolean): readonly string[] {
   const [resolved = [], stopped = []] = ["resolved", "stopped"].map((outcome) =>
     all.filter(({ end }) => end?.outcome === outcome),
   );
@@ -131,6 +141,7 @@ function endsOf(all: readonly FlowStep[]): readonly string[] {
   const refused = all.some(({ kind }) => kind === "do") ? " A gate that is rejected or expires fails its step." : "";
   return [
     `*Resolved* after the last step${resolved.length === 0 ? "" : `, or in ${stepsWords(resolved, "or")}`}.`,
+    ...(hasGoal ? ["*Stopped* instead, unless a new reading shows that the goal is reached."] : []),
     ...(stopped.length === 0 ? [] : [`*Stopped* in ${stepsWords(stopped, "or")}.`]),
     ...(fatal.length === 0 ? [] : [`*Failed* if ${stepsWords(fatal, "or")} fails.`]),
     `If a step fails, the run waits until a person retries, skips or aborts${unless}.${refused}`,
@@ -146,6 +157,7 @@ function abortWords({ runbook: { onCancel } }: RunbookWithIncludes, all: readonl
 type Context = Place & {
   readonly summaries: Summaries;
   readonly inputs: Inputs;
+  readonly site: Site | undefined;
   /** The path of the enclosing block, with its dot. */
   readonly path: string;
   /** The number of the innermost enclosing include. */
@@ -224,7 +236,7 @@ function tellCheck(step: CheckStep, context: Context): Told {
     ...showsOf(shows, `If ${condition(expect, context)}, shows`, context),
     ...text(`${ifNot} says`, otherwise?.say, context),
   ];
-  const told = { does: [reads], call, texts };
+  const told = { does: [reads, ...stopWords(step, context)], call, texts };
   if (otherwise?.finish !== undefined) return { ...told, end: endOf(otherwise.finish, ifNot, context) };
   return {
     ...told,
@@ -265,26 +277,6 @@ function tellAction(step: DoStep, context: Context): Told {
   if (danger === undefined) return told;
   const terms = gateTerms(danger, step.gate);
   return { ...told, gate: { danger, ...terms, says: gateWords(terms) } };
-}
-
-function gateWords({
-  role,
-  approvals,
-  groups,
-  notTheStarter,
-  typedPhrase,
-  expiresMs,
-  votesExpireMs,
-}: GateTerms): string {
-  const from = groups.length === 0 ? "" : ` of ${groups.map((group) => `\`${group}\``).join(" or ")}`;
-  return [
-    `${approvals === 1 ? `One ${role}` : `${approvals} different ${role}s`}${from} must approve within ${formatDuration(expiresMs)}.`,
-    notTheStarter
-      ? `The person who started the run or is in charge of it may not${approvals > 1 ? ", unless `access.starterMayApprove` is set" : ""}.`
-      : "The person who started the run may approve.",
-    ...(typedPhrase ? ["Each types the cluster's name."] : []),
-    ...(approvals > 1 && votesExpireMs < expiresMs ? [`An approval lasts ${formatDuration(votesExpireMs)}.`] : []),
-  ].join(" ");
 }
 
 function tellManual({ manual, commands, watch }: ManualStep, context: Context): Told {
@@ -334,7 +326,10 @@ function condition(expression: string, context: Context): string {
 
 function preview(template: string, context: Context): string {
   const { inputs } = context;
-  return previewTemplate(template, vocabularyAt(context), ([root, name = ""]) =>
-    root === "inputs" && Object.hasOwn(inputs, name) ? inputs[name] : undefined,
+  return previewTemplate(
+    template,
+    vocabularyAt(context),
+    ([root, name = ""]) => (root === "inputs" && Object.hasOwn(inputs, name) ? inputs[name] : undefined),
+    context.site,
   );
 }

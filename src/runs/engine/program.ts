@@ -1,6 +1,8 @@
 import type { Danger } from "../../lib/danger.ts";
 import type { Json } from "../../lib/json.ts";
+import type { RenderedRemedy } from "../../runbook/remedy.ts";
 import { definitionPath } from "../../runbook/steps.ts";
+import type { Asides } from "./briefing.ts";
 import type { Values } from "./run.ts";
 
 /** What an expression can read: the inputs, the results of finished steps, and the current step's `result`. */
@@ -21,6 +23,7 @@ type Evaluate<T> = (values: ScopeValues) => T;
 export type StepProgram = {
   readonly when: Evaluate<boolean>;
   readonly title: Evaluate<string>;
+  readonly asides?: Evaluate<Asides>;
   /** The step's `with`. */
   readonly input: Evaluate<Values>;
   /** `expect` of a check, `until` of a wait. */
@@ -33,6 +36,7 @@ export type StepProgram = {
   /** Replaces `shows` when a check's expectation does not hold. */
   readonly showsNo: Evaluate<string> | undefined;
   readonly watch: { readonly input: Evaluate<Values>; readonly until: Evaluate<boolean> } | undefined;
+  readonly remedy?: Evaluate<RenderedRemedy | undefined>;
   /** The list of a `forEach`. */
   readonly list: Evaluate<readonly Json[]>;
   /** The subjects of a table's likely causes. */

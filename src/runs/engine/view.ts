@@ -1,9 +1,21 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
+import { prohibitionOf } from "../../lib/manual-remedy.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import type { Answer } from "../../runbook/schema.ts";
 import { CANCEL, parentOf } from "../../runbook/steps.ts";
-import type { FinishedRun, Gate, LockHolder, OpenRun, Plan, ResolvedCall, RunResult, StepRecord } from "./run.ts";
+import { guardOf } from "./guard.ts";
+import type {
+  FinishedRun,
+  Gate,
+  Guard,
+  LockHolder,
+  OpenRun,
+  Plan,
+  ResolvedCall,
+  RunResult,
+  StepRecord,
+} from "./run.ts";
 
 /** What a person can do now. Slack, web and terminal offer the same choices. */
 export type RunChoice =
@@ -51,6 +63,11 @@ export type RunView = {
   readonly question: { readonly text: string; readonly answer: Answer } | undefined;
   /** Set while this run waits for another run's lock. */
   readonly lockHeldBy: LockHolder | undefined;
+  /**
+   * Set at a manual step with a remedy. While it is `withdrawn`, the step's title and text are the prohibition, and it
+   * has no commands. While it is `confirming`, `question` asks to pass a point of no return.
+   */
+  readonly guard?: Guard;
   readonly assignee: string;
   readonly dryRun: boolean;
   readonly drill: boolean;
@@ -78,6 +95,7 @@ export function viewRun(run: OpenRun | FinishedRun): RunView {
   return {
     ...common,
     ...standing,
+    ...guardedStanding(phase),
     currentStep: phase.name === "between" ? undefined : phase.step,
     progress: "progress" in phase ? phase.progress : undefined,
     gate: phase.name === "gate" || phase.name === "rechecking" ? viewGate(phase.gate) : undefined,
@@ -140,12 +158,12 @@ function describePhase(run: OpenRun): Standing {
       return { ...running(`waiting for ${phase.call.name}`), choices: ["skip", "abort"] };
     case "manual":
       return waiting(
-        "waiting for work by a human",
-        "the person who does the step",
+        "waiting for a manual step",
+        run.assignee.name,
         phase.watch === undefined ? ["confirm-manual", "skip"] : ["skip"],
       );
     case "asking":
-      return waiting("waiting for an answer", "a responder who knows the answer", ["answer", "skip"]);
+      return waiting("waiting for an answer", run.assignee.name, ["answer", "skip"]);
     case "locking":
       return phase.heldBy === undefined
         ? running("asking for the cluster's lock")
@@ -173,6 +191,18 @@ function describePhase(run: OpenRun): Standing {
     default:
       return exhaustive(phase);
   }
+}
+
+/** What a goal or a remedy changes in the view of a phase. */
+function guardedStanding(phase: OpenRun["phase"]): Partial<RunView> {
+  if (phase.name === "checking" && phase.goal !== undefined) return { stateText: "verifying the result" };
+  const guard = guardOf(phase);
+  if (guard === undefined) return {};
+  if (guard.state === "checking") return { guard, stateText: "checking that the next step is safe" };
+  if (guard.state === "confirming") return { guard, stateText: "waiting for a confirmation", nextActor: "a responder" };
+  if (guard.state === "shown") return { guard };
+  const nextActor = "a responder, who fixes what makes it unsafe";
+  return { guard, stateText: prohibitionOf(guard.remedy), nextActor, choices: ["skip", "abort"] };
 }
 
 function probingText({ call: { name }, withoutProof }: Plan): string {

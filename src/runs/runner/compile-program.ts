@@ -6,6 +6,7 @@ import type { Expression } from "../../runbook/expression/compile-expression.ts"
 import { evaluate, evaluateCondition, evaluateList, type ExpressionValues } from "../../runbook/expression/evaluate.ts";
 import { references } from "../../runbook/expression/syntax-tree.ts";
 import { branchesOn, explainsFailure, renderText } from "../../runbook/expression/template.ts";
+import { renderRemedy } from "../../runbook/remedy.ts";
 import { writeCauses, writeCommands, writeText, type CompiledText } from "../../runbook/render-text.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { Declarations } from "../../runbook/scope.ts";
@@ -30,7 +31,10 @@ export function compileProgram(
       message: `cannot carry out runbook ${runbook.id}: ${compilation.problems.map(({ message }) => message).join("; ")}`,
     });
   }
-  const steps = [...compilation.compiled.steps].map(([path, step]): [string, StepProgram] => [path, programOf(step)]);
+  const steps = [...compilation.compiled.steps].map(([path, step]): [string, StepProgram] => [
+    path,
+    withSentence(programOf(step), step, declarations),
+  ]);
   return { steps: new Map(steps), actions };
 }
 
@@ -43,14 +47,31 @@ function programOf(step: CompiledStep): StepProgram {
       "with" in step ? renderWith(step.with, valuesOf(scope), "call" in step ? step.call : undefined) : {},
     condition: conditionOf(step),
     text: textOf(step),
+    asides: (scope) => ({
+      ...(step.help !== undefined && { help: writeText(step.help, valuesOf(scope)) }),
+      ...(step.meanwhile !== undefined && { meanwhile: writeText(step.meanwhile, valuesOf(scope)) }),
+    }),
     commands: (scope) => (step.kind === "manual" ? writeCommands(step.commands, valuesOf(scope)) : []),
     shows: showsOf(step),
     showsNo: step.kind === "check" ? showsNoOf(step) : undefined,
     watch: step.kind === "manual" && step.watch !== undefined ? watchOf(step.watch) : undefined,
     list: (scope) => (step.kind === "forEach" ? evaluateList(step.list, valuesOf(scope)) : []),
+    ...remedyOf(step),
     ...(step.kind === "causes" && { causes: (scope) => writeCauses(step, valuesOf(scope)).causes }),
     ...(step.kind === "include" && { gives: (scope) => givenValues(step.gives ?? {}, valuesOf(scope)) }),
   };
+}
+
+/** A step without a text of its own shows its check's sentence. */
+function withSentence(program: StepProgram, step: CompiledStep, { checks }: Declarations): StepProgram {
+  const call = step.kind === "manual" ? step.watch?.call : "call" in step ? step.call : undefined;
+  const sentence = checks.get(call ?? "")?.sentence;
+  if (program.shows !== undefined || sentence === undefined) return program;
+  const shows = (scope: ScopeValues): string => sentence(scope.result ?? {}, (program.watch ?? program).input(scope));
+  const expect = step.kind === "check" && step.otherwise === undefined ? step.expect : undefined;
+  // Nothing else explains the failure then, and the sentence may be about other outputs.
+  const showsNo = expect && ((scope: ScopeValues) => showValues(readBy(expect, scope.result ?? {})));
+  return { ...program, shows, showsNo };
 }
 
 function givenValues(gives: Readonly<Record<string, Expression>>, values: ExpressionValues): Values {
@@ -121,6 +142,11 @@ function readBy({ text }: Expression, result: Values): Values {
   const names = new Set(references(text).flatMap(({ path: [root, name] }) => (root === "result" ? [name] : [])));
   const read = Object.entries(result).filter(([name]) => names.has(name));
   return read.length === 0 ? result : Object.fromEntries(read);
+}
+
+function remedyOf(step: CompiledStep): Pick<StepProgram, "remedy"> {
+  const remedy = step.kind === "manual" ? step.remedy : undefined;
+  return remedy === undefined ? {} : { remedy: (scope) => renderRemedy(remedy, valuesOf(scope)) };
 }
 
 function watchOf(watch: CompiledWatch): NonNullable<StepProgram["watch"]> {

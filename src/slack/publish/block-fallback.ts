@@ -2,8 +2,8 @@ import { webApi, type types } from "@slack/bolt";
 import type { Logger } from "../../lib/logger.ts";
 import { section, type Block } from "../draw/content.ts";
 import { partsAt, type Part } from "../draw/limits.ts";
-import { code, escape, line } from "../draw/mrkdwn.ts";
-import { stepSign } from "../draw/run-words.ts";
+import { line } from "../draw/mrkdwn.ts";
+import { TONE_SIGNS } from "../draw/run-words.ts";
 
 type WithBlocks = { readonly blocks: readonly types.AnyBlock[] };
 
@@ -76,21 +76,13 @@ function classicBlock(block: Block): Block {
 }
 
 const SIGNS: Readonly<Record<string, string>> = {
-  in_progress: stepSign("running"),
-  complete: stepSign("done"),
-  error: stepSign("failed"),
+  in_progress: TONE_SIGNS.current,
+  complete: TONE_SIGNS.neutral,
+  error: TONE_SIGNS.bad,
 };
 
 function taskLine(task: Part): string {
-  const title = String(task["title"]);
-  const indent = /^\s*/u.exec(title)?.[0] ?? "";
-  const output = partsAt({ output: [task["output"]] }, "output")
-    .flatMap((richText) => partsAt(richText, "elements"))
-    .flatMap((paragraph) => partsAt(paragraph, "elements"))
-    .map(({ text, style }) => (style === undefined ? escape(String(text)) : code(String(text))))
-    .join("");
-  const sign = SIGNS[String(task["status"])] ?? stepSign("pending");
-  return `${indent}${sign} ${line(title)}${output === "" ? "" : ` · ${output}`}`;
+  return `${SIGNS[String(task["status"])] ?? TONE_SIGNS.pending} ${line(String(task["title"]))}`;
 }
 
 /** The number's bounds are still checked when the form is submitted. */

@@ -9,23 +9,27 @@ export type ShownCluster = { readonly told: ToldCluster; readonly measures: Meas
 /** `marked` is the node to highlight. */
 export function clusterPanel({ told, measures }: ShownCluster, reader: Reader, marked?: string): Html {
   const shown = reader.mayRead ? told : summaryOf(told);
-  const { cluster, state, serves, problems, notNow, unknown, nodes, at, upgrade, notChecked = "" } = shown;
+  const { cluster, problems, doNot, gaps, unknown, nodes, at, upgrade, notChecked = "" } = shown;
   const alerts = shown.firingNames ?? [];
-  const tone = !serves ? "bad" : told.problems.length > 0 || told.isAlerting === true ? "warn" : "ok";
-  return html`<p><span class="chip ${tone}">${state}</span></p>
+  return html`<p>${stateChip(told)}</p>
     ${upgrade !== undefined && html`<p><b>${upgrade}</b></p>`}
     ${problems.map((problem) => problemText(problem, cluster))}
-    ${notNow !== "" && html`<p><b>Not now:</b> ${inline(notNow)}</p>`}
+    ${doNot.map((line) => html`<p>${inline(line)}</p>`)}
     ${alerts.length > 0 && html`<p><b>Firing:</b> ${alerts.join(", ")}</p>`}
-    ${unknown.map((line) => html`<p class="soft">${inline(line)}</p>`)}
     <ul class="rows">${nodes.map((node) => nodeRow(node, node.name === marked))}</ul>
-    ${notChecked !== "" && html`<p class="soft">${notChecked}</p>`}
+    ${gaps !== undefined && html`<details class="soft"><summary>${inline(gaps)}</summary>${[...unknown, notChecked].map((line) => html`<p>${inline(line)}</p>`)}</details>`}
     <p class="soft">As of ${clockTag(at, at)}.</p>
     ${measures !== undefined && measuresPanel(measures, reader)}`;
 }
 
+const TONES = { Healthy: "ok", Degraded: "warn", Down: "bad", Unknown: "idle" } as const;
+
+export function stateChip({ condition, state }: ToldCluster): Html {
+  return html`<span class="chip ${TONES[condition]}">${condition}</span>${state.slice(condition.length)}`;
+}
+
 /** Without addresses, versions and error messages. Most warnings are left out: they may name a version with a known hole. */
-function summaryOf(told: ToldCluster): ToldCluster {
+export function summaryOf(told: ToldCluster): ToldCluster {
   return {
     ...told,
     problems: told.problems
@@ -34,14 +38,20 @@ function summaryOf(told: ToldCluster): ToldCluster {
     upgrade: told.upgrade && "Upgrade in progress.",
     firingNames: [],
     notChecked: "",
-    unknown: told.unknown.length === 0 ? [] : ["Some problems could not be checked."],
+    gaps: told.unknown.length === 0 ? undefined : "Some problems could not be checked.",
+    unknown: ["Sign in to see which."],
     nodes: told.nodes.map((node) => ({ ...node, address: "", version: "", detail: "" })),
   };
 }
 
-function problemText({ node, says, detail, age, helps, runbook }: ToldProblem, cluster: string): Html {
+export function runbookLink({ node, runbook }: ToldProblem, cluster: string): Html | false {
   const query = new URLSearchParams({ cluster, ...(node === undefined ? {} : { node }) }).toString();
-  const link = runbook !== undefined && html` <a href="/runbooks/${encodeURIComponent(runbook)}?${query}">Runbook</a>`;
+  return runbook !== undefined && html` <a href="/runbooks/${encodeURIComponent(runbook)}?${query}">Runbook</a>`;
+}
+
+function problemText(problem: ToldProblem, cluster: string): Html {
+  const { says, detail, age, helps } = problem;
+  const link = runbookLink(problem, cluster);
   return html`<p><b>${inline(says)}</b> <span class="soft">${detail !== undefined && html`${inline(detail)}, `}${age}</span><br />${inline(helps)}${link}</p>`;
 }
 

@@ -73,7 +73,7 @@ describe("an alert group in slack", () => {
     const [card, ...thread] = world.slack.messages();
     expect(thread).toHaveLength(2);
     expect(thread.map((message) => message.threadTs)).toEqual([card?.ts, card?.ts]);
-    expect(textOf(card)).toContain("waiting for approval");
+    expect(textOf(card)).toContain("Approve: Make the leader step down");
   });
 
   it("says resolved while its run is open, and what became of the run afterwards", async () => {
@@ -119,6 +119,21 @@ describe("an alert group in slack", () => {
     expect(resolved?.text).toContain("Resolved");
     expect(again?.broadcast).toBe(true);
     expect(again?.text).toContain("is firing again");
+    expect(textOf(again)).toMatch(/`prod`.*`vault-2`.*Open runbook/su);
+  });
+
+  it("gets a new card an hour later, and the old one stays resolved", async () => {
+    await using world = await openPress();
+    const startsAt = T0 + 3_600_000;
+    const later = alertGroup("firing", { startsAt, receivedAt: startsAt, alerts: [{ ...ALERT, startsAt }] });
+    await publish(world);
+    await publish(world, alertGroup("resolved"));
+    await publish(world, nextGroup(alertGroup("resolved"), later, 0));
+    const cards = world.slack.messages().filter(({ threadTs }) => threadTs === undefined);
+    expect(cards.map((card) => [card.text.split(":")[0], textOf(card).includes("Open runbook")])).toEqual([
+      ["Resolved", false],
+      ["Firing", true],
+    ]);
   });
 });
 

@@ -1,0 +1,43 @@
+import { allSteps, definitionPath, stepAtPath } from "../../runbook/steps.ts";
+import { isInside } from "../engine/blocks.ts";
+import type { OpenRun, StepRecord } from "../engine/run.ts";
+import type { RunService } from "../runner/ports.ts";
+import type { AnyRun } from "./remarks.ts";
+
+/** Another run that holds the lock which this one needs. */
+export type Blocker = { readonly runId: string; readonly owner: string; readonly says: string };
+
+const MOST_RUNS = 100;
+
+type Runs = Pick<RunService, "summaries" | "get">;
+
+/** Looks ahead, so that people hear of a lock before they have worked their way to the call. */
+export async function findBlocker(runs: Runs, run: AnyRun): Promise<Blocker | undefined> {
+  if (run.status !== "open" || !mayAskForLock(run)) return undefined;
+  const open = await runs.summaries({ open: true, cluster: run.cluster, limit: MOST_RUNS });
+  // A run that cannot be read must not keep this one from being shown.
+  const others = await Promise.all(
+    open.filter(({ id }) => id !== run.id).map(async ({ id }) => await runs.get(id).catch(() => undefined)),
+  );
+  const holder = others
+    .map((other) => other?.run)
+    .find((other) => other?.status === "open" && other.locked && other.cluster === run.cluster);
+  if (holder === undefined) return undefined;
+  const owner = holder.assignee.name;
+  const says = `${owner}'s run "${holder.runbook.title}" holds the lock on ${run.cluster}. This run can make no call until that one ends.`;
+  return { runId: holder.id, owner, says };
+}
+
+function mayAskForLock(run: OpenRun): boolean {
+  if (run.locked || run.cancelling !== undefined) return false;
+  if (run.phase.name === "locking") return true;
+  if (run.needsLock !== true) return false;
+  const calls = allSteps(run).filter(({ step }) => "do" in step);
+  // A runbook that is included under a condition is a side road: its calls count once it has begun.
+  const isSideRoad = ({ id, kind }: StepRecord): boolean =>
+    kind === "include" && stepAtPath(run, id)?.when !== undefined;
+  const ahead = run.steps
+    .filter((step) => step.status === "pending" && !isSideRoad(step))
+    .map(({ id }) => definitionPath(id));
+  return calls.some(({ path }) => ahead.some((id) => path === id || isInside(path, id)));
+}

@@ -1,0 +1,120 @@
+import { formatRunText } from "../../runbook/format-filled.ts";
+import { formatWritten, type Formatted } from "../../runbook/formatting.ts";
+import { optionsOf } from "../../runbook/input-value.ts";
+import { stepAtPath } from "../../runbook/steps.ts";
+import { briefingOf } from "../engine/briefing.ts";
+import { DRILL_WARNING } from "../engine/drill-warning.ts";
+import { guardOf, isWithdrawn } from "../engine/guard.ts";
+import type { Gate, Manual, OpenRun, Phase } from "../engine/run.ts";
+import { readsAsWarning, type AnyRun } from "./remarks.ts";
+
+/** Work for a person. */
+export type Task = {
+  readonly text: string;
+  readonly commands: readonly string[];
+  /** The text leads up to the commands or puts a condition on them, so it must be read first. */
+  readonly textLeads: boolean;
+  readonly secretWarning: string | undefined;
+  /** Says that nobody has to confirm it. */
+  readonly ending: string | undefined;
+};
+
+const LEADS =
+  /\b(?:commands? below|following|before (?:you|running|this)|only (?:if|when|after)|unless|make sure|(?:do not|don't|never) run)\b|(?:^|[.:] )first\b|\bfirst[.:]|:\s*$/iu;
+
+export function taskOf(run: OpenRun, { step, text, commands, watch }: Manual): Task {
+  const first = run.steps.find(({ id, kind, attempts }) => kind === "manual" && attempts > 0 && needsSecret(run, id));
+  const secretWarning = first?.id === step ? "Do not paste key shares or tokens here." : undefined;
+  const ending = watch === undefined || isWithdrawn(run.phase) ? undefined : "Continues by itself.";
+  return { text, commands, textLeads: LEADS.test(text), secretWarning, ending };
+}
+
+function needsSecret(run: OpenRun, step: string): boolean {
+  const { text = "", commands = [] } = briefingOf(run, step);
+  return /operator (?:unseal|rekey|generate-root|init)|key share|(?:unseal|recovery) key|token/iu.test(
+    [text, ...commands].join(" "),
+  );
+}
+
+/** The title of the current step, with the node of a task. It reads as an order only while the instruction stands. */
+export function currentTitle({ phase, steps }: OpenRun): string {
+  if (phase.name === "between") return "";
+  if (phase.name === "checking" && phase.goal !== undefined) return "Verifying the result";
+  const guard = guardOf(phase);
+  if (guard?.state === "checking") return "Checking that the next step is safe";
+  const title = steps.find(({ id }) => id === phase.step)?.title ?? phase.step;
+  const nodes = nodesOf(phase).filter((node) => !title.includes(node));
+  const named = nodes.length === 0 ? title : `${title} (${nodes.join(", ")})`;
+  return guard?.state === "confirming" ? `Confirm first: ${named}` : named;
+}
+
+function nodesOf(phase: Phase): readonly string[] {
+  const watched = phase.name === "manual" ? phase.watch?.call.with["node"] : undefined;
+  return guardOf(phase)?.remedy.nodes ?? (typeof watched === "string" ? [watched] : []);
+}
+
+export type AnswerOption = { readonly value: string; readonly label: string };
+
+/** More options than this are chosen from a list. */
+const MOST_BUTTONS = 8;
+
+/** The answers that take one click; empty if the run asks nothing, or the answer needs a form. */
+export function answerOptions(run: OpenRun): readonly AnswerOption[] {
+  if (run.phase.name !== "asking") return [];
+  const step = stepAtPath(run, run.phase.step);
+  const labels = new Map(Object.entries((step !== undefined && "ask" in step && step.labels) || {}));
+  const values = optionsOf(run.phase.answer);
+  return values.length > MOST_BUTTONS
+    ? []
+    : values.map((value) => ({ value, label: labels.get(value) ?? plainLabel(value) }));
+}
+
+/** Other options may be names, whose case matters. */
+function plainLabel(value: string): string {
+  return value.replace(/^(?:y(?=es$)|n(?=o$)|c(?=ontinue$))/u, (first) => first.toUpperCase());
+}
+
+/** What the current task calls its two exits. A skip with a label needs no typed reason. */
+export function exitLabels(run: OpenRun): { readonly done: string; readonly skip: string | undefined } {
+  const step = run.phase.name === "manual" ? stepAtPath(run, run.phase.step) : undefined;
+  const labels = step !== undefined && "manual" in step ? step.labels : undefined;
+  return { done: labels?.done ?? "Done", skip: labels?.skip };
+}
+
+/** What an approver reads beside the call and its cost. */
+export type Motion = {
+  readonly who: string;
+  readonly why: string;
+  readonly warnings: readonly string[];
+  readonly meanwhile: string | undefined;
+};
+
+/** The reason is the answer or the input that is called `reason`, or else the runbook's title. */
+export function motionOf(run: AnyRun, { step, plan }: Gate): Motion {
+  const asked = run.steps.findLast(
+    ({ id, kind, status }) => kind === "ask" && status === "done" && /(?:^|\.)reason$/u.test(id),
+  );
+  const reason = asked === undefined ? run.inputs["reason"] : run.results[asked.id]?.["answer"];
+  const facts = plan.preconditions.filter(({ ok, text }) => !ok || readsAsWarning(text)).map(({ text }) => text);
+  return {
+    who: run.assignee.name,
+    why: typeof reason === "string" && reason !== "" ? `"${reason}"` : run.runbook.title,
+    warnings: [...(run.drill ? [DRILL_WARNING] : []), ...facts],
+    meanwhile: briefingOf(run, step).meanwhile || undefined,
+  };
+}
+
+export type HelpPart = { readonly title: string; readonly text: Formatted };
+
+/** What is behind "Not working?": the step's own help, and then what every runbook has. */
+export function helpOf(run: OpenRun): readonly HelpPart[] {
+  const { escalate, rollback } = run.runbook;
+  const step = "step" in run.phase ? run.phase.step : "";
+  // Help with an instruction may repeat it, so it comes and goes with the instruction.
+  const { help = "" } = (guardOf(run.phase)?.state ?? "shown") === "shown" ? briefingOf(run, step) : {};
+  return [
+    ...(help === "" ? [] : [{ title: "Troubleshooting", text: formatRunText(run, help, step) }]),
+    { title: "Escalation", text: formatWritten(escalate) },
+    ...(rollback === undefined ? [] : [{ title: "Rollback", text: formatWritten(rollback) }]),
+  ];
+}
