@@ -22,7 +22,7 @@ export function approversOf({
     const others = userGroups.length > 0 && able.length > 0 ? userGroups : idsOf(preferApprovers(able, missing));
     const onCall = idsOf(able).filter((slackId) => askFirst.includes(slackId));
     const all = [...new Set([...drivers, ...onCall, ...others])].slice(0, MOST_MENTIONS);
-    const isShort = barred.size > 0 && able.length < missing;
+    const isShort = people.length > 0 && able.length < missing;
     return {
       first: [drivers, onCall.slice(0, MOST_MENTIONS)].find(({ length }) => length >= missing) ?? all,
       all,

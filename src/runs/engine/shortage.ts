@@ -44,6 +44,14 @@ export function warnAtGate(
   return why === undefined ? [] : [said(`This gate ${why}`, at)];
 }
 
+const TOO_FEW = "Too few approvers.";
+
+/** The latest warning, until a gate closes. */
+export function standingShortage({ notes, gates }: OpenRun): readonly string[] {
+  const note = notes.findLast(({ by, text }) => by === undefined && text.startsWith(TOO_FEW));
+  return note === undefined || gates.some(({ closedAt = 0 }) => closedAt > note.at) ? [] : [note.text];
+}
+
 function said(text: string, at: Timestamp): RunEvent {
-  return { type: "Said", at, text: `Too few approvers. ${text}`, by: undefined };
+  return { type: "Said", at, text: `${TOO_FEW} ${text}`, by: undefined };
 }

@@ -120,7 +120,7 @@ export function shortageWords({ groups }: Gate, { shortage }: Approvers): string
   if (shortage === undefined) return undefined;
   const of = groups.length === 0 ? "who may approve" : `of ${groups.map((group) => line(group, 80)).join(" or ")}`;
   const why = shortage.barred.slice(0, SHOWN).map(({ name, kind }) => `${line(name, 80)} ${BARRED[kind]}`);
-  return `*${shortage.able === 0 ? "No one" : "Too few"} ${of} can answer in Slack:* ${why.join(", ")}`;
+  return `*${shortage.able === 0 ? "No one" : "Too few"} ${of} can answer in Slack${why.length === 0 ? "*" : `:* ${why.join(", ")}`}`;
 }
 
 export function planBlocks(plan: Plan): readonly Block[] {

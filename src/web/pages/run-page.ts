@@ -8,6 +8,7 @@ import { listedSteps } from "../../runs/engine/finish.ts";
 import { viewPrinted, type PrintedView } from "../../runs/engine/printed.ts";
 import { showValue } from "../../runs/engine/program.ts";
 import type { Evidence, FinishedRun, GateRecord, OpenRun, Origin, StepRecord } from "../../runs/engine/run.ts";
+import { standingShortage } from "../../runs/engine/shortage.ts";
 import { stepDepth, stepPlace, viewRun, type RunView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
@@ -18,7 +19,7 @@ import type { Offer } from "./run-forms.ts";
 import { runChip, runTarget } from "./run-list.ts";
 import { offerLinks, remarkList, standingPanel, TONE_MARKS } from "./run-screen.ts";
 import { waitPanels, type Said } from "./run-waits.ts";
-import { clockTag, distance, inline, prose, templateText, timeTag } from "./text.ts";
+import { inline, clockTag, distance, prose, templateText, timeTag } from "./text.ts";
 
 type Around = Offer &
   Surroundings & {
@@ -156,7 +157,8 @@ function runBanners(run: AnyRun): Html {
   const broken = run.gates.flatMap(({ gate, brokenBy, text }) =>
     brokenBy === undefined ? [] : [{ gate, brokenBy, text }],
   );
-  return html`${bannersOf(run).map((banner) => html`<p class="banner warn">${banner}</p>`)}
+  const banners = [...bannersOf(run), ...(run.status === "open" ? standingShortage(run) : [])];
+  return html`${banners.map((banner) => html`<p class="banner warn">${inline(banner)}</p>`)}
     ${broken.map(
       ({ gate, brokenBy, text = "" }) =>
         html`<p class="banner bad">${inline(text.startsWith("BREAK-GLASS") ? text : `BREAK-GLASS by ${brokenBy.name} alone; ${text}`)} (gate ${gate.id}: ${inline(gate.plan.explain.call)})</p>`,
