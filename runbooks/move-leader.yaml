@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: move-leader
+aliases: [step down, transfer leadership]
 title: Move the leader to another node
 meaning: The active node is due for maintenance, or its host is slow. It steps down, and a standby takes over.
 impact: Requests fail or wait for a few seconds during the election. You cannot choose which standby wins.

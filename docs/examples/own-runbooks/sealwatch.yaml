@@ -27,6 +27,7 @@ access:
     - { name: alice, oidc: alice, role: responder }
     - { name: bob, oidc: bob, role: approver }
     - { name: dana, oidc: dana, role: approver, groups: [dba] }
+    - { name: erin, oidc: erin, role: approver, groups: [dba] }
   groups:
     - { name: dba }
 

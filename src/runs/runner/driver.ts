@@ -4,13 +4,12 @@ import { wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.t
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { KeyedMutex } from "../../lib/keyed-mutex.ts";
 import type { Logger } from "../../lib/logger.ts";
-import type { Team } from "../../people/access/team.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { RunCommand } from "../engine/commands.ts";
 import { effects, wakeAt, type Effect } from "../engine/effects.ts";
 import type { FinishedRun, OpenRun } from "../engine/run.ts";
 import { createCallProgress } from "./call-progress.ts";
-import { executeEffect, type ReadRights } from "./execute-effect.ts";
+import { executeEffect, type EffectDeps } from "./execute-effect.ts";
 import { guardCluster } from "./guarded-cluster.ts";
 import { guardServices, lookBeforeCall } from "./look-before-call.ts";
 import type { ClusterLocks, Holders, ListedRun, RunStore } from "./ports.ts";
@@ -25,19 +24,13 @@ const RECORD_AGAIN_MS = 1000;
  */
 const LONGEST_SLEEP_MS = 5000;
 
-export type DriverDeps = {
+export type DriverDeps = Pick<EffectDeps, "team" | "readRights" | "holder" | "checks" | "actions"> & {
   readonly store: RunStore;
   readonly timeline: Timeline;
   readonly mutex: KeyedMutex;
   readonly holders: Holders;
   readonly locks: ClusterLocks;
   readonly services: ActionServices;
-  /** Looks the approvers up again before a call. Without it, rights are taken never to change. */
-  readonly readRights?: ReadRights;
-  readonly team?: () => Team;
-  readonly holder: string;
-  readonly checks: ReadonlyMap<string, Check>;
-  readonly actions: ReadonlyMap<string, Action>;
   readonly clusters: ReadonlyMap<string, VaultCluster>;
   readonly clock: Clock;
   readonly timers: Timers;

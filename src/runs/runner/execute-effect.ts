@@ -14,6 +14,7 @@ export type ReadRights = (people: readonly Person[]) => Promise<Rights>;
 
 export type EffectDeps = {
   readonly team?: (() => Team) | undefined;
+  /** Looks the approvers up again before a call. Without it, rights are taken never to change. */
   readonly readRights?: ReadRights | undefined;
   readonly checks: ReadonlyMap<string, Check>;
   readonly actions: ReadonlyMap<string, Action>;

@@ -77,7 +77,8 @@ Steps
      Action: Make the active node step down.
      Uses \`vault.step-down\` with node: <node>.
      *Gate, disruptive:* 2 different approvers must approve within 30m. The person who started the
-       run or is in charge of it may not. An approval lasts 10m.
+       run or is in charge of it may not, unless \`access.starterMayApprove\` is set. An approval
+       lasts 10m.
   3  look
      Only if step 2 ran.
      A person does this, and confirms it.
