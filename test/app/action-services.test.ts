@@ -119,6 +119,6 @@ describe("the age of backups in a terminal, which has no watches", () => {
     const newest = await services.backups?.newest("prod", { signal: NEVER });
     await close();
 
-    expect(newest).toEqual({ found: { destination: "nas", at }, leftOut });
+    expect(newest).toEqual({ found: { destination: "nas", at, intervalMs: 86_400_000 }, leftOut });
   });
 });
