@@ -60,8 +60,8 @@ function waysOut(team: Team, { approvals, role }: Approvals, approvers: readonly
   ];
   return [
     ...(enabled ? [`An ${breaks} can pass it alone with break-glass.`] : []),
-    ...(starters.length > 0 ? [`It can be passed in a run of ${names(starters.slice(0, 3), "or")}.`] : []),
-    `To fix it, ${fixes.join(", or ")}.`,
+    ...(starters.length > 0 ? [`Have ${names(starters.slice(0, 3), "or")} start the run instead.`] : []),
+    `For a lasting fix, ${fixes.join(", or ")}.`,
   ].join(" ");
 }
 

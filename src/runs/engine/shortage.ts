@@ -32,7 +32,7 @@ export function warnAtStart(
   actions: Dangers,
 ): readonly RunEvent[] {
   const [first] = start.team === undefined ? [] : shortagesIn(start, actions, start.team, start.by);
-  return first === undefined ? [] : [said(`If this run gets to \`${first.action}\`, it ${first.why}`, start.at)];
+  return first === undefined ? [] : [said(`A gate of this runbook ${first.why}`, start.at)];
 }
 
 export function warnAtGate(
@@ -47,7 +47,7 @@ export function warnAtGate(
 const TOO_FEW = "Too few approvers.";
 
 /** The latest warning, until a gate closes. */
-export function standingShortage({ notes, gates }: OpenRun): readonly string[] {
+export function standingShortage({ notes, gates }: Pick<OpenRun, "notes" | "gates">): readonly string[] {
   const note = notes.findLast(({ by, text }) => by === undefined && text.startsWith(TOO_FEW));
   return note === undefined || gates.some(({ closedAt = 0 }) => closedAt > note.at) ? [] : [note.text];
 }

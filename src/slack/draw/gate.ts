@@ -2,6 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { DRILL_WARNING } from "../../runs/engine/drill-warning.ts";
 import type { Gate, GateRecord, Plan, PreconditionValue } from "../../runs/engine/run.ts";
+import { standingShortage } from "../../runs/engine/shortage.ts";
 import { driverNames, viewRun } from "../../runs/engine/view.ts";
 import { motionOf } from "../../runs/screen/request.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
@@ -39,7 +40,8 @@ export function gateMessage(message: GateMessage): Content {
     const wasPassed = record.outcome === "agreed" || record.outcome === "broken";
     return { text, blocks: [section(`${head}\n${call}`), ...outcomeBlocks(run, record), ...(wasPassed ? aside : [])] };
   }
-  const shortage = shortageWords(gate, approvers);
+  // If the whole team is too small, a terminal does not help, and a note of the run has the way out.
+  const shortage = standingShortage(run).length > 0 ? undefined : shortageWords(gate, approvers);
   const terminal = `An approver with a terminal can run ${code(`sealwatch approve ${run.id}`)}.`;
   const blocks: Block[] = [
     section(`${head}\n${motionWords(run, gate)}`),

@@ -60,7 +60,7 @@ describe("too few approvers", () => {
 
   it("come with the way out", () => {
     expect(atGate(teamOf({ alice: "responder", ...PAIR }), "carol").warnings()[1]).toMatch(
-      /besides carol.*only bob can approve.*in a run of alice.*starterMayApprove/u,
+      /besides carol.*only bob can approve.*Have alice start.*starterMayApprove/u,
     );
     const [alone] = atGate(teamOf({ erin: "admin" }, { breakGlass: { enabled: true } }), "erin").warnings();
     expect(alone).toContain("An admin can pass it alone with break-glass.");
