@@ -86,7 +86,16 @@ function createLife(parts: NodeParts): Life {
   const start = async (): Promise<void> => {
     if (current() !== undefined) throw refused(`start ${name}`, "it is running already", "kill it first");
     const args = ["server", `-config=${configFile(directory)}`];
-    const started = await startOwnedProcess({ name, command: binary, args, logFile: logFile(directory), directory });
+    // sys/host-info would list the mounts of process 1, which are others in a mount namespace.
+    const env = { HOST_PROC_MOUNTINFO: "/proc/self/mountinfo" };
+    const started = await startOwnedProcess({
+      name,
+      command: binary,
+      args,
+      env,
+      logFile: logFile(directory),
+      directory,
+    });
     held = started;
     const early = new AbortController();
     void started.ended.then(async (how) => early.abort(await endedEarly(parts, how)));
