@@ -21,15 +21,17 @@ function stepItem(step: FlowStep): Html {
   const { number, kind, title, onlyIf, does, call, gate, end, includes, steps } = step;
   const inner = includes === undefined ? steps : steps.map(withoutDetails);
   const tone = gate?.danger === "destructive" ? "bad" : gate?.danger === "disruptive" ? "warn" : "idle";
-  return html`<li><span class="number">${number}</span><div><b>${inline(title)}</b>
-    ${includes !== undefined && html`<a class="soft" href="/runbooks/${encodeURIComponent(includes)}">its own page</a>`}
-    ${onlyIf !== undefined && html`<p class="branch">Only if ${inline(onlyIf)}.</p>`}
-    ${does.map((sentence) => html`<p class="soft">${inline(sentence)}</p>`)}
-    ${kind === "do" && call !== undefined && html`<p class="soft">Uses ${inline(call)}.</p>`}
-    ${gate !== undefined && html`<p><span class="chip ${tone}">${gate.danger}</span> ${inline(gate.says)}</p>`}
-    ${end !== undefined && html`<p>→ ${inline(end.says)}</p>`}
-    ${details(step)}
-    ${isFolded(step) ? folded(inner) : stepList(inner)}</div></li>`;
+  const parts = [
+    includes !== undefined && html`<a class="soft" href="/runbooks/${encodeURIComponent(includes)}">its own page</a>`,
+    onlyIf !== undefined && html`<p class="branch">Only if ${inline(onlyIf)}.</p>`,
+    does.map((sentence) => html`<p class="soft">${inline(sentence)}</p>`),
+    kind === "do" && call !== undefined && html`<p class="soft">Uses ${inline(call)}.</p>`,
+    gate !== undefined && html`<p><span class="chip ${tone}">${gate.danger}</span> ${inline(gate.says)}</p>`,
+    end !== undefined && html`<p>→ ${inline(end.says)}</p>`,
+    details(step),
+    isFolded(step) ? folded(inner) : stepList(inner),
+  ];
+  return html`<li><span class="number">${number}</span><div><b>${inline(title)}</b> ${parts}</div></li>`;
 }
 
 /** An included runbook has its details on its own page. Here they would make a page too large for a phone. */
