@@ -75,7 +75,7 @@ describe("a gate", () => {
 
     const gate = await gateIn(world);
     expect([PEOPLE.dave, PEOPLE.bob].map((id) => holds(gate, `<@${id}>`))).toEqual([true, false]);
-    expect(await pageAt(world, path, world.as("dave"))).toMatch(/On call, and may approve.{1,20}dave[^]*>Approve</u);
+    expect(await pageAt(world, path, world.as("dave"))).toMatch(/>Approve<[^]*On call, and may approve.{1,20}dave/u);
   });
 
   it("asks a Slack user group first if it is told to", async () => {

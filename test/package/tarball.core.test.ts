@@ -34,7 +34,7 @@ describe("the package that people install", () => {
 
   it("holds no sources and no tests but those that `sealwatch runbook test` plays", () => {
     const surplus = packed.filter((path) => /(?<![.]d)[.]ts$|(?:^|\/)test\/|[.]test[.]/u.test(path));
-    expect(surplus.filter((path) => !/^runbooks\/[\w-]+[.]test[.]yaml$/u.test(path))).toEqual([]);
+    expect(surplus.filter((path) => !/^runbooks\/[\w-]+(?:[.]part)?[.]test[.]yaml$/u.test(path))).toEqual([]);
   });
 
   it("holds everything that is read or started by its path", async () => {
