@@ -674,7 +674,11 @@ tests:
       outcome: resolved
       says:
         - "Self-healing is still stopped."
-      commands: [kubectl scale statefulset vault -n vault --replicas=0]
+      commands:
+        - &scale_to_zero >-
+          kubectl patch statefulset vault -n vault --type merge
+          --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
+          kubectl scale statefulset vault -n vault --replicas=0
 
   - name: nothing is scaled while self-healing would undo it
     cluster: { kubernetes: { selfHealing: [argocd] } }
@@ -765,3 +769,14 @@ tests:
       gates:
         - { step: scale_down, outcome: agreed }
       outcome: aborted
+
+  - name: a StatefulSet that would delete its claims is set to retain them before people scale it down
+    cluster: { kubernetes: { version: 2.6.2, whenScaled: Delete } }
+    people:
+      - { at: loss, answer: everything since the snapshot is lost }
+      - { at: scale_down, skip: it is refused }
+      - { at: stop_all, abort: tomorrow }
+    expect:
+      failures: [{ step: scale_down, reason: refused }]
+      outcome: aborted
+      commands: [*scale_to_zero]

@@ -488,13 +488,17 @@ steps:
     manual:
       - "1. Keep writers and automation away: what they write from now on is lost."
       - >-
-        2. Stop the process of *every* node with SIGTERM. On Kubernetes, scale the StatefulSet to 0. From here on the
-        cluster serves nothing.
+        2. Stop the process of *every* node with SIGTERM. From here on the cluster serves nothing.
+      - when: on_kubernetes
+        say: "Do not leave out the patch: with `whenScaled: Delete`, scaling down deletes the data."
       - when: "!on_kubernetes"
         say: 3. Copy `${inputs.snapshot}` from ${steps.held.place} to *${inputs.node}*.
     commands:
       - when: on_kubernetes
-        run: kubectl scale statefulset ${stateful_set} -n ${space} --replicas=0
+        run: >-
+          kubectl patch statefulset ${stateful_set} -n ${space} --type merge
+          --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
+          kubectl scale statefulset ${stateful_set} -n ${space} --replicas=0
       - else: ${stopCommand("")}
     watch:
       check: vault.cluster-nodes
@@ -551,7 +555,10 @@ steps:
       - when: has(steps.scale_to_one)
         run: kubectl get pod ${first_pod} -n ${space}
       - elseWhen: on_kubernetes
-        run: kubectl scale statefulset ${stateful_set} -n ${space} --replicas=1
+        run: >-
+          kubectl patch statefulset ${stateful_set} -n ${space} --type merge
+          --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
+          kubectl scale statefulset ${stateful_set} -n ${space} --replicas=1
       - else: ${startCommand(inputs.node)}
     watch:
       check: vault.health
@@ -694,7 +701,10 @@ steps:
       - when: "!on_kubernetes"
         run: ${restartCommand(inputs.node)}
       - elseWhen: has(steps.halt_pod) && !has(steps.start_pod)
-        run: kubectl scale statefulset ${stateful_set} -n ${space} --replicas=1
+        run: >-
+          kubectl patch statefulset ${stateful_set} -n ${space} --type merge
+          --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
+          kubectl scale statefulset ${stateful_set} -n ${space} --replicas=1
       - elseWhen: has(steps.start_pod) || unseals_itself
         run: kubectl get pod ${first_pod} -n ${space}
       - else: kubectl delete pod ${first_pod} -n ${space}

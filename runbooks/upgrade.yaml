@@ -690,7 +690,8 @@ steps:
           - 6. Start this node as usual, and unseal it. It leads alone. *Leave the others stopped.*
           - when: on_kubernetes
             say: >-
-              On Kubernetes, stop all nodes by scaling the StatefulSet to 0, and run the commands in a pod of your own
+              On Kubernetes, first set the StatefulSet's `whenScaled` to `Retain`: with `Delete`, scaling down deletes
+              the data. Then stop all nodes by scaling it to 0, and run the commands in a pod of your own
               that mounts the node's data claim.
           - This step ends by itself when a node leads.
         commands:
