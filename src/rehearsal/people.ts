@@ -1,8 +1,9 @@
 import type { Actor } from "../people/access/person.ts";
 import { CONTINUE, isWithdrawn } from "../runs/engine/guard.ts";
-import type { FinishedRun, OpenRun, Phase } from "../runs/engine/run.ts";
+import type { Asking, FinishedRun, Manual, OpenRun, Phase } from "../runs/engine/run.ts";
 import { watchedStops } from "../runs/engine/stops.ts";
 import type { RunRequest } from "../runs/runner/ports.ts";
+import { isInShipped, isShippedPrompt } from "./shipped-steps.ts";
 import type { Instance } from "./stage/instance.ts";
 import type { Stage } from "./stage/stage.ts";
 import { ALERT, deedsOf, type Deed, type Rehearsed, type RunbookTestFile, type Scene } from "./test-file.ts";
@@ -10,7 +11,7 @@ import { ALERT, deedsOf, type Deed, type Rehearsed, type RunbookTestFile, type S
 /** `ended`: people aborted the run, because after the crash its call had an unknown or only partial effect. */
 type Acted = { readonly did: "nothing" | "something" | "ended" } | { readonly did: "problem"; readonly why: string };
 
-/** The scripted people of a test. They play its scenes in order. */
+/** The scripted people of a test. They play its scenes in order, but follow an included shipped runbook's order. */
 export type People = {
   /** Plays the next scene, if the run has reached it. */
   readonly act: (run: OpenRun, instance: Instance) => Promise<Acted>;
@@ -21,17 +22,18 @@ export type People = {
 /** A scene is repeated at most this often after a crash has voided it. */
 const MAX_REPEATS = 3;
 
-export function createPeople({ test, cast }: Rehearsed, stage: Stage): People {
-  return new ScriptedPeople(test.people, { cast, stage });
+export function createPeople({ test, cast, entry }: Rehearsed, stage: Stage): People {
+  return new ScriptedPeople(test.people, { cast, stage, entry });
 }
 
-type Around = { readonly cast: Rehearsed["cast"]; readonly stage: Stage };
+type Around = Pick<Rehearsed, "cast" | "entry"> & { readonly stage: Stage };
 
 class ScriptedPeople implements People {
   readonly #scenes: readonly Scene[];
   readonly #around: Around;
   readonly #repeats = new Map<Scene, number>();
-  #next = 0;
+  readonly #played = new Set<Scene>();
+  #current: Scene | undefined;
   /** Index of the next person in the current scene. */
   #actor = 0;
   #due: number | undefined;
@@ -45,16 +47,53 @@ class ScriptedPeople implements People {
 
   act = async (run: OpenRun, instance: Instance): Promise<Acted> => {
     this.#noteExpiry(run);
-    const scene = this.#scenes[this.#next];
+    const scene = this.#turnTo(run);
     const confirmation = unscriptedConfirmation(run, scene);
     if (confirmation !== undefined) return await this.#ask(confirmation, "starter", { run, instance });
     if (scene !== undefined && fits(scene, run)) {
       if (this.#isTooEarly(scene)) return { did: "nothing" };
       return deedOf(scene) === "expire" ? this.#letExpire(run) : await this.#play(scene, run, instance);
     }
+    const standIn = this.#standIn(run);
+    if (standIn !== undefined) return await this.#ask(standIn, actorsOf(standIn)[0] ?? "", { run, instance });
     if (!waitsForHuman(run) || this.#around.stage.pendingChanges() > 0) return { did: "nothing" };
     return this.#around.stage.crashed() ? await this.#repeat(run, instance) : this.#miss(run);
   };
+
+  #isShipped(step: string): boolean {
+    return isInShipped(this.#around.entry, step);
+  }
+
+  #unplayed(): readonly Scene[] {
+    return this.#scenes.filter((scene) => !this.#played.has(scene));
+  }
+
+  /** A scene inside a shipped runbook is due whenever the run is at its step, and holds up no other. */
+  #turnTo({ phase }: OpenRun): Scene | undefined {
+    const step = phase.name === "between" ? "" : phase.step;
+    const scene = this.#unplayed().find(({ at }) => (this.#isShipped(step) ? at === step : !this.#isShipped(at)));
+    if (scene !== this.#current) {
+      this.#current = scene;
+      this.#actor = 0;
+      this.#due = undefined;
+    }
+    return scene;
+  }
+
+  /** What happens at a shipped runbook's question or task that the test does not script. */
+  #standIn(run: OpenRun): Scene | undefined {
+    const { phase } = run;
+    if (phase.name !== "asking" && phase.name !== "manual") return undefined;
+    if (!this.#isShipped(phase.step) || !waitsForHuman(run) || this.#scenes.some((scene) => fits(scene, run)))
+      return undefined;
+    const next = this.#unplayed().find(
+      ({ at, abort }) => abort !== undefined || !isShippedPrompt(this.#around.entry, at),
+    );
+    // The step at which the test aborts may not be asked any more, and the run would go on to a gate.
+    const aborts =
+      next?.abort !== undefined && next.refused === undefined && isShippedPrompt(this.#around.entry, next.at);
+    return aborts ? { ...next, at: phase.step } : defaultScene(phase);
+  }
 
   /** Nobody is missed until each stop condition has been polled again, also by an instance that first takes over. */
   #miss(run: OpenRun): Acted {
@@ -63,13 +102,15 @@ class ScriptedPeople implements People {
     if (this.#idle?.events !== events.length) this.#idle = { events: events.length, since: now };
     const waited = now - this.#idle.since;
     const mayStop = watchedStops(run).some(({ everyMs }) => waited < everyMs + 60_000);
-    return mayStop ? { did: "nothing" } : nobody(run, this.#scenes[this.#next]);
+    return mayStop ? { did: "nothing" } : nobody(run, this.#current ?? this.#unplayed()[0]);
   }
 
   leftOver = (run: OpenRun | FinishedRun | undefined): readonly string[] => {
     if (run !== undefined) this.#noteExpiry(run);
     if (this.#around.stage.crashed()) return [];
-    return this.#scenes.slice(this.#next).map((scene) => `the run never came to where ${sceneWords(scene)}`);
+    return this.#unplayed()
+      .filter(({ at }) => !this.#isShipped(at))
+      .map((scene) => `the run never came to where ${sceneWords(scene)}`);
   };
 
   /** An `expire` scene ends when its gate closes. */
@@ -124,8 +165,7 @@ class ScriptedPeople implements People {
   async #repeat(run: OpenRun, instance: Instance): Promise<Acted> {
     // People who retried a call that failed would not retry one that the crash left in doubt.
     const isInDoubt = run.phase.name === "unknown" && isLeftToPeople(run, this.#around.stage);
-    const again = this.#scenes
-      .slice(0, this.#next)
+    const again = [...this.#played]
       .filter((scene) => !isInDoubt || scene.retry === undefined)
       .findLast((scene) => scene.refused === undefined && fits(scene, run) && hasMoreToSay(scene, run));
     const times = again === undefined ? 0 : (this.#repeats.get(again) ?? 0);
@@ -141,9 +181,7 @@ class ScriptedPeople implements People {
   }
 
   #toNext(): Acted {
-    this.#next++;
-    this.#actor = 0;
-    this.#due = undefined;
+    if (this.#current !== undefined) this.#played.add(this.#current);
     return { did: "something" };
   }
 }
@@ -153,6 +191,13 @@ function unscriptedConfirmation({ phase }: OpenRun, next: Scene | undefined): Sc
   if (phase.name !== "asking" || phase.guard === undefined) return undefined;
   const isScripted = next?.at === phase.step && next.answer !== undefined;
   return isScripted ? undefined : { at: phase.step, by: "starter", answer: CONTINUE };
+}
+
+function defaultScene(phase: Asking | Manual): Scene {
+  const here = { at: phase.step, by: "starter" };
+  if (phase.name === "manual") return { ...here, confirm: true };
+  const answer = "default" in phase.answer ? phase.answer.default : undefined;
+  return answer === undefined ? { ...here, skip: "the test has no answer" } : { ...here, answer };
 }
 
 /** Whether the program died during a call, and that same step is now unknown or stuck. */

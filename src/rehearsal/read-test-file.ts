@@ -98,7 +98,7 @@ function ofTest(test: Rehearsal, { at, cast, entry, shared }: TestContext): read
       ...changeProblems(all, [...at, "changes", index, "do"], nodes),
     ]),
     ...test.people.flatMap((scene, index) => [
-      ...step(scene.at, "people", index, "at"),
+      ...(isGone(entry, scene.at) ? [] : step(scene.at, "people", index, "at")),
       ...[scene.by].flat().flatMap((name) => person(name, "people", index, "by")),
       ...(scene.assign === undefined ? [] : person(scene.assign, "people", index, "assign")),
     ]),

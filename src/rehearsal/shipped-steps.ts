@@ -20,6 +20,14 @@ export function isGone(entry: CatalogEntry, path: string): boolean {
   return isInShipped(entry, path) && stepAtPath(entry, path) === undefined;
 }
 
+/** A question or a task without a watch, which a release may ask at another moment or not at all. */
+export function isShippedPrompt(entry: CatalogEntry, path: string): boolean {
+  const step = stepAtPath(entry, path);
+  return (
+    isInShipped(entry, path) && (step === undefined || "ask" in step || ("manual" in step && step.watch === undefined))
+  );
+}
+
 /** Drops what a test expects of the way through shipped runbooks. Their calls, gates and outcome still count. */
 export function withoutShippedSteps(expected: Expectation, entry: CatalogEntry): Expectation {
   return {

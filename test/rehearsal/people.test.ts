@@ -1,0 +1,45 @@
+import { fileURLToPath } from "node:url";
+import { describe, expect, it } from "@jest/globals";
+import { loadTests } from "../../src/rehearsal/load-tests.ts";
+import { readTestFile } from "../../src/rehearsal/read-test-file.ts";
+import { rehearse, testText } from "../../src/rehearsal/rehearse.ts";
+
+const file = fileURLToPath(new URL("../fixtures/rehearsal-shipped/outer.test.yaml", import.meta.url));
+const { suites, findings } = await loadTests([file]);
+const [own] = suites;
+if (own === undefined) throw new Error(JSON.stringify(findings));
+const entry = { ...own.entry, shippedIncludes: ["inner"] };
+const shipped = { ...own, entry, tests: own.tests.map((test) => ({ ...test, entry })) };
+
+async function report(suite: Parameters<typeof rehearse>[0], name: string): Promise<string> {
+  const { tests } = await rehearse(suite, { crashEverywhere: true, wanted: (each) => each === name });
+  return tests.flatMap(testText).join("\n");
+}
+
+describe("people inside an included shipped runbook", () => {
+  it.each([
+    "questions and tasks that nobody is listed for",
+    "a task that is not asked",
+    "another order",
+    "an abort at a task that is not asked",
+  ])("%s: passes there, and fails in the team's own", async (name) => {
+    expect(await report(shipped, name)).toMatch(/^ok/u);
+    expect(await report(own, name)).toContain("waits for a human");
+  });
+
+  it.each([
+    ["nobody at the gate", '"inc.move" (gate) and waits for a human'],
+    ["nobody at the team's task", '"ticket" (manual) and waits for a human'],
+    ["a scene too many at the team's task", "the run never came to"],
+    ["a call that is not made", "- vault.step-down on vault-0"],
+  ])("%s: fails", async (name, why) => {
+    expect(await report(shipped, name)).toContain(why);
+  });
+
+  it("may be listed at a step that is gone", () => {
+    const test = { name: "gone", people: [{ at: "inc.gone", confirm: true }], expect: { outcome: "resolved" } };
+    const source = { file, id: "outer", text: JSON.stringify({ runbook: "outer", tests: [test] }) };
+    expect(readTestFile({ ...source, entry }).ok).toBe(true);
+    expect(readTestFile({ ...source, entry: own.entry })).toMatchObject({ findings: [{ rule: "unknown-step" }] });
+  });
+});
