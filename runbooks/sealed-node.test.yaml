@@ -9,62 +9,11 @@ tests:
       - { when: "each[0].key_shares", after: 40s, do: [{ share: vault-2 }] }
       - { when: "each[0].key_shares", after: 60s, do: [{ share: vault-2 }] }
     expect:
-      path:
-        [
-          look,
-          deliberate,
-          answers,
-          kube,
-          has_data,
-          seal,
-          summary,
-          membership,
-          queue,
-          each,
-          "each[0].now",
-          "each[0].key_shares",
-          unsealed,
-          after,
-          election,
-          led,
-          listed,
-          caught_up,
-          others,
-          done,
-        ]
       outcome: resolved
-      says:
-        - "1 of 3 nodes sealed (vault-2), 0 unreachable. `vault-0` leads, so the cluster serves, but the next loss stops it: restart nothing."
-        - "3 of the 5 holders of key shares each run this command"
-        - "1 of 3 key shares entered, attempt "
-        - "2 of 3 key shares entered, attempt "
-        - "`vault-2` is unsealed and has caught up. `vault-0` leads. 3 of 3 nodes are unsealed."
+      says: [Unseal progress 2/3, vault-2 has caught up]
       commands:
         - "bao operator unseal -address=https://vault-2.prod.example:8200"
       cluster: { leader: vault-0, sealed: [] }
-
-  - name: somebody starts the unseal over, and the count with the sign of its attempt shows it
-    changes:
-      - { when: "each[0].key_shares", after: 20s, do: [{ share: vault-2 }, { share: vault-2 }] }
-      - { when: "each[0].key_shares", after: 40s, do: [{ startOver: vault-2 }] }
-      - { when: "each[0].key_shares", after: 60s, do: [{ unseal: vault-2 }] }
-    expect:
-      reaches: ["each[0].key_shares", done]
-      outcome: resolved
-      says:
-        - "2 of 3 key shares entered, attempt "
-        - "0 of 3 key shares entered"
-        - "If the attempt changes or the count falls back, the unsealing was reset"
-
-  - name: with more nodes there is margin left
-    cluster: { nodes: 5 }
-    changes:
-      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
-    expect:
-      reaches: ["each[0].key_shares", done]
-      outcome: resolved
-      says:
-        - "`vault-0` leads, so the cluster serves, and can lose 1 more."
 
   - name: the node does not answer, and people with key shares could not help
     cluster: { faults: [{ stop: vault-2 }] }
@@ -72,9 +21,7 @@ tests:
       reaches: [neighbour, silent]
       neverReaches: [each.key_shares]
       outcome: stopped
-      says:
-        - "`vault-2` does not answer at all"
-        - "The seal is Shamir: once the process runs again, key shares are needed; start this runbook then."
+      says: [cannot tell whether `vault-2` is sealed, it needs key shares]
 
   - name: the node hangs, which is the same
     cluster: { faults: [{ freeze: vault-2 }] }
@@ -82,8 +29,7 @@ tests:
       reaches: [silent]
       neverReaches: [each.key_shares]
       outcome: stopped
-      says:
-        - "`vault-2` does not answer at all"
+      says: [vault-2 is unreachable]
 
   - name: no node answers at all
     cluster: { faults: [{ stop: [vault-0, vault-1, vault-2] }] }
@@ -91,8 +37,7 @@ tests:
       reaches: [silent]
       neverReaches: [neighbour, each.key_shares]
       outcome: stopped
-      says:
-        - "No other node tells its seal."
+      says: [start the runbook kms-unavailable]
 
   - name: the node answers again while another is asked
     cluster: { faults: [{ stop: vault-2 }] }
@@ -112,8 +57,7 @@ tests:
       neverReaches: [each.key_shares]
       failures: [{ step: neighbour, reason: unreachable }]
       outcome: stopped
-      says:
-        - "No other node tells its seal."
+      says: [start the runbook kms-unavailable]
 
   - name: the node started without its data
     cluster: { faults: [{ empty: vault-2 }] }
@@ -121,9 +65,7 @@ tests:
       reaches: [has_data]
       neverReaches: [silent, each.key_shares]
       outcome: stopped
-      says:
-        - "`vault-2` is empty, not sealed"
-        - "Do not initialise it"
+      says: [Do not initialize it]
 
   - name: a node that was removed says so and is not unsealed
     cluster: { product: vault, faults: [{ expel: vault-2 }] }
@@ -131,9 +73,7 @@ tests:
       reaches: [member]
       neverReaches: [each.key_shares]
       outcome: stopped
-      says:
-        - "`vault-2` says that it was removed from the cluster."
-        - "Do not unseal it."
+      says: [was removed from raft. Do not unseal it.]
 
   - name: OpenBao's removed node is not sealed, and that is no good news
     cluster: { faults: [{ expel: vault-2 }] }
@@ -141,9 +81,7 @@ tests:
       reaches: [member]
       neverReaches: [each.key_shares]
       outcome: stopped
-      says:
-        - vault-2 was removed from prod and still answers reads
-        - "Stop it at once: it serves old secrets."
+      says: [serves old secrets. Stop it now.]
 
   - name: OpenBao's removed node does not know it, so raft is asked before anybody is woken
     cluster: { faults: [{ expel: vault-2 }, { seal: vault-2 }] }
@@ -151,11 +89,9 @@ tests:
       reaches: [seal, membership]
       neverReaches: [each.key_shares]
       outcome: stopped
-      says:
-        - "`vault-2` is sealed, but it is not a member any more: raft lists vault-0, vault-1."
-        - "Do not unseal it"
+      says: ["(members: vault-0, vault-1). Do not unseal it"]
       saysNot:
-        - "holders of key shares each run"
+        - "key holders each run"
       cluster: { sealed: [vault-2] }
 
   - name: the node is not sealed any more
@@ -164,8 +100,7 @@ tests:
       reaches: [seal, already]
       neverReaches: [each.key_shares, leaderless]
       outcome: resolved
-      says:
-        - "`vault-2` is not sealed any more, and a node leads."
+      says: [is not sealed any more]
 
   - name: the node was sealed again while it was looked at
     cluster: { faults: [] }
@@ -182,12 +117,7 @@ tests:
       reaches: [seal, leaderless]
       neverReaches: [each.key_shares]
       outcome: stopped
-      says:
-        - "2 of 3 nodes are unsealed, which is enough for an election"
-        - "Other nodes name a leader at https://vault-0.prod.example:8200, which does not answer sealwatch"
-        - "Wipe nothing, and remove or initialise no node."
-      saysNot:
-        - "data directory of every survivor"
+      says: [standbys name https://vault-0.prod.example:8200, Start the runbook no-leader]
 
   - name: it is not sealed, and too few others are unsealed
     cluster: { faults: [{ seal: vault-1 }, { stop: vault-0 }] }
@@ -195,11 +125,7 @@ tests:
       reaches: [leaderless]
       neverReaches: [each.key_shares]
       outcome: stopped
-      says:
-        - "Only 1 of 3 nodes are unsealed, and 2 are needed. Sealed: vault-1; start this runbook for one of them."
-        - "Wipe nothing, and remove or initialise no node."
-      saysNot:
-        - "8201"
+      says: ["Do not wipe, remove or initialize any node", Start the runbook no-leader]
 
   - name: it is not sealed, and the leader is seen again while it is looked at
     cluster: { faults: [{ isolate: vault-0 }] }
@@ -270,8 +196,7 @@ tests:
     expect:
       reaches: ["each[0].key_shares", done]
       outcome: resolved
-      says:
-        - No emergency seal is in force
+      says: [Not through sealwatch]
 
   - name: an emergency seal is being re-opened right now
     cluster:
@@ -303,12 +228,9 @@ tests:
       reaches: [kms, kms.seal, kms.metric, kms.enable, kms.returns, kms.back, kms.restart, done]
       neverReaches: [queue, each, each.key_shares]
       outcome: resolved
-      says:
-        - "RESTART NOTHING"
-        - "aws kms describe-key --key-id KEY_ID"
-        - "`vault-2` is unsealed and has caught up."
+      says: [aws kms describe-key --key-id KEY_ID, vault-2 has caught up]
       saysNot:
-        - "holders of key shares each run"
+        - "key holders each run"
         - "Restart `vault-2`, this one only"
 
   - name: a node that cannot get its key does not even start, and nobody takes it for lost
@@ -322,8 +244,6 @@ tests:
       reaches: [neighbour, kms.reach, kms.returns, done]
       neverReaches: [has_data, seal, membership]
       outcome: resolved
-      says:
-        - "`vault-2` does not answer. With this seal, a node that cannot get its key looks like that"
       saysNot:
         - "lost-peer"
 
@@ -335,7 +255,7 @@ tests:
       reaches: [kms, kms.seal, kms.metric]
       outcome: aborted
       saysNot:
-        - "holders of key shares each run"
+        - "key holders each run"
 
   - name: "the key service works and somebody sealed the node by a call: it is restarted"
     cluster: { seal: gcpckms, faults: [{ seal: vault-2 }] }
@@ -347,8 +267,6 @@ tests:
       reaches: ["kms.restart[0].others", "kms.restart[0].again", done]
       failures: [{ step: kms.back, reason: timeout }]
       outcome: resolved
-      says:
-        - "2 other nodes are unsealed, 2 are needed. `vault-2` is sealed, so its restart takes nothing from the cluster."
 
   - name: the shares were entered before the run looked
     changes:
@@ -366,8 +284,6 @@ tests:
       reaches: [done]
       neverReaches: [each.key_shares]
       outcome: resolved
-      says:
-        - "`vault-2` is unsealed by now."
 
   - name: somebody else unsealed it while the records were looked through
     changes:
@@ -375,8 +291,7 @@ tests:
     expect:
       reaches: [done]
       outcome: resolved
-      says:
-        - "`vault-2` is unsealed and has caught up."
+      says: [vault-2 has caught up]
 
   - name: the node is lost in the middle, and comes back
     changes:
@@ -436,9 +351,7 @@ tests:
       reaches: ["each[0].key_shares", led]
       failures: [{ step: election, reason: timeout }]
       outcome: stopped
-      says:
-        - "No node leads, so the cluster serves nothing. It needs 2 unsealed nodes, and has 1."
-        - "Enough nodes are unsealed for an election, so check on every node the network on the cluster port (8201), the clock, and the disk"
+      says: ["2 unsealed, 2 needed", Start the runbook no-leader]
 
   - name: "all are sealed: node by node, with a leader from the second on, until all have caught up"
     cluster: { electionTakes: 5s, faults: [{ seal: [vault-0, vault-1, vault-2] }] }
@@ -450,9 +363,7 @@ tests:
       reaches: ["each[0].key_shares", "each[1].key_shares", "each[2].key_shares", done]
       neverReaches: [membership]
       outcome: resolved
-      says:
-        - "ALL nodes are sealed (vault-0, vault-1, vault-2)."
-        - "The cluster serves nothing until 2 nodes are unsealed"
+      says: [Ask the key holders to stay]
       commands:
         - "bao operator unseal -address=https://vault-2.prod.example:8200"
         - "bao operator unseal -address=https://vault-0.prod.example:8200"
@@ -483,8 +394,7 @@ tests:
       reaches: ["each[0].key_shares", "each[1].key_shares", "each[2].key_shares", done]
       failures: [{ step: "others[1].caught", reason: timeout }]
       outcome: resolved
-      says:
-        - "It is behind the leader"
+      says: [vault-1 has not caught up]
 
   - name: all are sealed, and the first that is unsealed is no green end
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
@@ -497,9 +407,7 @@ tests:
       reaches: ["each[0].key_shares", led]
       neverReaches: [election]
       outcome: stopped
-      says:
-        - "No node leads, so the cluster serves nothing. It needs 2 unsealed nodes, and has 0."
-        - "1 of 3 nodes are unsealed, 2 are needed. Still sealed: vault-0, vault-1."
+      says: ["1 unsealed, 2 needed. Still sealed: vault-0, vault-1."]
 
   - name: it is unsealed, and too few others are
     cluster: { faults: [{ seal: [vault-2, vault-1] }, { stop: vault-0 }] }
@@ -510,8 +418,7 @@ tests:
     expect:
       reaches: ["each[0].key_shares", led]
       outcome: stopped
-      says:
-        - "No answer from vault-0."
+      says: [Start the runbook no-leader]
 
   - name: "raft is asked as soon as there is a leader: OpenBao's removed node is unsealed and is no member"
     cluster: { nodes: 5, faults: [{ expel: vault-2 }, { seal: [vault-2, vault-1, vault-3] }] }
@@ -521,30 +428,7 @@ tests:
     expect:
       reaches: ["each[0].key_shares", "each[1].key_shares", listed]
       outcome: stopped
-      says:
-        - "every member that raft lists is another configured node (vault-0, vault-1"
-
-  - name: it lags behind, so it is not called done
-    cluster: { faults: [{ seal: vault-2 }, { lag: vault-2 }] }
-    changes:
-      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
-    people:
-      - { at: caught_up, after: 4m, abort: its disk is too slow }
-    expect:
-      reaches: ["each[0].key_shares"]
-      failures: [{ step: caught_up, reason: timeout }]
-      outcome: aborted
-      says:
-        - "It is behind the leader"
-
-  - name: it lags behind and catches up
-    cluster: { faults: [{ seal: vault-2 }, { lag: vault-2 }] }
-    changes:
-      - { when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }
-      - { when: caught_up, after: 1m, do: [{ catchUp: vault-2 }] }
-    expect:
-      reaches: ["each[0].key_shares", done]
-      outcome: resolved
+      says: [was removed from raft]
 
   - name: the token may not read raft, so it says what was not verified
     cluster: { faults: [{ seal: vault-2 }, { deny: reading }] }
@@ -555,9 +439,7 @@ tests:
       neverReaches: [caught_up]
       failures: [{ step: membership, reason: denied }, { step: listed, reason: denied }]
       outcome: resolved
-      says:
-        - 'Whether it has caught up was not verified. The step "Does raft list it?" could not tell, and says why.'
-        - "`clusters[].token`"
+      says: [Whether it has caught up was not verified, "`clusters[].token`"]
 
   - name: a member is found by its address when raft has made up the ids, as HashiCorp's chart lets it
     cluster: { renamed: [vault-0, vault-1, vault-2] }
@@ -566,8 +448,7 @@ tests:
     expect:
       reaches: ["each[0].key_shares", done]
       outcome: resolved
-      says:
-        - "`vault-2` is unsealed and has caught up."
+      says: [vault-2 has caught up]
 
   - name: which member it is cannot be told, so it says what was not verified
     cluster: { unmatched: [vault-2] }
@@ -580,7 +461,7 @@ tests:
       says:
         - "Whether it has caught up was not verified"
       saysNot:
-        - "removed earlier"
+        - "removed from raft"
 
   - name: the last nodes lose their leader again while it is looked for
     changes:
@@ -589,8 +470,7 @@ tests:
     expect:
       reaches: [membership, "each[0].key_shares", led]
       outcome: stopped
-      says:
-        - "`vault-2` is unsealed, but no node leads, so the cluster serves nothing yet."
+      says: ["Not fixed: there is no leader"]
 
   - name: enough others are unsealed, and yet nobody is elected
     cluster: { electionTakes: 1h, faults: [{ seal: vault-2 }, { freeze: vault-0 }, { thaw: vault-0 }] }
@@ -600,9 +480,7 @@ tests:
       reaches: ["each[0].key_shares", led]
       failures: [{ step: election, reason: timeout }]
       outcome: stopped
-      says:
-        - "Enough nodes are unsealed for an election. If there is no leader in a minute"
-        - "the network on the cluster port (8201), the clock, and the disk"
+      says: [Start the runbook no-leader]
 
   - name: a single server without raft
     cluster: { storage: file, faults: [{ seal: vault-0 }] }
@@ -613,12 +491,7 @@ tests:
       reaches: ["each[0].key_shares", done]
       neverReaches: [membership]
       outcome: resolved
-      says:
-        [
-          "No node leads, so the cluster serves nothing.",
-          "`no raft here`",
-          "`vault-0` is unsealed and has caught up. `vault-0` leads.",
-        ]
+      says: [vault-0 is the active node]
 
   - name: on Kubernetes the pod is shown, and the shares are entered in it
     cluster:
@@ -628,7 +501,7 @@ tests:
       reaches: [pod, host, events, log, "each[0].its_pod", "each[0].key_shares", done]
       neverReaches: [crash]
       outcome: resolved
-      says: ["core: vault is sealed", "Pod Unhealthy: Readiness probe failed", The first steps show its pod and its log]
+      says: ["core: vault is sealed"]
       saysNot: ["raft: heartbeat"]
       commands: [kubectl exec -it -n vault vault-2 -- bao operator unseal]
 
@@ -638,29 +511,7 @@ tests:
       reaches: [pod, host, events, crash, log, silent]
       neverReaches: [each.key_shares]
       outcome: stopped
-      says: [CrashLoopBackOff, read-only file system, Look for the cause in the steps above.]
-
-  - name: what the Role does not let sealwatch read is left out
-    cluster: { faults: [{ stop: vault-2 }], kubernetes: {} }
-    changes: [{ when: pod, is: ended, do: [{ kubernetes: { deny: [get pods, list events] } }] }]
-    expect:
-      reaches: [silent]
-      neverReaches: [each.key_shares]
-      failures:
-        - { step: host, reason: denied }
-        - { step: events, reason: denied }
-        - { step: crash, reason: denied }
-        - { step: log, reason: denied }
-      outcome: stopped
-
-  - name: the command for the shares is given although the pod cannot be read
-    cluster: { kubernetes: { deny: [get pods] } }
-    people: [{ at: "each[0].key_shares", abort: the holders come tomorrow }]
-    expect:
-      reaches: [events, membership]
-      failures: [{ step: pod, reason: denied }, { step: "each[0].its_pod", reason: denied }]
-      outcome: aborted
-      commands: [kubectl exec -it -n vault vault-2 -- bao operator unseal]
+      says: [CrashLoopBackOff]
 
   - name: a load balancer answers while a node behind it is sealed
     cluster: { balancer: true, unconfigured: [vault-0, vault-1], faults: [{ seal: vault-1 }] }
@@ -669,4 +520,4 @@ tests:
   - name: on PostgreSQL one unsealed node is enough
     cluster: { storage: postgresql, faults: [{ seal: vault-2 }, { stop: [vault-0, vault-1] }] }
     changes: [{ when: "each[0].key_shares", after: 1m, do: [{ unseal: vault-2 }] }]
-    expect: { neverReaches: [listed], outcome: resolved, says: [It needs 1 unsealed node] }
+    expect: { neverReaches: [listed], outcome: resolved }

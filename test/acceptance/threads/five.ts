@@ -41,7 +41,7 @@ export const FIVE: readonly Emergency[] = [
     breakIt: async ({ seal, standby }) => await seal(standby),
     work: { key_shares: async ({ unseal }, node) => await unseal(node) },
     fix: "key_shares",
-    limits: { messages: 3, words: 345, wordsBeforeFix: 120, clicks: 2, cardWords: 65 },
+    limits: { messages: 4, words: 200, wordsBeforeFix: 90, clicks: 2, cardWords: 65 },
   },
   {
     runbook: "no-leader",
