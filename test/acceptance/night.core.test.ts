@@ -38,7 +38,7 @@ describeWith(["openbao", "prometheus", "alertmanager", "openssl"], "a night", ()
 
     await cluster.node(node).unsealWith(cluster.unsealKeys[0] ?? "");
     await slack.waitForMessage(
-      (message) => message.threadTs === card.ts && holds(message, "1 of 2 key shares entered"),
+      (message) => message.threadTs === card.ts && holds(message, "Unseal progress 1/2"),
       20_000,
     );
     await cluster.node(node).unsealWith(cluster.unsealKeys[1] ?? "");

@@ -45,7 +45,7 @@ const TROUBLES: readonly Trouble[] = [
     problem: "removed-node",
     beside: ["too-few-voters", "quorum-at-risk"],
     harmful: ["unseal"],
-    advice: "Do not unseal it. Wipe its data directory before it joins again.",
+    advice: "Do not unseal it. It can rejoin only with empty raft data.",
     scenes: { "removed-node": "vault" },
     make: async ({ cluster, watch }) => {
       const leader = await cluster.activeNode();

@@ -59,7 +59,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
     const carried = await carryOut(world, { alert: "VaultNodeSealed", labels: { vault_node: node.name } }, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(wordsOf(carried.ended)).toContain(`\`${node.name}\` is sealed, but it is not a member any more`);
+    expect(wordsOf(carried.ended)).toContain(`\`${node.name}\` was removed from raft`);
     expect(stepsOf(carried.ended)).toMatchObject({ member: "skipped", membership: "unexpected", each: "pending" });
     const { body } = await cluster.call(node, "GET", "sys/seal-status", undefined, "");
     expect(body).toMatchObject({ sealed: true, progress: 0, initialized: true });
@@ -85,7 +85,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
       const carried = await carryOut(world, { command: `runbook sealed-node prod ${node.name}` }, {});
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-      expect(wordsOf(carried.ended)).toContain("Stop it at once: it serves old secrets.");
+      expect(wordsOf(carried.ended)).toContain("serves old secrets. Stop it now.");
       expect((await cluster.call(node, "GET", "sys/seal-status", undefined, "")).body).toMatchObject({ sealed: false });
       await endDrill(world, carried, {
         name: "sealed-node-removed-unsealed",
@@ -110,7 +110,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
     for (const { ended } of [first, second]) {
       expect(ended.run).toMatchObject({ status: "finished", result: "stopped" });
       expect(stepsOf(ended)).toMatchObject({ answers: "done", neighbour: "done", has_data: "pending" });
-      expect(wordsOf(ended)).toContain("does not answer at all, so sealwatch cannot tell whether it is sealed");
+      expect(wordsOf(ended)).toMatch(/sealwatch cannot tell whether \S+ is sealed/u);
     }
     await waitFor("the node that hung, unsealed as it was", async () =>
       (await cluster.call(hanging, "GET", "sys/health", undefined, "")).statusCode === 429 ? true : undefined,

@@ -30,9 +30,9 @@ const somebodyStartsOver: Scene = async ({ world, loaded }) => {
     seen.run.status === "open" && seen.run.phase.name === "manual" && seen.run.phase.progress?.includes(text) === true;
   const [first = ""] = world.cluster.unsealKeys;
   await node.unsealWith(first);
-  await seeRun(world, runId, "shows one share and its attempt", shows("1 of 2 key shares entered, attempt "));
+  await seeRun(world, runId, "shows one share and its attempt", shows("Unseal progress 1/2, attempt "));
   await world.cluster.call(node, "PUT", "sys/unseal", { reset: true }, "");
-  await seeRun(world, runId, "shows that the share is gone", shows("0 of 2 key shares entered"));
+  await seeRun(world, runId, "shows that the share is gone", shows("Unseal progress 0/2"));
   await node.unseal();
 };
 
