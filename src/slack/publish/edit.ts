@@ -43,8 +43,10 @@ export async function close(sender: Sender, closing: Closing): Promise<void> {
   const { channel, ts } = record;
   try {
     const send = async (form: Content): Promise<void> => await outgoing.update(channel, ts, form);
-    await sendFitting(sender, { wanted: content, place: thread.place, send });
-    await ledger.remember({ ...record, digest: await closedDigest(content) });
+    const { againMs } = await sendFitting(sender, { wanted: content, place: thread.place, send });
+    const digest = await closedDigest(content);
+    await ledger.remember({ ...record, digest: againMs === undefined ? digest : partial(digest) });
+    sender.recent.expect(record.key, againMs);
   } catch (error) {
     const refusal = refusalOf(error);
     if (refusal === "gone" || isLeftBehind(error, channel, thread))

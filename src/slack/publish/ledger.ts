@@ -115,6 +115,11 @@ export function isClosed(digest: string): boolean {
   return digest.startsWith(CLOSED);
 }
 
+/** True if a question has lost its buttons, and only a picture is missing. */
+export function isClosedButPartial(digest: string): boolean {
+  return digest.startsWith(partial(CLOSED));
+}
+
 /** When this process last sent under each key. */
 export type Recent = {
   readonly note: (key: string) => void;

@@ -16,7 +16,7 @@ import type { Delay } from "../timing.ts";
 import { sortSlackError } from "../web-client.ts";
 import { close } from "./edit.ts";
 import { EDIT_LANE, type Rank } from "./lanes.ts";
-import { isClosed, type Records } from "./ledger.ts";
+import { isClosed, isClosedButPartial, type Records } from "./ledger.ts";
 import { planMessages, UP_TO_DATE, type Plan, type SlackCall } from "./plan.ts";
 import type { AlertPlan, RunGroups } from "./plan-alert.ts";
 import type { Sender, Thread } from "./sender.ts";
@@ -108,13 +108,14 @@ function closingCalls(
       key: record.key,
       ...closedMessage(run, asked.kind, asked.step),
     });
+    const isWaiting = isClosedButPartial(record.digest);
     return [
       {
         id: `close:${record.key}`,
         lane: EDIT_LANE,
-        rank: 0 as const,
+        rank: isWaiting ? 2 : 0,
         order: 0,
-        notBefore: 0,
+        notBefore: isWaiting ? (sender.recent.expectedAt(record.key) ?? 0) : 0,
         send: async () => await close(sender, { record, content, thread: place(record) }),
       },
     ];

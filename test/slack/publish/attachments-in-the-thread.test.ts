@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { Runbook } from "../../../src/runbook/schema.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { drawChart } from "../../../src/slack/draw/chart/draw-chart.ts";
-import { gateOpened, noted, runbook, started, T0 } from "../timeline.ts";
+import { finished, gateOpened, manualBegun, noted, runbook, started, T0 } from "../timeline.ts";
 import { buttonsOf, byKey, openWorld, textOf, until, type World } from "../world.ts";
 import { PNG } from "./attachments-world.ts";
 
@@ -92,6 +92,21 @@ describe("a chart in a run's thread", () => {
     await until(() => hasImage(world));
     expect(world.slack.files()).toHaveLength(1);
     expect(world.slack.messages().filter(STEP)).toHaveLength(1);
+  });
+
+  it("is added to a task that ended while it was drawn", async () => {
+    const picture = Promise.withResolvers<Uint8Array>();
+    await using world = await openWorld({ drawChart: async () => await picture.promise });
+    const task = () =>
+      world.slack.messages().find(({ metadata }) => JSON.stringify(metadata).includes("manual:unseal"));
+    world.runs.append("R1", ...looking(), ...manualBegun());
+    await until(() => task() !== undefined);
+    world.runs.append("R1", finished());
+    await until(() => buttonsOf(task()).length === 0);
+    picture.resolve(PNG);
+    await until(() => JSON.stringify(task()?.blocks).includes('"type":"image"'));
+    expect(buttonsOf(task())).toEqual([]);
+    expect(world.slack.files()).toHaveLength(1);
   });
 
   it("is left out when the bot may not upload: the words are there, and nothing is asked for again", async () => {
