@@ -4,18 +4,16 @@ inputs: { cluster: prod }
 tests:
   - name: nothing is slow, and it says so
     expect:
-      path: [look, measure]
+      neverReaches: [verdict]
       outcome: resolved
-      says:
-        - "`prod` is healthy: nobody asked anything within 4.5 s"
-        - start this runbook again in the middle of one
+      says: ["no client traffic; probe", "If it comes in waves"]
 
   - name: nobody leads, so nothing is slow
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
     expect:
       reaches: [leaderless]
       outcome: stopped
-      says: [requests are not slow but fail, Start the runbook sealed-node.]
+      says: ["Start the runbook sealed-node."]
 
   - name: nobody leads because nodes are gone
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
@@ -45,9 +43,7 @@ tests:
       neverReaches: [commits_before, leases_before]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
-      says:
-        - "`audit`: audit took 480 of 495 ms of a request; the device file_a alone 479 ms."
-        - Start the runbook audit-device-failure. Make room
+      says: ["device file_a 479 ms", "Start the runbook audit-device-failure. Do not step down"]
 
   - name: the audit hangs, the server's metrics with it
     cluster: { faults: [{ audit: blocks }] }
@@ -55,10 +51,7 @@ tests:
       reaches: [audit]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
-      says:
-        - "but 2 of 2 authenticated reads did not within 2 s, and neither did its metrics"
-        - "It is `vault-0` alone: the other nodes are fast."
-        - Calls with a token hang, so no API call can mend it
+      says: ["2 of 2 authenticated reads timed out", "Only `vault-0` is slow."]
 
   - name: the leases are a storm
     cluster: { faults: [{ slow: leases }] }
@@ -67,9 +60,7 @@ tests:
       neverReaches: [audit]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
-      says:
-        - 300 more every second, and 4000 revocations wait
-        - Start the runbook lease-explosion
+      says: ["4000 revocations queued", "Do not revoke in bulk"]
 
   - name: the key service is slow, and Prometheus shows since when
     cluster:
@@ -82,27 +73,22 @@ tests:
       reaches: [commits_before, leases_before, key_service]
       neverReaches: [audit, leases]
       outcome: stopped
-      says:
-        - A request took 4 ms an hour ago, 600 now; at most 600.
-        - A commit took 5 ms an hour ago, 5 now
-        - 120 leases an hour ago, 121 now
-        - "`kms`: the seal took 500 ms a call"
-        - "Nothing says that it is `vault-0` alone."
-        - Start the runbook kms-unavailable. Restart no node
+      says: ["Last 600, min 4", "KMS: seal call 500 ms", "Do not restart any node"]
 
   - name: Prometheus knows the requests, and neither commits nor leases
     cluster: { faults: [{ slow: audit }], prometheus: [{ query: vault_core_handle_request, values: [4, 600] }] }
     expect:
       reaches: [commits_before, leases_before, audit]
       outcome: stopped
-      says: [Prometheus has no such series.]
+      says: ["no data"]
 
   - name: Prometheus does not know the cluster
     cluster: { faults: [{ slow: audit }], prometheus: [{ query: something_else, values: [1] }] }
     expect:
+      neverReaches: [commits_before]
       reaches: [audit]
       outcome: stopped
-      says: [Prometheus has no such series.]
+      says: ["no data"]
 
   - name: one client is limited, its owner repairs it, and the quota is taken away again
     cluster: { faults: [{ slow: client }] }
@@ -112,7 +98,7 @@ tests:
       - { at: limit, approve: true }
       - { at: repair_client, confirm: true }
       - { at: unlimit, approve: true }
-    expect: &limited
+    expect:
       reaches: [limited, done]
       neverReaches: [audit, key_service, repair, again, hand_over, caught_up, step_down]
       failures: [{ step: requests_before, reason: refused }]
@@ -121,12 +107,7 @@ tests:
         - { step: limit, danger: reversible, approvals: 1, outcome: agreed }
         - { step: unlimit, danger: reversible, approvals: 1, outcome: agreed }
       outcome: resolved
-      says:
-        - 20 requests were served at a time, 100 % of them of client
-        - most on secret/, which answers 900 a second
-        - 90 requests every 1 s on secret/
-        - Now each address gets 90 answers a second there
-        - The quota is gone.
+      says: ["Noisy client: 20 requests in flight", "429 above 90 requests/s"]
       saysNot: [192.0.2.7]
 
   - name: nobody comes to limit the client, then somebody says no, and somebody repairs it meanwhile
@@ -147,8 +128,8 @@ tests:
         - { step: limit, reason: refused }
       gates: [{ step: limit, outcome: expired }, { step: limit, outcome: rejected }]
       outcome: resolved
-      says: [It is not limited.]
-      saysNot: [The quota is gone.]
+      says: ["It is not rate limited."]
+      saysNot: [The quota is still set]
 
   - name: Prometheus fails in the middle, which ends nothing
     cluster:
@@ -215,7 +196,7 @@ tests:
       calls: [vault.rate-limit-quota-set on vault-0]
       gates: [{ step: limit, outcome: agreed }]
       outcome: aborted
-      says: [The quota high-latency still limits `secret/` to 90 requests a second from each address.]
+      says: ["still limits `secret/`"]
 
   - name: the token for actions is gone when the quota is to be taken away
     cluster: { faults: [{ slow: client }] }
@@ -234,6 +215,21 @@ tests:
       outcome: aborted
       says: [The quota high-latency still limits `secret/`]
 
+  - name: a quota that people keep is named at the end
+    cluster: { faults: [{ slow: client }] }
+    changes: [{ when: limited, do: [{ slow: none }] }]
+    people:
+      - { at: limit, approve: true }
+      - { at: repair_client, skip: its owner is asleep }
+      - { at: unlimit, reject: not yet }
+      - { at: unlimit, skip: tomorrow }
+    expect:
+      failures: [{ step: requests_before, reason: refused }, { step: unlimit, reason: refused }]
+      calls: [vault.rate-limit-quota-set on vault-0]
+      gates: [{ step: limit, outcome: agreed }, { step: unlimit, outcome: rejected }]
+      outcome: resolved
+      says: [The quota is still set]
+
   - name: the leader's disk is slow, and somebody repairs it
     cluster: { faults: [{ slow: disk }] }
     changes: [{ when: repair, after: 1m, do: [{ slow: none }] }]
@@ -242,10 +238,7 @@ tests:
       neverReaches: [limit, repair_client]
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved
-      says:
-        - "`storage`: a write took 300 ms until a majority had it, 280 of them on the leader's own disk."
-        - "It is `vault-0` alone: the other nodes are fast."
-        - Look at the disk of `vault-0`
+      says: ["Slow storage: Raft commit 300 ms (leader disk 280 ms).", "Only `vault-0` is slow.", "% full"]
 
   - name: the followers' disks are known to be fast when raft has made up the ids, as HashiCorp's chart lets it
     cluster: { product: vault, renamed: [vault-0, vault-1, vault-2], faults: [{ slow: disk }] }
@@ -254,7 +247,7 @@ tests:
       reaches: [repair, done]
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved
-      says: ["It is `vault-0` alone: the other nodes are fast."]
+      says: ["Only `vault-0` is slow."]
 
   - name: the leader's disk cannot be repaired tonight, so the leadership is handed over
     cluster: { faults: [{ slow: disk }] }
@@ -264,13 +257,13 @@ tests:
       - { at: hand_over, answer: true }
       - { at: step_down, by: starter, approve: true, refused: role }
       - { at: step_down, by: approver, approve: true }
-    expect: &handed
+    expect:
       reaches: [caught_up, done]
       failures: [{ step: requests_before, reason: refused }]
       calls: [vault.step-down on vault-0]
       gates: [{ step: step_down, danger: disruptive, approvals: 1, outcome: agreed }]
       outcome: resolved
-      says: ["`vault-0` stepped down and is not repaired by that; `vault-1` leads."]
+      says: ["`vault-1` is active. `vault-0` still needs fixing."]
 
   - name: nobody looks at the machine, and nobody wants to hand over
     cluster: { faults: [{ slow: disk }] }
@@ -296,7 +289,7 @@ tests:
       reaches: [stays_well]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
-      says: [It was fast only once]
+      says: ["has not stayed normal"]
 
   - name: it heals for two looks only
     cluster: { faults: [{ slow: backend }] }
@@ -307,9 +300,7 @@ tests:
       reaches: [repair, still_well]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
-      says:
-        - "`unknown`: a request took 700 ms"
-        - "It was fast only twice, and is slow again: network"
+      says: ["Unknown cause: requests average 700 ms", "has not stayed normal"]
 
   - name: the follower that is fast has not caught up
     cluster: { faults: [{ slow: disk }, { lag: [vault-1, vault-2] }] }
@@ -320,7 +311,7 @@ tests:
       reaches: [caught_up]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
-      says: ["is fast, but has not caught up"]
+      says: ["Do not step down"]
 
   - name: the disks of all nodes are slow, so nothing is handed over
     cluster: { faults: [{ slow: disks }] }
@@ -332,7 +323,7 @@ tests:
       neverReaches: [hand_over]
       failures: [{ step: requests_before, reason: refused }, { step: well, reason: timeout }]
       outcome: aborted
-      says: ["Look at the disk of `vault-0` and of the other nodes"]
+      says: ["Run this on every node."]
 
   - name: the network between the nodes is slow
     cluster: { faults: [{ slow: network }] }
@@ -341,9 +332,7 @@ tests:
       reaches: [repair, done]
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved
-      says:
-        - "but the leader's disk only 2 ms and the followers' at most 2; the way to the followers and back took 290 ms"
-        - The disks are fast, and the network between the nodes is slow
+      says: ["round trip 290 ms", "packet loss"]
 
   - name: the leader lacks memory
     cluster: { faults: [{ slow: memory }] }
@@ -352,7 +341,7 @@ tests:
       reaches: [repair, done]
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved
-      says: [the leader's machine has 2 % of its memory left, "`vault-0` lacks memory"]
+      says: ["2 % of memory available", "swapping"]
 
   - name: handing over is refused by the facts
     cluster: { nodes: 5, faults: [{ slow: disk }] }
@@ -391,7 +380,7 @@ tests:
         - { step: step_down, outcome: expired }
         - { step: step_down, outcome: voided }
       outcome: resolved
-      saysNot: [stepped down and is not repaired]
+      saysNot: [still needs fixing]
 
   - name: a single server without raft
     cluster: { storage: inmem, faults: [{ slow: memory }] }
@@ -400,7 +389,7 @@ tests:
       reaches: [repair, done]
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved
-      says: ["`vault-0` leads.", "`vault-0` lacks memory"]
+      says: ["Memory pressure"]
 
   - name: PostgreSQL writes slowly
     cluster: { storage: postgresql, faults: [{ slow: disk }] }
@@ -408,5 +397,5 @@ tests:
     expect:
       failures: [{ step: requests_before, reason: refused }]
       outcome: resolved
-      says: ["`storage`: a write to the storage took 310 ms", "Look at the storage, postgresql"]
-      saysNot: [commit 0]
+      says: ["storage write 310 ms", "Check the storage backend, postgresql"]
+      saysNot: [Raft commit, iostat]

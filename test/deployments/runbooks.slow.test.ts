@@ -73,7 +73,9 @@ describeOnBoth([...NEEDS, "postgresql", "consul"], "runbooks without raft", (pro
         await storage.delayWrites(500);
         using _writer = keepWriting(world.cluster);
         const repair = mended(async () => await storage.delayWrites(0));
-        expect(await run(world, "high-latency prod", "resolved", { repair })).toContain(`Look at the storage, ${type}`);
+        expect(await run(world, "high-latency prod", "resolved", { repair })).toContain(
+          `Check the storage backend, ${type}`,
+        );
       }
 
       await storage.stop();

@@ -25,6 +25,7 @@ export const latency = defineCheck({
       .number()
       .describe("From 0 to 1: the share of the request time that the cause explains, or the confidence in it."),
     reason: z.string().describe("Why this is the cause: one sentence with the numbers, without a full stop."),
+    finding: z.string().describe("The cause in words and its reason, as a sentence."),
     others: z
       .string()
       .describe("The other causes with their reasons as text, the likeliest first; empty if there are none."),
@@ -152,12 +153,25 @@ function resultOf(node: string, facts: LatencyFacts, diagnosis: Diagnosis) {
   };
 }
 
+const HEADLINES: Readonly<Record<Diagnosis["cause"], string>> = {
+  healthy: "Normal latency",
+  audit: "Audit device",
+  storage: "Slow storage",
+  network: "Slow network",
+  leases: "Lease storm",
+  client: "Noisy client",
+  kms: "KMS",
+  memory: "Memory pressure",
+  unknown: "Unknown cause",
+};
+
 function judged({ cause, score, reason, causes, local }: Diagnosis) {
   const rest = causes.slice(1).map((each) => `${each.cause}: ${each.reason}`);
   return {
     cause,
     score: round(score),
     reason,
+    finding: `${HEADLINES[cause]}: ${ended(reason)}`,
     others: rest.join("; "),
     causes: causes.map((each) => ({ ...each, score: round(each.score) })),
     local,
@@ -227,26 +241,28 @@ function machineOf({ host }: LatencyFacts) {
 
 function numbersOf(facts: LatencyFacts): string {
   const { worked, own, crowd, host } = facts;
-  const health = `sys/health ${ms(medianMs(own.health))}, an authenticated read ${ms(medianMs(own.read))}`;
+  const health = `sys/health ${ms(medianMs(own.health))}, authenticated read ${ms(medianMs(own.read))}`;
   const work =
     typeof worked === "string"
-      ? `the server's metrics were ${worked === "unanswered" ? "not answered within 2 s" : "not available"}`
-      : `${whole(worked.requests.count)} requests, ${whole(averageMs(worked.requests))} ms each; ${describeStorage(worked)}${worked.disk.count === 0 ? "" : `, its own disk ${whole(averageMs(worked.disk))} ms`}; ${whole(worked.leases.count)} leases, ${whole(worked.leases.queue)} revocations waiting`;
-  const served = crowd === undefined ? "" : `; ${whole(crowd.atOnce)} served at a time`;
-  const machine = host === undefined ? "" : `; machine ${loadOf(host)}`;
+      ? `sys/metrics ${worked === "unanswered" ? "timed out" : "unavailable"}`
+      : `${whole(worked.requests.count)} requests, ${whole(averageMs(worked.requests))} ms each; ${describeStorage(worked)}${worked.disk.count === 0 ? "" : `, leader disk ${whole(averageMs(worked.disk))} ms`}; ${whole(worked.leases.count)} leases, ${whole(worked.leases.queue)} revocations queued`;
+  const served = crowd === undefined ? "" : `; ${whole(crowd.atOnce)} in flight`;
+  const machine = host === undefined ? "" : `; ${loadOf(host)}${diskOf(host)}`;
   return `${health}; ${work}${served}${machine}`;
 }
 
 function loadOf({ busyPercent: busy, ioWaitPercent: waiting, availableMemoryPercent: available }: Host): string {
   const cpu =
-    busy === undefined || waiting === undefined
-      ? "CPU unknown"
-      : `${whole(busy)} % busy, ${whole(waiting)} % waiting for disks`;
-  return `${cpu}, ${available === undefined ? "memory unknown" : `${whole(available)} % of memory left`}`;
+    busy === undefined || waiting === undefined ? "CPU unknown" : `CPU ${whole(busy)} %, iowait ${whole(waiting)} %`;
+  return `${cpu}, ${available === undefined ? "memory unknown" : `${whole(available)} % of memory available`}`;
+}
+
+function diskOf({ fullestDisk }: Host): string {
+  return fullestDisk === undefined ? "" : `, ${fullestDisk.path} ${whole(fullestDisk.usedPercent)} % full`;
 }
 
 function ms(value: number | undefined): string {
-  return value === undefined ? "unanswered" : `${whole(value)} ms`;
+  return value === undefined ? "timed out" : `${whole(value)} ms`;
 }
 
 function round(value: number): number {

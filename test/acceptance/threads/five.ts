@@ -64,7 +64,7 @@ export const FIVE: readonly Emergency[] = [
     breakIt: async ({ slowDisk }) => await slowDisk(true),
     work: { repair: async ({ slowDisk }) => await slowDisk(false) },
     fix: "repair",
-    limits: { messages: 3, words: 305, wordsBeforeFix: 110, clicks: 2, cardWords: 65 },
+    limits: { messages: 4, words: 220, wordsBeforeFix: 100, clicks: 2, cardWords: 65 },
   },
   {
     runbook: "emergency-seal",

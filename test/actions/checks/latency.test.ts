@@ -7,8 +7,8 @@ const cpu = (user: number, idle: number) => ({ cpu_times: [{ user, system: 0, id
 const memory = { total: 100, available: 70 };
 
 it.each([
-  { lacks: "memory", last: cpu(3, 7), says: "; machine 30 % busy, 0 % waiting for disks, memory unknown" },
-  { lacks: "CPU", last: { memory }, says: "; machine CPU unknown, 70 % of memory left" },
+  { lacks: "memory", last: cpu(3, 7), says: "; CPU 30 %, iowait 0 %, memory unknown" },
+  { lacks: "CPU", last: { memory }, says: "; CPU unknown, 70 % of memory available" },
 ])("says that $lacks is unknown when the server does not report it", async ({ last, says }) => {
   const fake = createFakeCluster(["active"]);
   fake.answers.set("sys/host-info", { data: cpu(0, 0) });

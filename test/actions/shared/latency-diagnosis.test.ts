@@ -34,20 +34,19 @@ const CASES: readonly Case[] = [
     name: "a cluster that does its work",
     facts: measured(),
     cause: "healthy",
-    reason:
-      /^a request took 5 ms on average of 200 in 5 s, of which audit 0[.]4; a commit 5 ms, a read of the storage 0.1 ms, our own read 4 ms$/u,
+    reason: /^requests average 5 ms; probe 4 ms$/u,
   },
   {
     name: "a cluster of which nobody asks anything",
     facts: measured({ requests: times(0, 0), commits: times(0, 0), audit: times(0, 0) }),
     cause: "healthy",
-    reason: /^nobody asked anything within 5 s/u,
+    reason: /^no client traffic; probe 4 ms$/u,
   },
   {
     name: "metrics that it may not read, and fast reads",
     facts: measured({}, { worked: "refused" }),
     cause: "healthy",
-    reason: /the server's own metrics could not be read/u,
+    reason: /sys\/metrics could not be read/u,
   },
   {
     name: "a busy cluster with one client that keeps up",
@@ -67,14 +66,13 @@ const CASES: readonly Case[] = [
       slowestDevice: { name: "socket", spent: times(200, 235) },
     }),
     cause: "audit",
-    reason: /^audit took 480 of 495 ms of a request; the device socket alone 470 ms$/u,
+    reason: /^audit took 480 of 495 ms per request \(device socket 470 ms\)$/u,
   },
   {
     name: "everything with a token hanging, metrics too, and health fast",
     facts: measured({}, { worked: "unanswered", own: HANGING, crowd: undefined, host: undefined }),
     cause: "audit",
-    reason:
-      /^sys\/health answered in 3 ms, but 2 of 2 authenticated reads did not within 2 s, and neither did its metrics/u,
+    reason: /^sys\/health answered in 3 ms, but 2 of 2 authenticated reads timed out after 2 s, as did sys\/metrics/u,
     local: true,
   },
   {
@@ -94,13 +92,13 @@ const CASES: readonly Case[] = [
     name: "reads hanging while the metrics, which need no token here, are read",
     facts: measured({ requests: times(0, 0) }, { own: HANGING }),
     cause: "audit",
-    reason: /authenticated reads did not within 2 s: every request/u,
+    reason: /authenticated reads timed out after 2 s; only/u,
   },
   {
     name: "health itself without an answer, which no audit device explains",
     facts: measured({}, { worked: "unanswered", own: DEAF }),
     cause: "unknown",
-    reason: /even sys\/health got no answer within 2 s/u,
+    reason: /even sys\/health timed out after 2 s/u,
   },
   {
     name: "the leader's own disk",
@@ -111,7 +109,7 @@ const CASES: readonly Case[] = [
       disk: times(20, 280),
     }),
     cause: "storage",
-    reason: /^a write took 300 ms until a majority had it, 280 of them on the leader's own disk$/u,
+    reason: /^Raft commit 300 ms \(leader disk 280 ms\)$/u,
     local: true,
   },
   {
@@ -132,7 +130,7 @@ const CASES: readonly Case[] = [
       { followers: [slowDisk("vault-1"), slowDisk("vault-2")] },
     ),
     cause: "storage",
-    reason: /a follower's disk takes 280 ms$/u,
+    reason: /\(follower disk 280 ms\)$/u,
     local: false,
   },
   {
@@ -153,26 +151,26 @@ const CASES: readonly Case[] = [
       replication: times(60, 122),
     }),
     cause: "network",
-    reason: /^a write took 125 ms .* leader's disk only 2 ms and the followers' at most 2; .* took 122 ms$/u,
+    reason: /^Raft commit 125 ms \(round trip 122 ms, leader disk 2 ms, follower disk 2 ms\)$/u,
     local: false,
   },
   {
     name: "reads of the storage",
     facts: measured({ requests: times(100, 200), reads: times(300, 60) }),
     cause: "storage",
-    reason: /^a read of the storage took 60 ms, 300 of them/u,
+    reason: /^storage read 60 ms \(average of 300\)/u,
   },
   {
     name: "many leases more every second, although requests are still fast",
     facts: measured({ leases: { count: 20_000, perSecond: 300, queue: 0, revokedPerSecond: 0 } }),
     cause: "leases",
-    reason: /^there are 20000 leases, 300 more every second, and 0 revocations wait$/u,
+    reason: /^20000 leases, 300 more every second, 0 revocations queued$/u,
   },
   {
     name: "many leases fewer every second",
     facts: measured({ leases: { count: 20_000, perSecond: -300, queue: 9000, revokedPerSecond: 0 } }),
     cause: "leases",
-    reason: /300 fewer every second, and 9000 revocations wait$/u,
+    reason: /300 fewer every second, 9000 revocations queued$/u,
   },
   {
     name: "a storm of leases from one client that makes the disk busy: the storm is named first",
@@ -192,14 +190,13 @@ const CASES: readonly Case[] = [
     name: "one client that most requests are of",
     facts: measured({ requests: times(5000, 120) }, { crowd: crowd(0.8) }),
     cause: "client",
-    reason:
-      /^30 requests were served at a time, 80 % of them of client c0ffee12, most on secret\/, which answers 800 a second$/u,
+    reason: /^30 requests in flight, 80 % from client c0ffee12, mostly on secret\/ \(800 requests\/s\)$/u,
   },
   {
     name: "one client that keeps the machine busy, although requests are still fast",
     facts: measured({}, { crowd: crowd(0.8), host: { ...HOST, busyPercent: 97 } as LatencyFacts["host"] }),
     cause: "client",
-    reason: /; the machine is 97 % busy$/u,
+    reason: /; CPU 97 %$/u,
   },
   {
     name: "one client that keeps the machine busy with requests so fast that few are served at a time",
@@ -211,7 +208,7 @@ const CASES: readonly Case[] = [
       },
     ),
     cause: "client",
-    reason: /^3\.2 requests were served at a time, 95 % of them of client c0ffee12/u,
+    reason: /^3\.2 requests in flight, 95 % from client c0ffee12/u,
   },
   {
     name: "one client with as many requests, on a machine that has time for them",
@@ -236,7 +233,7 @@ const CASES: readonly Case[] = [
       { own: STARVED, crowd: crowd(0.91, 27), host: { ...HOST, busyPercent: 100 } as LatencyFacts["host"] },
     ),
     cause: "client",
-    reason: /; the machine is 100 % busy$/u,
+    reason: /; CPU 100 %$/u,
   },
   {
     name: "one client that keeps the machine too busy to report its load: audit is not blamed",
@@ -250,7 +247,7 @@ const CASES: readonly Case[] = [
     name: "one client that keeps the leader so busy that its metrics do not come",
     facts: measured({}, { worked: "unanswered", own: STARVED, crowd: crowd(1, 69), host: undefined }),
     cause: "client",
-    reason: /^69 requests were served at a time, 100 % .*; sys\/health took 372 ms, .* could not be read$/u,
+    reason: /^69 requests in flight, 100 % .*; sys\/health took 372 ms, .* could not be read$/u,
   },
   {
     name: "one client whose requests pile up while sys/health is fast and the metrics do not come: it may be the disk",
@@ -264,7 +261,7 @@ const CASES: readonly Case[] = [
       { own: STARVED, host: { ...HOST, busyPercent: 100 } as LatencyFacts["host"] },
     ),
     cause: "unknown",
-    reason: /^even sys\/health took 372 ms, .* the machine \(100 % busy\)/u,
+    reason: /^even sys\/health took 372 ms, .* the host \(CPU 100 %\)/u,
   },
   {
     name: "an audit device that is slow by itself, on a busy machine on which sys/health is fast",
@@ -307,7 +304,7 @@ const CASES: readonly Case[] = [
     name: "a seal that requests wait for",
     facts: measured({ requests: times(20, 400), seal: times(20, 350) }),
     cause: "kms",
-    reason: /^the seal took 350 ms a call, 20 calls/u,
+    reason: /^seal call 350 ms \(average of 20\)/u,
   },
   {
     name: "a seal that the node does not reach",
@@ -319,7 +316,7 @@ const CASES: readonly Case[] = [
     name: "a garbage collector that stops everything",
     facts: measured({ requests: times(100, 120), gcShare: 0.2, heapBytes: 9e9 }),
     cause: "memory",
-    reason: /20 % of the time, with 9000 MB in use$/u,
+    reason: /20 % of the time, with 9000 MB of heap$/u,
   },
   {
     name: "a machine without memory whose own reads are slow",
@@ -331,7 +328,7 @@ const CASES: readonly Case[] = [
     name: "slow requests that no number explains",
     facts: measured({ requests: times(100, 700) }),
     cause: "unknown",
-    reason: /none of these explains it/u,
+    reason: /audit and storage do not explain/u,
     local: false,
   },
   {

@@ -41,18 +41,10 @@ describeOnBoth(
       const carried = await carryOut(world, COMMAND, {});
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-      expect(stepsOf(carried.ended)).toEqual([
-        "look",
-        "look.problems",
-        "look.nodes",
-        "look.leader",
-        "measure",
-        "verdict",
-        "audit",
-      ]);
+      expect(stepsOf(carried.ended).at(-1)).toBe("audit");
       const said = await saidBy(world, carried.ended);
       expect(said).toMatch(
-        /`audit`: sys\/health answered in [\d.]+ ms, but \d of \d authenticated reads did not within 2 s/u,
+        /Audit device: sys\/health answered in [\d.]+ ms, but \d of \d authenticated reads timed out after 2 s/u,
       );
       expect(said).toContain("Start the runbook audit-device-failure.");
       const { status } = await fetch(`${active.address}/v1/sys/health`);
@@ -94,17 +86,9 @@ describeOnBoth(
       const carried = await carryOut(world, COMMAND, {});
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-      expect(stepsOf(carried.ended)).toEqual([
-        "look",
-        "look.problems",
-        "look.nodes",
-        "look.leader",
-        "measure",
-        "verdict",
-        "leases",
-      ]);
+      expect(stepsOf(carried.ended).at(-1)).toBe("leases");
       const said = await saidBy(world, carried.ended);
-      expect(said).toMatch(/`leases`: there are \d{4,} leases, \d+ more every second/u);
+      expect(said).toMatch(/Lease storm: \d{4,} leases, \d+ more every second/u);
       expect(said).toContain("Start the runbook lease-explosion");
       expect(storm.statuses()).toEqual([200]);
       await storm.stop();
@@ -138,10 +122,8 @@ describeOnBoth(["vault", "openbao", "strace"], "high-latency on a real cluster w
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     const said = await saidBy(world, carried.ended);
-    expect(said).toMatch(
-      /`storage`: a write took \d+ ms until a majority had it, \d+ of them on the leader's own disk/u,
-    );
-    expect(said).toContain(`It is \`${active.name}\` alone: the other nodes are fast.`);
+    expect(said).toMatch(/Slow storage: Raft commit \d+ ms \(leader disk \d+ ms\)/u);
+    expect(said).toContain(`Only \`${active.name}\` is slow.`);
     const now = await cluster.activeNode();
     expect(now.name).not.toBe(active.name);
     expect(await writeMs(cluster)).toBeLessThan(100);

@@ -5,7 +5,6 @@ import { describeOnBoth } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { carryOut, mended } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
-import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 import { saidBy, startWriter, writeMs } from "./slowness.ts";
 
@@ -61,16 +60,15 @@ describeOnBoth(
       );
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-      expect(await saidBy(world, carried.ended)).toContain("`network`: a write took ");
-      const told = /^A request took 4 ms an hour ago, (?<now>[\d.]+) now; at most [\d.]+\.$/u.exec(
-        textOf(carried.ended, "requests_before"),
-      );
-      expect(Number(told?.groups?.["now"])).toBeGreaterThan(CALM_MS);
-      const commits = /^A commit took 4 ms an hour ago, (?<now>[\d.]+) now; at most [\d.]+\.$/u.exec(
-        textOf(carried.ended, "commits_before"),
-      );
-      expect(Number(commits?.groups?.["now"])).toBeGreaterThan(SLOW_MS / 2);
-      expect(textOf(carried.ended, "leases_before")).toMatch(/^40 leases an hour ago, \d+ now; at most 40\.$/u);
+      expect(await saidBy(world, carried.ended)).toContain("Slow network: Raft commit ");
+      const { requests_before: requests, commits_before: commits, leases_before: leases } = carried.ended.run.results;
+      expect([requests, commits, leases]).toMatchObject([
+        { first: CALM_MS },
+        { first: CALM_MS },
+        { first: 40, max: 40 },
+      ]);
+      expect(requests?.["last"]).toBeGreaterThan(CALM_MS);
+      expect(commits?.["last"]).toBeGreaterThan(SLOW_MS / 2);
       const charts = await waitFor("three charts in the run's thread", async () => {
         const blocks = slack.messages().map((message) => JSON.stringify(message.blocks));
         const shown = slack

@@ -51,9 +51,7 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
       { limit: approvedBy("alice"), repair_client: repaired, unlimit: approvedBy("alice") },
     );
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(await saidBy(world, carried.ended)).toMatch(
-      /`client`: [\d.]+ requests were served at a time, .* most on team\//u,
-    );
+    expect(await saidBy(world, carried.ended)).toMatch(/Noisy client: [\d.]+ requests in flight, .* mostly on team\//u);
     expect(await cluster.call(active, "GET", QUOTA)).toMatchObject({ statusCode: 404 });
     expect(JSON.stringify(world.slack.payloads())).not.toContain(token);
     await endDrill(world, carried, {

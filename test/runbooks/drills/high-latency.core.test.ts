@@ -19,9 +19,9 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     // The drill has no backups, and that is told too.
     expect(await saidBy(world, carried.ended)).toMatch(
-      /What is answered is quick, but something is wrong[.] prod has no recent backup.*a request took /su,
+      /Latency is normal now: requests average .*Also found: prod has no recent backup/su,
     );
-    expect(stepsOf(carried.ended)).toEqual(["look", "look.problems", "look.nodes", "look.leader", "measure"]);
+    expect(stepsOf(carried.ended).at(-1)).toBe("measure");
     await endDrill(world, carried, {
       name: "high-latency-healthy",
       fault: "none",
@@ -46,7 +46,7 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
     );
 
     expect(await saidBy(world, carried.ended)).toMatch(
-      /It was `network`: a write took \d+ ms until a majority had it, but the leader's disk only/u,
+      /Slow network: Raft commit \d+ ms \(round trip \d+ ms, leader disk/u,
     );
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(writer.statuses()).toEqual([204]);

@@ -93,13 +93,13 @@ export function hangs({ own: { health, read } }: LatencyFacts): boolean {
 function hangingAudit(facts: LatencyFacts): Cause[] {
   if (!hangs(facts)) return [];
   const { health, read } = facts.own;
-  const metrics = facts.worked === "unanswered" ? ", and neither did its metrics" : "";
+  const metrics = facts.worked === "unanswered" ? ", as did sys/metrics" : "";
   const asked = read.unanswered + read.ms.length;
   return [
     {
       cause: "audit",
       score: 0.9,
-      reason: `sys/health answered in ${whole(medianMs(health) ?? 0)} ms, but ${read.unanswered} of ${asked} authenticated reads did not within 2 s${metrics}: every request except sys/health must be written to an audit device before it is answered`,
+      reason: `sys/health answered in ${whole(medianMs(health) ?? 0)} ms, but ${read.unanswered} of ${asked} authenticated reads timed out after 2 s${metrics}; only sys/health is not audited`,
     },
   ];
 }
@@ -135,12 +135,12 @@ function slowAudit({ audit, requests, slowestDevice }: LeaderMetrics, facts: Lat
   const device =
     slowestDevice === undefined
       ? ""
-      : `; the device ${slowestDevice.name} alone ${whole(perRequest(slowestDevice.spent, requests))} ms`;
+      : ` (device ${slowestDevice.name} ${whole(perRequest(slowestDevice.spent, requests))} ms)`;
   return [
     {
       cause: "audit",
       score: part(audit, requests),
-      reason: `audit took ${whole(auditMs)} of ${whole(averageMs(requests))} ms of a request${device}`,
+      reason: `audit took ${whole(auditMs)} of ${whole(averageMs(requests))} ms per request${device}`,
     },
   ];
 }
@@ -153,22 +153,20 @@ function slowCommits({ commits, disk, replication, writes, requests }: LeaderMet
   const [ownMs, wayMs] = [averageMs(disk), averageMs(replication)];
   const theirMs = followers.flatMap((each) => (each.disk === undefined ? [] : [averageMs(each.disk)]));
   const slowest = Math.max(0, ...theirMs);
-  const took = `a write took ${whole(commitMs)} ms until a majority had it`;
+  const took = `Raft commit ${whole(commitMs)} ms`;
   // A write first waits for the previous batch, so a slow disk accounts for only about half of the commit time.
   const isCause = (diskMs: number): boolean => diskMs >= commitMs / 3;
-  if (isCause(ownMs))
-    return [{ cause: "storage", score, reason: `${took}, ${whole(ownMs)} of them on the leader's own disk` }];
-  if (isCause(slowest))
-    return [{ cause: "storage", score, reason: `${took}: a follower's disk takes ${whole(slowest)} ms` }];
-  const known = theirMs.length === 0 ? "" : ` and the followers' at most ${whole(slowest)}`;
-  const reason = `${took}, but the leader's disk only ${whole(ownMs)} ms${known}; the way to the followers and back took ${whole(wayMs)} ms`;
+  if (isCause(ownMs)) return [{ cause: "storage", score, reason: `${took} (leader disk ${whole(ownMs)} ms)` }];
+  if (isCause(slowest)) return [{ cause: "storage", score, reason: `${took} (follower disk ${whole(slowest)} ms)` }];
+  const known = theirMs.length === 0 ? "" : `, follower disk ${whole(slowest)} ms`;
+  const reason = `${took} (round trip ${whole(wayMs)} ms, leader disk ${whole(ownMs)} ms${known})`;
   return [{ cause: "network", score, reason }];
 }
 
 function slowWrites({ writes, requests }: LeaderMetrics, facts: LatencyFacts): Cause[] {
   const writeMs = averageMs(writes);
   if (writeMs < SLOW.commitMs || waitsForCpu(writeMs, facts)) return [];
-  const reason = `a write to the storage took ${whole(writeMs)} ms, ${writes.count} of them in the window`;
+  const reason = `storage write ${whole(writeMs)} ms (average of ${writes.count})`;
   return [{ cause: "storage", score: requests.count === 0 ? 0.5 : part(writes, requests), reason }];
 }
 
@@ -179,7 +177,7 @@ function slowReads({ reads, requests }: LeaderMetrics, facts: LatencyFacts): Cau
     {
       cause: "storage",
       score: requests.count === 0 ? 0.5 : part(reads, requests),
-      reason: `a read of the storage took ${whole(readMs)} ms, ${reads.count} of them in the window`,
+      reason: `storage read ${whole(readMs)} ms (average of ${reads.count})`,
     },
   ];
 }
@@ -193,7 +191,7 @@ function leaseStorm({ leases: { count, perSecond, queue, revokedPerSecond } }: L
     {
       cause: "leases",
       score: 0.5 + Math.min(1, size) / 2,
-      reason: `there are ${whole(count)} leases, ${change}, and ${whole(queue)} revocations wait`,
+      reason: `${whole(count)} leases, ${change}, ${whole(queue)} revocations queued`,
     },
   ];
 }
@@ -207,13 +205,13 @@ function oneClient({ crowd, host }: LatencyFacts, perSecond: number, { slow, exp
   if (crowd.atOnce < CROWD.atOnce && perSecond * busiest.share < CROWD.perSecond) return [];
   const busy = host?.busyPercent ?? 0;
   if (!slow && busy < MACHINE.busy) return [];
-  const pace = busiest.mountPerSecond === undefined ? "" : `, which answers ${whole(busiest.mountPerSecond)} a second`;
-  const machine = busy < MACHINE.busy ? "" : `; the machine is ${whole(busy)} % busy`;
+  const pace = busiest.mountPerSecond === undefined ? "" : ` (${whole(busiest.mountPerSecond)} requests/s)`;
+  const machine = busy < MACHINE.busy ? "" : `; CPU ${whole(busy)} %`;
   return [
     {
       cause: "client",
       score: busiest.share * (1 - explained),
-      reason: `${whole(crowd.atOnce)} requests were served at a time, ${whole(busiest.share * 100)} % of them of ${busiest.name}, most on ${busiest.mount}${pace}${machine}`,
+      reason: `${whole(crowd.atOnce)} requests in flight, ${whole(busiest.share * 100)} % from ${busiest.name}, mostly on ${busiest.mount}${pace}${machine}`,
     },
   ];
 }
@@ -225,7 +223,7 @@ function oneClient({ crowd, host }: LatencyFacts, perSecond: number, { slow, exp
 function overwhelmingClient(facts: LatencyFacts): Cause[] {
   const healthMs = medianMs(facts.own.health) ?? 0;
   if (!lacksCpu(facts)) return [];
-  const unread = `sys/health took ${whole(healthMs)} ms, and the server's own metrics could not be read`;
+  const unread = `sys/health took ${whole(healthMs)} ms, and sys/metrics could not be read`;
   return oneClient(facts, 0, { slow: true, explained: 0.5 }).map(({ cause, score, reason }) => ({
     cause,
     score,
@@ -236,7 +234,7 @@ function overwhelmingClient(facts: LatencyFacts): Cause[] {
 function slowSeal({ seal, requests, sealUnreachableMs }: LeaderMetrics): Cause[] {
   const sealMs = averageMs(seal);
   if (sealMs >= SLOW.sealMs) {
-    const reason = `the seal took ${whole(sealMs)} ms a call, ${seal.count} calls in the window`;
+    const reason = `seal call ${whole(sealMs)} ms (average of ${seal.count})`;
     return [{ cause: "kms", score: requests.count === 0 ? 0.5 : part(seal, requests), reason }];
   }
   if (sealUnreachableMs <= 0) return [];
@@ -246,7 +244,7 @@ function slowSeal({ seal, requests, sealUnreachableMs }: LeaderMetrics): Cause[]
 
 function garbageCollection({ gcShare, heapBytes }: LeaderMetrics): Cause[] {
   if (gcShare < SLOW.gcShare) return [];
-  const reason = `everything stood still for the garbage collector ${whole(gcShare * 100)} % of the time, with ${whole(heapBytes / 1e6)} MB in use`;
+  const reason = `GC pauses took ${whole(gcShare * 100)} % of the time, with ${whole(heapBytes / 1e6)} MB of heap`;
   return [{ cause: "memory", score: Math.min(1, 0.5 + gcShare), reason }];
 }
 
@@ -254,7 +252,7 @@ function garbageCollection({ gcShare, heapBytes }: LeaderMetrics): Cause[] {
 function memoryOfHost({ host }: LatencyFacts, slow: boolean): Cause[] {
   const { availableMemoryPercent: available = 100, usedSwapPercent: swap = 0 } = host ?? {};
   if (!slow || (available >= MACHINE.availableMemory && swap < MACHINE.usedSwap)) return [];
-  const reason = `the leader's machine has ${whole(available)} % of its memory left, and ${whole(swap)} % of its swap is in use`;
+  const reason = `${whole(available)} % of memory available, ${whole(swap)} % of swap used`;
   return [{ cause: "memory", score: 0.6, reason }];
 }
 

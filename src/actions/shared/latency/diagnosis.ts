@@ -50,12 +50,12 @@ function isLocal(cause: Diagnosis["cause"], { own, followers, worked }: LatencyF
   return !fast(own.read) && followers.every(({ read }) => fast(read));
 }
 
-function describeHealthy({ worked, own, seconds }: LatencyFacts): string {
-  const ownRead = `our own read ${whole(medianMs(own.read) ?? 0)} ms`;
-  if (typeof worked === "string") return `${ownRead}; the server's own metrics could not be read`;
-  const { requests, audit } = worked;
-  if (requests.count === 0) return `nobody asked anything within ${whole(seconds)} s, and ${ownRead}`;
-  return `a request took ${whole(averageMs(requests))} ms on average of ${requests.count} in ${whole(seconds)} s, of which audit ${whole(audit.ms / requests.count)}; ${describeStorage(worked)}, ${ownRead}`;
+function describeHealthy({ worked, own }: LatencyFacts): string {
+  const ownRead = `probe ${whole(medianMs(own.read) ?? 0)} ms`;
+  if (typeof worked === "string") return `${ownRead}; sys/metrics could not be read`;
+  const { requests } = worked;
+  if (requests.count === 0) return `no client traffic; ${ownRead}`;
+  return `requests average ${whole(averageMs(requests))} ms; ${ownRead}`;
 }
 
 function nothingFound(facts: LatencyFacts): string {
@@ -63,18 +63,18 @@ function nothingFound(facts: LatencyFacts): string {
   const health = medianMs(own.health);
   const busy = host?.busyPercent ?? 0;
   if (health === undefined)
-    return "even sys/health got no answer within 2 s: the machine, its network or the process stands still";
+    return "even sys/health timed out after 2 s, which points to the host, its network or a hung process";
   if (health >= SLOW.healthMs)
-    return `even sys/health took ${whole(health)} ms, although it reads and logs nothing: look at the machine${busy >= MACHINE.busy ? ` (${whole(busy)} % busy)` : ""}, or the network to it`;
-  if (hangs(facts)) return "authenticated reads get no answer";
+    return `even sys/health took ${whole(health)} ms, which points to the host${busy >= MACHINE.busy ? ` (CPU ${whole(busy)} %)` : ""} or its network`;
+  if (hangs(facts)) return "authenticated reads time out";
   if (typeof worked === "string")
-    return `our own read took ${whole(medianMs(own.read) ?? 2000)} ms, sys/health ${whole(health)} ms, and the server's own metrics could not be read`;
-  return `a request took ${whole(averageMs(worked.requests))} ms, of which audit ${whole(worked.requests.count === 0 ? 0 : worked.audit.ms / worked.requests.count)}; ${describeStorage(worked)}: none of these explains it; a secrets engine or an auth method that waits for its own backend would look like this`;
+    return `probe ${whole(medianMs(own.read) ?? 2000)} ms, sys/health ${whole(health)} ms, and sys/metrics could not be read`;
+  return `requests average ${whole(averageMs(worked.requests))} ms, which audit and storage do not explain; a secrets engine or auth method may be waiting for its backend`;
 }
 
 /** What was not measured is not 0 ms. */
 export function describeStorage({ hasRaft, commits, writes, reads }: LeaderMetrics): string {
   const timed = (what: string, spent: Spent): string =>
-    spent.count === 0 ? `no ${what}` : `a ${what} ${whole(averageMs(spent))} ms`;
-  return `${hasRaft ? timed("commit", commits) : timed("write", writes)}, ${timed("read of the storage", reads)}`;
+    spent.count === 0 ? `no ${what}` : `${what} ${whole(averageMs(spent))} ms`;
+  return `${hasRaft ? timed("Raft commit", commits) : timed("storage write", writes)}, ${timed("storage read", reads)}`;
 }
