@@ -1,6 +1,6 @@
 import type { WholeApp } from "../../src/app/app.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
-import { answerOptions } from "../../src/runs/screen/request.ts";
+import { answerOptions, exitLabels } from "../../src/runs/screen/request.ts";
 import type { SlackStandIn } from "../../src/sandbox/slack/stand-in.ts";
 import type { StandInMessage } from "../../src/sandbox/slack/workspace.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
@@ -130,6 +130,10 @@ export async function giveUp(
   person: PersonName,
   how: { readonly what: "skip" | "abort" | "markDone" | "retry"; readonly reason: string },
 ): Promise<string> {
+  if (how.what === "skip" && run.status === "open" && exitLabels(run).skip !== undefined) {
+    await press(world, person, await asking(world, run.id, `manual:${stepOf(run)}:`), ACTIONS.leave);
+    return how.what;
+  }
   const action = how.what === "retry" ? ACTIONS.retryUnknown : ACTIONS[how.what];
   // The message of an earlier question keeps its buttons until Slack has taken the edit.
   const question = how.what === "abort" ? "" : `run:${run.id}/${questionOf(run)}`;
