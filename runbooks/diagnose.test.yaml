@@ -2,13 +2,13 @@
 runbook: diagnose
 inputs: { cluster: prod }
 tests:
-  - name: a healthy cluster has nothing to mend
+  - name: a healthy cluster has nothing to fix
     expect:
-      path: [look]
+      neverReaches: [mend, follow]
       outcome: resolved
       says: [sealwatch finds no problem.]
 
-  - name: it says what is wrong and what helps, and ends by itself when it is mended
+  - name: it says what is wrong and what helps, and ends by itself when it is fixed
     cluster: { faults: [{ stop: vault-0 }, { stop: vault-1 }] }
     changes:
       - { when: mend, after: 20s, do: [{ start: [vault-0, vault-1] }, { unseal: [vault-0, vault-1] }] }
@@ -16,6 +16,14 @@ tests:
       reaches: [mend]
       outcome: resolved
       says: ["Too few nodes of prod run with their data"]
+
+  - name: the advice follows the cluster
+    cluster: { seal: awskms, kmsKey: { state: enabled }, faults: [{ ceremony: root token }] }
+    changes: [{ when: mend, after: 20s, do: [{ kmsKey: { state: disabled } }] }]
+    people: [{ at: mend, after: 10m, abort: the key's owner takes over }]
+    expect:
+      outcome: aborted
+      says: [Do not restart any node.]
 
   - name: a problem that can no longer be checked is not gone
     cluster: { faults: [{ ceremony: root token }] }
@@ -38,22 +46,22 @@ tests:
     expect:
       outcome: aborted
 
-  - name: the alert of a problem that is over has nothing to mend
+  - name: the alert of a problem that is over has nothing to fix
     inputs: { alert: VaultCertificateEndsSoon }
     expect:
       reaches: [look]
       outcome: resolved
       says: [sealwatch finds no problem.]
 
-  - name: an alert that the look does not judge is not refuted, and waits for a person
+  - name: an alert that sealwatch does not check is not refuted, and waits for a person
     inputs: { alert: VaultKeyringOld }
     people: [{ at: follow, abort: the key is rotated next week }]
     expect:
       neverReaches: [mend]
       outcome: aborted
       says:
-        - This look does not judge the alert `VaultKeyringOld`, and does not refute it.
-        - Do what the description of `VaultKeyringOld` says after "Next:".
+        - cannot confirm or rule out this alert
+        - Do what the description of `VaultKeyringOld` says after "Next:"
 
   - name: a critical problem goes first, and its end does not end the alert
     inputs: { alert: VaultDiskFull }
@@ -66,13 +74,13 @@ tests:
       outcome: resolved
       says: ["Too few nodes of prod run with their data", "The alert `VaultDiskFull` comes next."]
 
-  - name: a warning does not stand before the alert, and its advice is told beside it
+  - name: a warning does not stand before the alert, and is named beside it
     inputs: { alert: VaultDiskFull }
     cluster: { faults: [{ ceremony: root token }] }
     people: [{ at: follow, confirm: true }]
     expect:
       outcome: resolved
-      says: [Against what the look found]
+      says: [Also found]
 
   - name: a person may leave the alert for later, with a reason
     inputs: { alert: VaultKeyringOld }
@@ -100,5 +108,5 @@ tests:
     cluster: { faults: [{ seal: vault-2 }] }
     changes: [{ when: mend, after: 20s, do: [{ unseal: vault-2 }] }]
     expect:
-      path: [look, mend, gone]
+      reaches: [mend, gone]
       outcome: resolved

@@ -7,13 +7,11 @@ tests:
     people: &approving
       - { at: drill, approve: true }
     expect:
-      path: [whole, before, keys, drill, after, done]
+      reaches: [keys, done]
       calls: &drilled [backup.restore-drill from nightly]
       gates: &agreed [{ step: drill, outcome: agreed }]
       outcome: resolved
-      says:
-        - No restore from `nightly` was rehearsed yet.
-        - The newest backup at `nightly` can be restored. It took 12 seconds
+      says: [No restore drill is known., A real recovery]
 
   - name: it fails, and the last one that passed does not hide that
     cluster:
@@ -26,10 +24,10 @@ tests:
       gates: *agreed
       outcome: stopped
       says:
-        - "*Newer files are not usable:*"
-        - The last drill passed 7d ago.
+        - "*The newest files are unusable:*"
+        - The last restore drill passed
         - tonight.snap is cut off.
-        - Do not count on the newest backup at `nightly`
+        - Do not count on the newest backup in `nightly`
 
   - name: a gate that is rejected starts no server, and leaves no run open
     cluster: { restoreDrill: { last: { age: 1d, fails: The seal's key is gone. } } }
@@ -40,7 +38,7 @@ tests:
       gates: [{ step: drill, outcome: rejected }]
       failures: &refused [{ step: drill, reason: refused }]
       outcome: failed
-      says: ["The last drill failed 1d ago: The seal's key is gone."]
+      says: ["The last restore drill failed: The seal's key is gone."]
 
   - name: a gate that expires ends the run, so that a schedule can start the next
     people:
@@ -79,16 +77,12 @@ tests:
       reaches: [before]
       calls: []
       outcome: stopped
-      says:
-        [
-          "No drill can run on the machine of sealwatch: bwrap is not installed.",
-          only the checksums speak for this backup,
-        ]
+      says: ["No drill can run on the machine of sealwatch: bwrap is not installed.", Only the backup's checksums]
 
-  - name: there is no whole snapshot
+  - name: there is no intact snapshot
     cluster: { snapshots: [], damagedSnapshots: [tonight.snap] }
     expect:
       reaches: [whole]
       calls: []
       outcome: stopped
-      says: [No whole snapshot was found at `nightly`., tonight.snap is damaged, Save a snapshot today]
+      says: [No intact snapshot, tonight.snap is damaged, sealwatch snapshot save]

@@ -3,110 +3,85 @@ id: restore-drill
 aliases: [test restore, test backup, verify backup]
 title: Prove that a backup can be restored
 meaning: >-
-  Checksums prove that a backup is whole, but not that its keys still exist or that it holds the data. This runbook
+  Checksums prove that a backup is intact, but not that its keys still exist or that it holds the data. This runbook
   restores the newest backup into an isolated scratch server, compares the copy with the cluster, and destroys it.
 impact: >-
-  No user is affected: the cluster is only read. While the drill runs, an unsealed copy of all secrets is on the machine
-  of sealwatch, or in a Pod. The copy reaches nothing but the key service, so it revokes no lease in a real database.
-verify: >-
-  The run ends as resolved, and says which snapshot was restored and how long that took.
+  Clients are not affected: the cluster is only read. During the drill, an unsealed copy of all secrets is on
+  sealwatch's host, or in a Pod. The copy reaches only the KMS, so it cannot revoke leases in a real database.
+verify: The run ends as resolved, and says which snapshot was restored and how long that took.
 escalate: >-
-  A failed drill can wait until morning if the cluster is well. If the key that opens the backups is gone, tell the
-  owner of the cluster today: no backup can be restored then.
+  A failed drill can wait until morning if the cluster is healthy. If the key that unseals the backups is gone, tell the
+  owner of the cluster today: no backup can be restored.
 departs: >-
-  The usual advice restores into a test cluster that can reach the real databases. Such a copy revokes the leases that
-  have ended since the snapshot, and so deletes database users that production has renewed and still needs.
+  The usual advice restores into a test cluster that can reach the real databases. That copy revokes the leases that
+  have expired since the snapshot, and so deletes database users that production has renewed and still needs.
 owner: the maintainers of sealwatch
-reviewed: 2026-12-26
+reviewed: 2026-12-30
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-  destination:
-    type: string
-    label: destination
-    description: Name of the backup destination in the configuration.
-names:
-  whole: steps.whole
-  before: steps.before
-  after: steps.after
+  destination: { type: string, label: destination, description: Name of the backup destination in the configuration. }
 goal:
   - check: backup.last-drill
-    with: { destination: "${inputs.destination}" }
+    with: &destination { destination: "${inputs.destination}" }
     expect: has(steps.drill) && result.passed
-    shows:
-      yes: The restore drill passed.
-      no: no restore drill passed in this run.
+    shows: { yes: The restore drill passed., no: no restore drill passed in this run. }
 steps:
   - id: whole
-    title: Is there a whole snapshot?
+    phase: Check
+    title: Is there an intact snapshot?
     check: backup.last-good
-    with: { destination: "${inputs.destination}" }
+    with: *destination
     expect: result.found
     shows:
-      yes:
-        - "`${result.key}` of ${result.time} is whole: ${result.bytes} bytes, up to raft index ${result.index}."
+      both:
+        - when: result.found
+          say: "`${result.key}` of ${result.time} is intact: ${result.bytes} bytes, raft index ${result.index}."
+        - else: No intact snapshot was found in `${inputs.destination}`.
         - when: size(result.passed_over) > 0
-          say: "*Newer files are not usable:* ${result.passed_over}."
+          say: "*The newest files are unusable:* ${result.passed_over}."
         - when: size(result.unread) > 0
-          say: "*Not read, and perhaps newer:* ${result.unread}."
-      no:
-        - No whole snapshot was found at `${inputs.destination}`.
-        - when: size(result.passed_over) > 0
-          say: "Not usable: ${result.passed_over}."
-        - when: size(result.unread) > 0
-          say: "Not read, so unknown: ${result.unread}."
+          say: "*Unreadable, and perhaps newer:* ${result.unread}."
     otherwise:
       finish: stopped
-      say: >-
-        Nothing at `${inputs.destination}` is known to be restorable. Save a snapshot today, with
-        `sealwatch snapshot save`. Then repair the job or the right to read, with the runbook stale-backup.
+      say: Run `sealwatch snapshot save` today. Then fix the job or the read permission with the runbook stale-backup.
   - id: before
     title: Can a drill run here?
     check: backup.last-drill
-    with: { destination: "${inputs.destination}" }
+    with: *destination
     expect: result.lacks == ""
-    shows:
-      both:
-        - when: "!result.known"
-          say: No restore from `${inputs.destination}` was rehearsed yet.
-        - elseWhen: result.passed
-          say: The last drill passed ${result.age} ago.
-        - else: "The last drill failed ${result.age} ago: ${result.summary}"
     otherwise:
       finish: stopped
-      say: >-
-        No drill can run ${result.place}: ${result.lacks}. Nothing was restored, so only the checksums speak for this
-        backup.
+      say: "No drill can run ${result.place}: ${result.lacks}. Only the backup's checksums were verified."
   - id: keys
-    title: What opens the copy
+    phase: Restore
+    title: What unseals the copy
     say:
-      - when: whole.seal == "shamir"
+      - when: steps.whole.seal == "shamir"
         say: >-
-          The copy needs ${count(whole.threshold, "key share")} of the time of the snapshot. Call their holders *before*
-          you approve. The run will show the command that takes the shares, ${before.place}. Never type one in Slack.
-      - elseWhen: whole.seal == ""
-        say: The snapshot does not tell its seal. If the cluster has key shares, call their holders before you approve.
-      - else: The snapshot needs a `${whole.seal}` seal. The copy unseals itself, with the stanza of `restoreDrill`.
+          The copy needs ${count(steps.whole.threshold, "key share")} from the time of the snapshot. Call the key
+          holders *before* you approve. The run will show the command that takes the shares, ${steps.before.place}. Do
+          not paste a share here.
+      - elseWhen: steps.whole.seal == ""
+        say: The snapshot's seal is unknown. If the cluster uses Shamir, call the key holders before you approve.
+      - else: The copy auto-unseals with the `${steps.whole.seal}` stanza of `restoreDrill`.
   - id: drill
-    title: Restore it into a scratch server
+    title: Restore into a scratch server
     do: backup.restore-drill
-    with: { destination: "${inputs.destination}" }
+    with: *destination
     onFailure: stop
-    shows: |-
-      - ${result.report.join("\n- ")}
+    shows: '- ${result.report.join("\n- ")}'
   - id: after
+    phase: Verify
     title: Did the drill pass?
     check: backup.last-drill
-    with: { destination: "${inputs.destination}" }
+    with: *destination
     expect: result.passed
-    shows:
-      both: ${result.summary}
     otherwise:
       finish: stopped
       say: >-
-        *Do not count on the newest backup at `${inputs.destination}`* until a drill passes. The cluster was not
-        changed. Repair what the drill names, and start this runbook again.
+        *Do not count on the newest backup in `${inputs.destination}`* until a drill passes. The cluster was not
+        changed. Fix the cause, and start this runbook again.
   - id: done
     title: What this proves
-    say: >-
-      The newest backup at `${inputs.destination}` can be restored. It took ${count(after.seconds, "second")}
-      ${after.place}. A real rebuild also needs new servers and people: see the runbook rebuild-from-snapshot.
+    say: ${steps.after.summary} A real recovery (`rebuild-from-snapshot`) also needs time for new servers and people.

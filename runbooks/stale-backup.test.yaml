@@ -3,17 +3,15 @@ runbook: stale-backup
 inputs: { cluster: prod, destination: nightly }
 cluster: { backup: 1m }
 tests:
-  - name: the cluster is well, so there is time, and a human makes a new backup
+  - name: the cluster is healthy, so there is time, and a human makes a new backup
     people:
       - { at: why, confirm: true }
       - { at: again, confirm: true }
-    expect: &made
-      path: [look, peers, urgency, why, again, done]
+    expect:
+      reaches: [why, again]
       outcome: resolved
-      says:
-        - "`vault-0` leads, 3 of 3 nodes are unsealed. The cluster can lose 1 more, so there is time to do this calmly."
-        - Look at the backup job of `nightly`
-        - The alert of `nightly` ends by itself
+      says: [Use the job's own user and token]
+      saysNot: [urgent]
       commands:
         - journalctl -u BACKUP_JOB --since -2d
         - df -h DIRECTORY
@@ -27,7 +25,6 @@ tests:
       - { at: why, confirm: true }
       - { at: again, confirm: true }
     expect:
-      reaches: [done]
       outcome: resolved
       commands:
         - journalctl -u BACKUP_JOB --since -2d
@@ -35,15 +32,14 @@ tests:
         - tar -tzf NEWEST_FILE
         - vault operator raft snapshot save -address=https://vault-0.prod.example:8200 FILE.snap
 
-  - name: the cluster has no margin, so it is urgent
+  - name: the cluster has no failure tolerance, so it is urgent
     cluster: { faults: [{ stop: vault-2 }] }
     people:
       - { at: why, confirm: true }
       - { at: again, confirm: true }
     expect:
-      reaches: [done]
       outcome: resolved
-      says: ["`vault-0` leads, 2 of 3 nodes are unsealed. The cluster has no margin left: a backup is urgent."]
+      says: [This is urgent]
 
   - name: the token may not read the voters, and it goes on without them
     cluster: { faults: [{ deny: reading }] }
@@ -51,25 +47,23 @@ tests:
       - { at: why, confirm: true }
       - { at: again, confirm: true }
     expect:
-      reaches: [done]
       failures: [{ step: peers, reason: denied }]
       outcome: resolved
-      says: [The voters could not be read.]
+      saysNot: [no raft snapshots]
 
-  - name: nobody leads, so no backup can be made
+  - name: there is no leader, so no backup can be made
     cluster: { faults: [{ stop: vault-2 }, { seal: vault-1 }] }
     expect:
       reaches: [leaderless]
       neverReaches: [why]
       outcome: stopped
-      says: [1 of 3 nodes are sealed, Touch no backup that exists]
+      says: [Start the runbook sealed-node, Do not delete or overwrite any backup]
 
   - name: the cause is known already, and the backup was made by somebody else
     people:
       - { at: why, skip: the disk was full }
       - { at: again, skip: the job ran an hour ago }
     expect:
-      reaches: [done]
       outcome: resolved
       says: ["skipped by the starter: the disk was full", "skipped by the starter: the job ran an hour ago"]
 
@@ -86,12 +80,9 @@ tests:
       - { at: why, confirm: true }
       - { at: again, confirm: true }
     expect:
-      reaches: [done]
       outcome: resolved
-      says:
-        - "No raft here: `vault-0` keeps its data in another storage."
-        - "`vault-0` leads, 1 of 1 nodes are unsealed. The cluster has no margin left: a backup is urgent."
-        - "This server has no raft, so it has no snapshot to save, and the first command fails: copy its storage while the server is stopped"
+      says: [This is urgent, back up the storage backend]
+      saysNot: [snapshot save, SHA256SUMS]
 
   - name: people say that they made a backup, and none has arrived
     cluster: { backup: 3d }
@@ -99,6 +90,5 @@ tests:
       - { at: why, confirm: true }
       - { at: again, confirm: true }
     expect:
-      neverReaches: [done]
       outcome: stopped
       says: ["Not fixed: the newest backup in `nightly` is still 3d old."]

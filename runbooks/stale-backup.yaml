@@ -3,36 +3,27 @@ id: stale-backup
 aliases: [old backup, no backup, backup failed, missing snapshot]
 title: A backup is overdue
 alerts: [VaultBackupStale]
-meaning: >-
-  The newest backup at the destination is too old. The job did not run, failed, or writes somewhere else.
+meaning: The newest backup at the destination is too old. The job did not run, failed, or writes somewhere else.
 impact: >-
-  No user is affected now. If the cluster is lost, everything written since the newest backup is lost with it.
-  Credentials handed out since then stay valid in databases and clouds, and nothing will ever revoke them.
-verify: >-
-  A new backup is there, its archive ends with SHA256SUMS.sealed, and the alert is resolved by itself.
+  Clients are not affected. If the cluster is lost, so is everything written since the newest backup, and credentials
+  issued since then are never revoked in their databases and clouds.
+verify: A new backup has arrived, and its archive ends with SHA256SUMS.sealed. The alert then resolves by itself.
 byHand:
   - Read the backup job's log, and check the space at its destination.
   - "On raft, take one now: `vault operator raft snapshot save FILE.snap`"
   - "Verify it: `sealwatch snapshot inspect FILE.snap`"
-escalate: >-
-  A single missed backup of a healthy cluster can wait until morning. If two or more are missed, or if the cluster
-  cannot lose a node, wake the owner of the backup job.
-departs: >-
-  The usual advice looks at the exit code of the backup job. The server answers 200 before it has read the snapshot,
-  so that a broken backup can look like a good one: only the file itself proves anything.
+escalate: One missed backup can wait until morning. After two, or with no failure tolerance, page the job's owner.
+departs: The job's exit code proves nothing, because Vault answers 200 before it has read the snapshot. Check the file.
 owner: the maintainers of sealwatch
-reviewed: 2026-12-26
+reviewed: 2026-12-30
 drillEvery: 90d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-  destination:
-    type: string
-    label: destination
-    description: Name of the backup destination in the configuration.
+  destination: { type: string, label: destination, description: Name of the backup destination in the configuration. }
 names:
-  nodes: steps.look.nodes
   leader: steps.look.leader
-  peers: steps.peers
+  has_snapshots: "!has(steps.peers) || steps.peers.raft"
 goal:
   - check: backup.age
     with: { destination: "${inputs.destination}" }
@@ -43,72 +34,53 @@ goal:
         - when: result.known
           say: the newest backup in `${inputs.destination}` is still ${formatDuration(result.age_seconds)} old.
         - else: sealwatch finds no backup in `${inputs.destination}`. ${result.left_out}
+        - Check that the job writes to this destination.
 steps:
-  - id: look
-    title: Take a first look
-    include: first-look
+  - { id: look, phase: Check, title: Check the cluster, include: first-look }
   - id: leaderless
-    title: No node leads
+    title: No leader
     when: "!leader.known"
-    say: >-
-      No node leads, so no backup can be made. ${nodes.sealed} of ${nodes.expected} nodes are sealed,
-      ${nodes.unreachable} unreachable. Repair that first, with the runbook sealed-node or no-leader. Touch no backup
-      that exists: it may be needed today.
-    finish: stopped
-  - id: peers
-    title: How far is the cluster from danger?
-    check: vault.raft-peers
-    onFailure: continue
-    shows:
-      - when: result.raft
-        say: ${result.healthy_voters} of ${count(result.voters, "voter")} healthy, ${result.quorum} needed.
-      - else: "No raft here: `${result.leader}` keeps its data in another storage."
-  - id: urgency
-    title: How urgent it is
     say:
-      - "`${leader.node}` leads, ${nodes.unsealed} of ${nodes.expected} nodes are unsealed."
-      - when: "!has(peers)"
-        say: The voters could not be read.
-      - elseWhen: peers.margin > 0
-        say: The cluster can lose ${peers.margin} more, so there is time to do this calmly.
-      - else: "The cluster has no margin left: a backup is urgent."
+      - "A backup needs an active node. Do not delete or overwrite any backup: you may need it today."
+      - when: steps.look.nodes.sealed > 0
+        say: Start the runbook sealed-node.
+      - else: Start the runbook no-leader.
+    finish: stopped
+  - { id: peers, title: Failure tolerance, check: vault.raft-peers, onFailure: continue }
   - id: why
-    title: Find out why
+    phase: Find the cause
+    title: Find out why `${inputs.destination}` has no new backup
     manual:
-      - Look at the backup job of `${inputs.destination}`, in this order, and confirm when you know the cause.
-      - 1. Did it run? Look at its schedule and at its last start.
-      - >-
-        2. What was its last error? 403: its token has expired or may not read sys/storage/raft/snapshot. 307: it asks
-        a standby and does not follow the redirect. 503: it asks a sealed node.
-      - 3. Does it reach `${leader.node}`, the active node, from where it runs? A firewall or a changed address?
-      - 4. Is the disk or the bucket full, or has the job's own credential expired?
-      - >-
-        5. Is the newest file whole? The last name in the archive must be SHA256SUMS.sealed. The server answers 200 for
-        a broken backup too.
+      - Check that the job ran, its last error, and the space at the destination.
+      - when: has(steps.peers) && steps.peers.margin <= 0
+        say: "*This is urgent:* ${inputs.cluster} cannot tolerate a node failure."
     commands:
       - journalctl -u BACKUP_JOB --since -2d
       - df -h DIRECTORY
-      - tar -tzf NEWEST_FILE
+      - { when: has_snapshots, run: tar -tzf NEWEST_FILE }
+    labels: { done: I know the cause }
+    help:
+      - "- No log entry: check the job's schedule."
+      - "- The upload fails: the disk or bucket is full, or the job's credential for it has expired."
+      - when: has_snapshots
+        say: |
+          - 403: the job's token has expired, or may not read `sys/storage/raft/snapshot`.
+          - 307: it asks a standby, and does not follow the redirect. 503: it asks a sealed node.
+          - No connection: check the address of `${leader.node}`, the active node, and the firewall.
+          - No error: the file is truncated unless its last entry is `SHA256SUMS.sealed`.
   - id: again
-    title: Make a backup
+    phase: Back up
+    title: Fix the job and run it once
     manual:
-      - >
-        Repair the cause. Then start the job once by hand, as its usual user and with its usual token, and confirm when
-        a new file is there.
-      - >
-        A backup made by hand with another token hides the fault instead of ending it.
-      - >
-        If the job cannot be repaired tonight, make one backup by hand and store it where the others are. It is a copy
-        of the encrypted data: treat it as such.
-      - when: has(peers) && !peers.raft
+      - "Use the job's own user and token: another token would hide the fault."
+      - when: has_snapshots
         say: >-
-          This server has no raft, so it has no snapshot to save, and the first command fails: copy its storage while
-          the server is stopped, or as that storage's own manual says.
+          Only if the fix has to wait, save a snapshot to `${inputs.destination}` by hand. It holds all data, encrypted,
+          so protect it. Its last entry must be `SHA256SUMS.sealed`:
+      - else: >-
+          If the fix has to wait, back up the storage backend as its own manual says. There are no raft snapshots here,
+          and a copy of a running server's files may be inconsistent.
     commands:
-      - ${program} operator raft snapshot save -address=${leader.address} FILE.snap
-      - tar -tzf FILE.snap
-  - id: done
-    title: What comes next
-    say: >-
-      The alert of `${inputs.destination}` ends by itself when the new backup is seen. If it stays, the job writes to a
-      place where sealwatch does not look.
+      - { when: has_snapshots, run: "${program} operator raft snapshot save -address=${leader.address} FILE.snap" }
+      - { when: has_snapshots, run: tar -tzf FILE.snap }
+    labels: { done: The new backup is there }

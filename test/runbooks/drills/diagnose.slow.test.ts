@@ -3,7 +3,6 @@ import { describeOnBoth } from "../../support/real.ts";
 import { carryOut, doneBy } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { loseQuorum } from "./lose-quorum.ts";
-import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 
 jest.setTimeout(240_000);
@@ -48,13 +47,15 @@ describeOnBoth(["vault", "openbao", "openssl"], "diagnose on a real cluster", (p
       { alert: "VaultKeyringOld", labels: { runbook: "diagnose", severity: "warning" } },
       {
         follow: async (moment) => {
+          expect(moment.loaded.run).toMatchObject({
+            phase: { text: expect.stringMatching(/`VaultKeyringOld`.+cannot confirm or rule out/u) },
+          });
           await cluster.call(active, "PUT", "sys/rotate");
           await doneBy("alice")(moment);
         },
       },
     );
 
-    expect(textOf(carried.ended, "look")).toContain("does not judge the alert `VaultKeyringOld`");
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect((await cluster.call(active, "GET", "sys/key-status")).body).toMatchObject({ data: { term: 2 } });
     await endDrill(world, carried, {

@@ -11,6 +11,7 @@ import { giveUp } from "../../support/slack-hands.ts";
 import { startAutoUnsealed, startKms } from "./auto-unsealed.ts";
 import { approvedBy, carryOut, playOut, seeRun, type Moment } from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 import { saidIn } from "./upgrade-hands.ts";
 
@@ -71,7 +72,7 @@ describeOnBoth(["vault", "openbao", "openssl", "bwrap"], "restore-drill on a rea
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     const said = await saidIn(world, carried);
-    expect(said).toContain("No restore from `local` was rehearsed yet.");
+    expect(said).toContain("No restore drill is known.");
     expect(said).toContain("The copy needs 2 key shares");
     expect(said).toContain("mounts (same)");
     expect(await readdir(scratch)).toEqual([]);
@@ -105,7 +106,7 @@ describeOnBoth(["vault", "openbao", "openssl", "bwrap"], "restore-drill on a rea
       const keyless = await carryOut(world, COMMAND, { drill: approvedBy("alice") });
 
       expect(keyless.ended.run).toMatchObject({ result: "stopped", text: expect.stringContaining("Do not count on") });
-      expect(await saidIn(world, keyless)).toContain("The last drill failed");
+      expect(textOf(keyless.ended, "before")).toContain("The last restore drill failed");
       await endDrill(watched, keyless, {
         name: "restore-drill-key-gone",
         fault: "the seal's key was deleted after the snapshot, whose checksums are all right",
