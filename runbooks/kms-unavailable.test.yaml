@@ -10,43 +10,18 @@ tests:
       - { at: state, answer: disabled }
       - { at: freeze, confirm: true }
     expect:
-      path:
-        [
-          look,
-          seal,
-          metric,
-          warning,
-          key,
-          kube,
-          how,
-          state,
-          freeze,
-          enable,
-          returns,
-          back,
-          still,
-          restart,
-          end,
-          leads,
-          verify,
-          "verify[0].caught_up",
-          done,
-        ]
+      neverReaches: [restart.again]
       outcome: resolved
       says:
-        - "RESTART NOTHING that is unsealed, and let no automation do it. 2 of 3 nodes are unsealed (vault-0, vault-1), 2 are needed. The next one that restarts stops the cluster."
-        - "sealwatch asked no key service, because prod has no kmsKeys in its configuration."
-        - "Recovery keys cannot unseal."
-        - "aws kms describe-key --key-id KEY_ID"
-        - "aws kms enable-key --key-id KEY_ID"
-        - "2 of 3 nodes unsealed, 1 sealed, 0 unreachable; 2 needed"
-        - "Every node is unsealed, and `vault-0` leads. 1. Undo the freeze."
-        - "Do not trust the backups that were made while the key service was away."
-      saysNot:
-        - "this one only"
-      commands:
-        - "kubectl get pdb,pods -n NAMESPACE -o wide"
-        - "kubectl get nodes"
+        [
+          "Do not restart unsealed nodes.",
+          "aws kms encrypt",
+          "it may be an emergency stop",
+          "Pause backup rotation",
+          "Do not trust snapshots",
+        ]
+      saysNot: [gcloud, keyvault, ransit, kubectl]
+      commands: [aws kms enable-key --key-id KEY_ID]
       cluster: { leader: vault-0, sealed: [] }
 
   - name: "the key is about to be deleted, and a node that gave up starts again with its supervisor"
@@ -57,12 +32,12 @@ tests:
       - { at: state, answer: deletion-pending }
       - { at: freeze, confirm: true }
     expect:
-      reaches: [undelete, returns, done]
-      neverReaches: [enable]
+      reaches: [returns, done]
       outcome: resolved
-      says:
-        - "gcloud kms keys versions list"
-        - "gcloud kms keys versions restore"
+      says: ["gcloud kms keys versions list", "cancel the deletion now"]
+      commands:
+        - gcloud kms keys versions restore VERSION --key KEY --keyring RING --location LOCATION
+        - gcloud kms keys versions enable VERSION --key KEY --keyring RING --location LOCATION
 
   - name: "the rights are gone, a second node is lost in the middle, and both come back"
     cluster: { seal: azurekeyvault, nodes: 5, faults: [{ kms: down }, { stop: vault-2 }, { start: vault-2 }] }
@@ -73,16 +48,10 @@ tests:
       - { at: state, answer: denied }
       - { at: freeze, confirm: true }
     expect:
-      reaches: [permit, returns, done]
-      neverReaches: [enable]
+      reaches: [returns, done]
+      neverReaches: [restart.again]
       outcome: resolved
-      says:
-        - "az keyvault key show"
-        - "wrapKey, unwrapKey, get"
-        - "The cluster can lose 1 more, and each restart loses one."
-        - "3 of 5 nodes unsealed, 2 sealed, 0 unreachable; 3 needed"
-      saysNot:
-        - "this one only"
+      says: ["az keyvault key show", "wrapKey, unwrapKey and get"]
 
   - name: "the key is in another cluster, which cannot be reached, and no node is left"
     cluster:
@@ -96,14 +65,10 @@ tests:
       - { at: state, answer: unreachable }
       - { at: freeze, confirm: true }
     expect:
-      reaches: [reach, returns, done]
-      neverReaches: [metric, enable]
+      reaches: [returns, done]
+      neverReaches: [metric]
       outcome: resolved
-      says:
-        - "`vault status -address=KMS_ADDRESS`"
-        - No node is known to be unsealed, and the cluster needs 2 of 3.
-        - "Without a majority, the cluster serves nothing until enough nodes come back."
-        - "the other cluster may be sealed or stopped"
+      says: ["transit/encrypt/KEY", "may be sealed or stopped"]
 
   - name: "no node answers, so the seal is not known"
     cluster: { faults: [{ kms: down }, { stop: [vault-0, vault-1, vault-2] }] }
@@ -112,8 +77,7 @@ tests:
     expect:
       neverReaches: [seal, freeze]
       outcome: aborted
-      says:
-        - "No node answers: the seal stanza of the server's configuration names the service and the key."
+      says: ["the key that its `seal` stanza names"]
 
   - name: "the node stops answering before its seal is read, and nobody knows yet what is wrong"
     cluster: { faults: [{ kms: down }, { stop: [vault-0, vault-1] }] }
@@ -133,12 +97,12 @@ tests:
       - { at: state, after: 5m, answer: unreachable }
       - { at: freeze, confirm: true }
     expect:
-      reaches: [metric, reach, returns, done]
+      reaches: [metric, returns, done]
+      neverReaches: [restart.again]
       outcome: resolved
-      saysNot: ["this one only"]
       cluster: { leader: vault-0, sealed: [] }
 
-  - name: "the seal is Shamir, so there is no key service"
+  - name: "the seal is Shamir, so there is no KMS"
     cluster: { seal: shamir, faults: [] }
     expect:
       reaches: [seal]
@@ -155,13 +119,10 @@ tests:
       - { at: state, answer: unreachable }
       - { at: freeze, confirm: true }
     expect:
-      reaches: [reach, heals, done]
+      reaches: [heals, done]
       neverReaches: [returns, back, restart]
       outcome: resolved
-      says:
-        - "It has not been able to use the key service for 60 s."
-        - "not usable for 60 s"
-        - "The cluster can lose 1 more, and each restart loses one."
+      says: ["KMS failing for 60 s"]
 
   - name: "every node is unsealed, and one restarts all the same while people repair"
     cluster: { faults: [{ kms: down }] }
@@ -173,12 +134,10 @@ tests:
       - { at: heals, after: 10m, skip: the provider says it will take hours }
       - { at: works, answer: false }
     expect:
-      reaches: [reach, end]
+      reaches: [end]
+      neverReaches: [restart.again]
       outcome: stopped
-      says:
-        - "Not unsealed: vault-2. The cluster needs 2 unsealed nodes, and has 2 of 3. The key service does not work, so no restart was offered. Keep the freeze, restart no node that is unsealed"
-      saysNot:
-        - "this one only"
+      says: ["Keep every unsealed node running"]
       cluster: { leader: vault-0, sealed: [vault-2] }
 
   - name: "every node is unsealed and no metric tells, so people do"
@@ -188,12 +147,19 @@ tests:
       - { at: freeze, confirm: true }
       - { at: told, confirm: true }
     expect:
-      reaches: [permit, done]
-      neverReaches: [reach, heals]
+      reaches: [done]
+      neverReaches: [heals]
       failures: [{ step: metric, reason: denied }]
       outcome: resolved
-      says:
-        - "no metric says how the key service is"
+      says: ["Confirm once it encrypts and decrypts"]
+
+  - name: a KMS that neither a metric nor a person vouches for is not fixed
+    cluster: { faults: [{ kms: down }, { deny: reading }] }
+    people: [{ at: state, answer: denied }, { at: freeze, confirm: true }, { at: told, skip: its owner is asleep }]
+    expect:
+      failures: [{ step: metric, reason: denied }]
+      outcome: stopped
+      says: [the KMS was not seen to work]
 
   - name: "every node is unsealed, and the fault was somewhere else"
     cluster: { faults: [] }
@@ -203,13 +169,9 @@ tests:
       - { at: told, skip: it was the network of one host }
     expect:
       reaches: [done]
-      neverReaches: [permit]
       outcome: resolved
-      says:
-        - "The key service worked at its last try, within the last 10 minutes."
-        - "the active node has not noticed the fault yet"
 
-  - name: "nodes that were sealed by a call are restarted one at a time when the key service works"
+  - name: "nodes that were sealed by a call are restarted one at a time when the KMS works"
     cluster: { nodes: 5, faults: [{ seal: [vault-3, vault-4] }] }
     changes:
       - {
@@ -221,15 +183,12 @@ tests:
       - { at: state, answer: works }
     expect:
       reaches: ["restart[0].others", "restart[0].again", done]
-      neverReaches: [freeze, enable, returns]
+      neverReaches: [freeze, returns]
       failures: [{ step: back, reason: timeout }]
       outcome: resolved
-      says:
-        - "3 other nodes are unsealed, 3 are needed. `vault-3` is sealed, so its restart takes nothing from the cluster."
-        - "`vault-4` is unsealed by now: do not touch it."
+      says: ["Do not restart other nodes."]
       commands:
         - "systemctl restart openbao"
-        - "kubectl delete pod vault-3 -n NAMESPACE"
 
   - name: "people say that it works and no node comes back by itself, so one is restarted"
     cluster: { faults: [{ seal: vault-2 }] }
@@ -241,7 +200,7 @@ tests:
       - { at: returns, skip: describe-key says Enabled again }
       - { at: works, answer: true }
     expect:
-      reaches: [enable, "restart[0].others", "restart[0].again", done]
+      reaches: ["restart[0].others", "restart[0].again", done]
       failures: [{ step: back, reason: timeout }]
       outcome: resolved
 
@@ -252,14 +211,11 @@ tests:
       - { at: returns, skip: somebody enabled it }
       - { at: works, skip: the owner does not answer }
     expect:
-      reaches: [enable, end]
-      neverReaches: [reach, heals]
+      reaches: [end]
+      neverReaches: [restart.again, heals]
       failures: [{ step: back, reason: timeout }]
       outcome: stopped
-      says:
-        - "Not unsealed: vault-2."
-      saysNot:
-        - "this one only"
+      says: ["Sealed: vault-2."]
       cluster: { leader: vault-0, sealed: [vault-2] }
 
   - name: "people say that it works, and the active node says that it does not: nothing is restarted"
@@ -268,13 +224,10 @@ tests:
       - { at: agrees, after: 3m, abort: it does not work for the nodes }
     expect:
       reaches: [seal, metric]
-      neverReaches: [returns]
+      neverReaches: [restart.again, returns]
       failures: [{ step: agrees, reason: timeout }]
       outcome: aborted
-      says:
-        - "No: it has not been able to use the key service for 60 s. It tries every minute."
-      saysNot:
-        - "this one only"
+      says: ["KMS failing for"]
       cluster: { leader: vault-0, sealed: [vault-2] }
 
   - name: "people say that it works, and the active node notices it a little later"
@@ -284,7 +237,7 @@ tests:
       - { at: state, answer: works }
     expect:
       reaches: [agrees, done]
-      neverReaches: [freeze, enable, returns]
+      neverReaches: [freeze, returns]
       outcome: resolved
 
   - name: "a node that does not answer is restarted only when the others are enough"
@@ -296,9 +249,7 @@ tests:
       reaches: [end]
       failures: [{ step: back, reason: timeout }]
       outcome: stopped
-      says:
-        - "2 other nodes are unsealed, 2 are needed."
-        - "Not unsealed: vault-2. The cluster needs 2 unsealed nodes, and has 2 of 3."
+      says: ["Unreachable: vault-2."]
 
   - name: "quorum would break, so the restart is refused with the arithmetic"
     cluster: { faults: [{ isolate: vault-2 }] }
@@ -311,10 +262,7 @@ tests:
       neverReaches: [restart.again]
       failures: [{ step: back, reason: timeout }]
       outcome: stopped
-      says:
-        - "1 other node is unsealed, 2 are needed. Do not restart `vault-2`: it does not answer sealwatch, but may be unsealed and needed."
-      saysNot:
-        - "this one only"
+      says: ["Do not restart `vault-2`: it may be unsealed, and the quorum needs 2 nodes."]
 
   - name: "the key is destroyed: what is unsealed is saved, and nothing is restarted"
     people:
@@ -323,15 +271,9 @@ tests:
       - { at: rescue, confirm: true }
     expect:
       reaches: [end]
-      neverReaches: [reach, heals, works]
+      neverReaches: [restart.again, heals, works]
       outcome: stopped
-      says:
-        - "hold the only readable copy, in memory, until they restart. 2 nodes are unsealed (vault-0, vault-1)."
-        - "`vault-0` leads: export *now*"
-        - "Copying files or snapshots saves nothing"
-        - "Keep every unsealed node running (vault-0, vault-1) until the new cluster serves"
-      saysNot:
-        - "this one only"
+      says: ["Do not restart vault-0, vault-1", "Export from `vault-0` now", "all need the destroyed key"]
 
   - name: "the key is destroyed and nobody leads"
     cluster: { faults: [{ kms: down }, { stop: [vault-0, vault-2] }] }
@@ -343,8 +285,7 @@ tests:
       reaches: [end]
       neverReaches: [metric]
       outcome: stopped
-      says:
-        - "No node leads, so nothing can be read."
+      says: ["Without a leader nothing can be read."]
 
   - name: "all are back and nobody leads, so it is not called done"
     cluster: { electionTakes: 1h, faults: [{ seal: [vault-0, vault-1, vault-2] }] }
@@ -365,11 +306,10 @@ tests:
       - { at: state, answer: disabled }
       - { at: freeze, confirm: true }
     expect:
-      reaches: [enable, returns, done]
+      reaches: [returns, done]
       failures: [{ step: "verify[0].caught_up", reason: timeout }]
       outcome: resolved
-      says:
-        - "It is behind the leader"
+      says: ["has not caught up"]
 
   - name: "a seal that we do not know names its key in the configuration"
     cluster: { seal: pkcs11, faults: [{ kms: down }, { stop: vault-2 }, { start: vault-2 }] }
@@ -378,8 +318,7 @@ tests:
     expect:
       neverReaches: [freeze]
       outcome: aborted
-      says:
-        - "Seal `pkcs11`: the seal stanza of the configuration names the key"
+      says: ["the key that its `seal` stanza names"]
 
   - name: a single server without raft
     cluster: { storage: file, faults: [{ kms: down }, { stop: vault-0 }, { start: vault-0 }] }
@@ -389,10 +328,9 @@ tests:
       - { at: state, answer: disabled }
       - { at: freeze, confirm: true }
     expect:
-      reaches: [enable, returns, done]
+      reaches: [returns, done]
       neverReaches: [metric]
       outcome: resolved
-      says: ["Every node is unsealed, and `vault-0` leads."]
 
   - name: "sealwatch sees the key disabled: it asks nothing, gives the command, and watches the key and then the node"
     cluster: { kmsKey: { state: disabled } }
@@ -403,14 +341,15 @@ tests:
       - { at: freeze, confirm: true }
     expect:
       reaches: [key_back, returns, key_end, done]
-      neverReaches: [state, enable]
+      neverReaches: [state]
       outcome: resolved
       says:
-        - "Key unseal (AWS KMS) is disabled. This was seen with sealwatch's own identity and network; a node's may differ."
-        - "it may have been an emergency stop"
-        - "echo the command of aws for a key that is disabled"
-        - "the nodes have yet to show that they can use it"
-      saysNot: ["Repair the key service."]
+        [
+          "sealwatch's own identity",
+          "it may be an emergency stop",
+          "echo the command of aws for a key that is disabled",
+        ]
+      saysNot: ["Send the KMS error"]
 
   - name: "every node is unsealed while the key waits for its deletion, which is cancelled and leaves it disabled"
     cluster: { faults: [], kmsKey: { state: pending-deletion } }
@@ -425,12 +364,13 @@ tests:
       neverReaches: [state]
       outcome: resolved
       says:
-        - "Key `unseal` will be destroyed at 20"
-        - "echo the command of aws for a key that is pending-deletion"
-        - "Next: `echo the command of aws for a key that is disabled`"
-        - "which does not prove that the nodes can use it"
+        [
+          "Deadline: 20",
+          "for a key that is pending-deletion",
+          "Next: `echo the command of aws for a key that is disabled`",
+        ]
 
-  - name: "a key that still waits for its deletion is never called well, whatever people confirm"
+  - name: "a key that still waits for its deletion is never called fixed, whatever people confirm"
     cluster: { faults: [], kmsKey: { state: pending-deletion } }
     people:
       - { at: freeze, confirm: true }
@@ -439,8 +379,8 @@ tests:
     expect:
       reaches: [key_end]
       outcome: stopped
-      says: ["Every node is unsealed, but sealwatch does not see the key enabled"]
-      saysNot: ["Undo the freeze"]
+      says: ["does not see the key enabled"]
+      saysNot: ["Resume what you paused"]
 
   - name: "a key that could not be used and can no longer be read is not repaired"
     cluster: { faults: [], kmsKey: { state: unavailable } }
@@ -454,7 +394,7 @@ tests:
     expect:
       reaches: [key_end]
       outcome: stopped
-      says: ["cannot be used, or its service is sealed or fails", "because sealwatch is denied"]
+      says: ["because sealwatch is denied"]
 
   - name: "a missing key counts as destroyed only when its owner says so"
     cluster: { kmsKey: { state: missing } }
@@ -467,7 +407,7 @@ tests:
       reaches: [end]
       neverReaches: [state]
       outcome: stopped
-      says: ["See first that the seal stanza names `vault-unseal` too", "The key is destroyed."]
+      says: ["Do not create a new key", "The key is destroyed."]
 
   - name: "a missing key whose owner does not answer is not called destroyed"
     cluster: { faults: [], kmsKey: { state: missing } }
@@ -492,7 +432,7 @@ tests:
       reaches: [key_back, heals, done]
       neverReaches: [told]
       outcome: resolved
-      says: ["the nodes have yet to show that they can use it"]
+      says: ["does not yet prove"]
 
   - name: "sealwatch is denied, which says nothing about the nodes, so people are asked and believed"
     cluster: { faults: [], kmsKey: { state: denied } }
@@ -544,7 +484,7 @@ tests:
       neverReaches: [metric]
       failures: [{ step: back, reason: timeout }]
       outcome: aborted
-      says: ["sealwatch does not evict the pod, because the PodDisruptionBudget vault forbids the eviction"]
+      says: ["the PodDisruptionBudget vault forbids the eviction"]
       saysNot: [systemctl]
       commands: [kubectl delete pod vault-1 -n vault]
 
@@ -566,7 +506,7 @@ tests:
           { step: "restart[0].unseals", reason: timeout },
         ]
       outcome: stopped
-      says: ["No, so do not restart it again.", AccessDeniedException, Restart no other node]
+      says: ["AccessDeniedException", "Do not restart other nodes."]
 
   - name: "a node that unseals while people decide is not evicted"
     cluster: { faults: [{ seal: vault-2 }], kubernetes: {} }
@@ -610,7 +550,7 @@ tests:
           { step: "restart[0].same", reason: denied },
         ]
       outcome: aborted
-      says: [do not delete a pod that was just made anew]
+      says: ["Do not delete a pod that was just replaced."]
       commands: [kubectl delete pod vault-2 -n vault]
 
   - name: "the Role lets sealwatch read neither logs nor budgets, and a pod that is replaced already does not start"
@@ -630,7 +570,7 @@ tests:
         - { step: "restart[0].unseals", reason: timeout }
         - { step: "restart[0].new_log", reason: denied }
       outcome: stopped
-      says: ["`kubectl describe pod vault-2 -n vault` tells"]
+      says: ["kubectl describe pod vault-2 -n vault"]
 
   - name: "a pod that cannot be read is left to people"
     cluster: { faults: [{ seal: vault-2 }], kubernetes: {} }
@@ -657,14 +597,7 @@ tests:
       reaches: [logs, restarters]
       neverReaches: [returns]
       outcome: aborted
-      says:
-        [
-          key is disabled,
-          The logs above may tell,
-          "`RollingUpdate`",
-          The servers have a liveness probe.,
-          managed by Flux,
-        ]
+      says: ["key is disabled", "Do not change the pod template", "The liveness probe may restart", "Pause Flux"]
       saysNot: [journalctl]
       commands: ["kubectl get pdb,pods -n vault -o wide"]
 

@@ -1,678 +1,453 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: kms-unavailable
-aliases: [kms, hsm, kms down, auto-unseal broken, auto-unseal failed, transit seal]
-title: The key service that unseals the cluster does not work
+aliases: [kms, hsm, kms down, key service, auto-unseal broken, auto-unseal failed, transit seal]
+title: Auto-unseal KMS unavailable
 alerts: [VaultKmsUnavailable, VaultKmsKeyDisabled, VaultKmsKeyPendingDeletion, VaultSealBackendFailing]
-meaning: >-
-  With auto-unseal every node fetches its root key from a key service (a cloud KMS, an HSM, another Vault or OpenBao)
-  when it starts. That service refuses or cannot be reached. Nodes that are unsealed hold the key in memory and go on.
-impact: >-
-  Clients notice nothing as long as no node restarts. Every node that restarts now stays sealed or does not start at
-  all. When fewer than a majority are left, the cluster stops. Backups made meanwhile cannot be trusted.
+meaning: The KMS, HSM or transit server that unseals the nodes denies access or is unreachable. Unsealed nodes keep working.
+impact: A node that restarts stays sealed or does not start, which can cost the quorum. Do not trust snapshots taken now.
 verify: >-
-  Every node says that it is unsealed and has caught up, and one of them leads. The active node's
-  vault_seal_unreachable_time is 0 again: it tries the key service once a minute while that fails, and otherwise every
-  10 minutes. sealwatch sees no fault in a key of `kmsKeys`. With several seals, read sys/seal-backend-status yourself:
-  it must call each of them healthy.
+  Every node is unsealed, there is a leader, and the keys under `kmsKeys` are enabled. `vault_seal_unreachable_time` is 0:
+  the active node tests its KMS every 10 minutes, and every minute while it fails. With several seals, check each in
+  `sys/seal-backend-status`.
 byHand:
   - Do not restart any unsealed node. Pause rollouts and node drains.
   - Read the KMS error in a node's log, and call the key's owner.
   - Enable the key, cancel its deletion, or restore Vault's access to it.
   - "Do not wake the holders of recovery keys: those cannot unseal."
 escalate: >-
-  Wake the owner of the key: of the cloud account, the HSM, or the other cluster. If the key is destroyed or about to be
-  deleted, also wake the owner of this cluster at once: the nodes that are still unsealed then hold the only copy of the
-  data.
+  Wake the owner of the KMS key. If it is destroyed or pending deletion, also wake the cluster's owner at once: the
+  unsealed nodes then hold the only readable copy of the data.
 departs: >-
-  The usual advice restarts the sealed node, then the others. But without the key service, every unsealed node that you
-  restart is lost too. So this runbook never restarts an unsealed node, and restarts a sealed one only when the key
-  service answers. The usual advice also reaches for the recovery keys. They cannot unseal: they only authorise
-  operations of a running cluster, so their holders can sleep. And a backup taken now is no safety net: its seal needs
-  the same key, and the server answers 200 with a file that cannot be restored.
-rollback: >-
-  None is needed. sealwatch's only change is to evict the pod of a node that is not unsealed, on Kubernetes. The new pod
-  gets the same volumes.
+  The usual advice is to restart nodes, fetch recovery keys and take a snapshot. But without the KMS a restarted node stays
+  sealed, recovery keys cannot unseal, and a snapshot is truncated. This runbook restarts only nodes that are not
+  unsealed, and only once the KMS works.
+rollback: None is needed. At most, sealwatch evicts the pod of a node that is not unsealed. Its volumes stay.
 owner: the maintainers of sealwatch
-reviewed: 2026-12-26
+reviewed: 2026-12-30
 drillEvery: 180d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
 names:
   nodes: steps.look.nodes
   leader: steps.look.leader
   all_unsealed: nodes.unsealed == nodes.expected
-  # What the service says of the key itself. Any other state may be true for sealwatch alone, so people are asked.
+  on_kubernetes: steps.kube.configured
+  # Older servers report `shamir` with auto-unseal too.
+  provider: 'has(steps.seal) && steps.seal.type != "shamir" ? steps.seal.type : "unknown"'
+  aws: provider in ["awskms", "unknown"]
+  gcp: provider in ["gcpckms", "unknown"]
+  azure: provider in ["azurekeyvault", "unknown"]
+  transit: provider in ["transit", "unknown"]
+  # States of the key itself. Any other may be true for sealwatch alone, so people are asked.
   key_faults: '["pending-deletion", "missing", "disabled", "unavailable"]'
   fault_seen: has(steps.key) && steps.key.state in key_faults
-  # What people answer about the key service. If they skip the question, it counts as broken.
-  key_works: has(steps.state) && steps.state.answer == "works"
-  key_destroyed: (has(steps.state) && steps.state.answer == "destroyed") || (has(steps.gone) && steps.gone.answer)
-  needs_repair: "!key_works && !key_destroyed"
+  answer: steps.?state.?answer.orValue("unknown")
+  key_works: answer == "works"
+  key_destroyed: answer == "destroyed" || (has(steps.gone) && steps.gone.answer)
   leader_misses_key: has(steps.metric) && steps.metric.max > 0.0
   node_came_back: steps.still.unsealed > nodes.unsealed
-  on_kubernetes: steps.kube.configured
-  in_namespace: steps.kube.namespace
-  # A refusal of a transit server spans lines, which begin with "Code: " and "* ".
-  key_service_lines: '"seal|kms|crypt|code: |* "'
-  # These four are about one round of the step restart.
-  may_restart: "!steps.now.unsealed && (steps.now.sealed || steps.others.majority)"
+  # In each round of `restart`.
   pod_replaced: has(steps.same) && (!steps.same.found || steps.same.terminating || steps.same.uid != steps.pod.uid)
   restarted: has(steps.evict) || pod_replaced
   pod_name: steps.?pod.?name.orValue(node)
-  # These two read the result of the step that uses them.
-  seconds_without_key: int(result.max) / 1000
-  not_unsealed: >-
-    result.sealed_nodes + result.unreachable_nodes + result.unknown_nodes + result.uninitialized_nodes
-    + result.removed_nodes
 goal:
   - check: vault.cluster-nodes
     expect: result.unsealed == result.expected
-    shows:
-      yes: Every node is unsealed.
-      no:
-        - when: result.sealed > 0
-          say: "still sealed: ${result.sealed_nodes}."
-        - else: only ${result.unsealed} of ${result.expected} nodes are unsealed.
+    shows: { yes: Every node is unsealed., no: "only ${result.unsealed} of ${result.expected} nodes are unsealed." }
   - check: vault.leader
     expect: result.known
-    shows:
-      yes: "`${result.node}` is active."
-      no: ${inputs.cluster} has no leader.
+    shows: { yes: "${result.node} is the active node.", no: "${inputs.cluster} has no leader." }
   - check: cluster.problems
-    expect: result.is.key_service_away != "there"
-    # The active node tries its KMS once a minute.
+    # Without the active node's report, it takes a node that has unsealed itself, or a person's own test.
+    expect: >-
+      result.is.key_service_away != "there" && result.is.seal_backend_fails != "there"
+      && (result.is.key_service_away == "not-there" || !all_unsealed || key_works || has(steps.told) || has(steps.heals))
     timeout: 90s
-    shows:
-      yes: No node reports a KMS failure.
-      no: ${inputs.cluster} still cannot use its KMS. Do not restart any node.
+    shows: { yes: No node reports a KMS failure., no: the KMS was not seen to work. Do not restart any node. }
 steps:
-  - id: look
-    title: Take a first look
-    include: first-look
+  - { id: look, phase: Diagnose, title: Take a first look, include: first-look }
   - id: seal
-    title: Read the seal
+    title: Read the seal type
     when: nodes.unsealed + nodes.sealed > 0
     check: vault.seal-status
     with: { node: "${(nodes.unsealed_nodes + nodes.sealed_nodes)[0]}" }
     onFailure: continue
     expect: result.auto_unseal
-    shows:
-      yes: Seal `${result.type}`, which unseals by itself.
-      no: Seal `${result.type}`.
     otherwise:
-      finish: stopped
-      say: >-
-        This cluster has a Shamir seal: people with key shares unseal it, not a key service. If a node is sealed, start
-        the runbook sealed-node.
+      { finish: stopped, say: "This cluster has a Shamir seal. For a sealed node, start the runbook sealed-node." }
   - id: metric
-    fold: false
-    title: What does the active node say of its key service?
+    title: Can the active node use the KMS?
     when: leader.known
     check: vault.metric
-    # On HashiCorp's Vault the series of a single seal goes on telling an outage that is over.
-    with: { name: vault_seal_unreachable_time, labels: 'seal_wrapper_name=""' }
+    # On Vault, the series of a named seal keeps reporting an outage that is over.
+    with: &metric { name: vault_seal_unreachable_time, labels: 'seal_wrapper_name=""' }
     onFailure: continue
-    shows:
-      - when: "!result.found"
-        say: It has not tried the key service yet. It tries every 10 minutes, and reports nothing before the first time.
-      - elseWhen: result.max > 0.0
-        say: It has not been able to use the key service for ${seconds_without_key} s.
-      - else: The key service worked at its last try, within the last 10 minutes.
-      - when: '!result.found && product == "vault"'
-        say: A new leader tries at once.
-  - id: warning
-    title: Restart nothing
-    say:
-      - RESTART NOTHING that is unsealed, and let no automation do it.
-      - when: nodes.unsealed > 0
-        say: >-
-          ${nodes.unsealed} of ${count(nodes.expected, "node is", "nodes are")} unsealed (${nodes.unsealed_nodes}),
-          ${count(nodes.quorum, "is", "are")} needed.
-      - else: No node is known to be unsealed, and the cluster needs ${nodes.quorum} of ${nodes.expected}.
-      - when: nodes.margin > 0
-        say: The cluster can lose ${nodes.margin} more, and each restart loses one.
-      - elseWhen: nodes.majority
-        say: The next one that restarts stops the cluster.
-      - else: Without a majority, the cluster serves nothing until enough nodes come back.
-      - Recovery keys cannot unseal. Do not wake their holders.
+    fold: true
+    shows: &last_test
+      - { when: "!result.found", say: The active node has not tested the KMS yet. }
+      - { elseWhen: result.max > 0.0, say: "KMS failing for ${int(result.max) / 1000} s; retested every minute." }
+      - else: The KMS passed the active node's last test, up to 10 minutes ago.
   - id: key
-    title: What does sealwatch see of the key?
+    title: Read the KMS key
     check: kms.keys
     expect: "!(result.state in key_faults)"
-    shows:
-      both: ${result.says}
-    otherwise: { say: Do not count on a node unsealing with it. }
-  - id: kube
-    title: Is the cluster on Kubernetes?
-    check: kubernetes.access
-    shows: ${result.summary}.
+    otherwise: { say: Recovery keys cannot unseal. }
+  - { id: kube, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   - id: logs
-    title: Read the logs of the nodes that are not unsealed, and the leader's
+    title: Read the logs
     when: steps.kube.reads
     forEach: nodes.sealed_nodes + nodes.unreachable_nodes + nodes.unsealed_nodes.filter(n, n == leader.node)
     as: node
     steps:
       - id: log
-        fold: false
-        title: What does `${node}` log of its seal?
+        title: Log of `${node}`
         check: kubernetes.logs
-        with: { node: "${node}", pattern: "${key_service_lines}", lines: 6 }
+        # A transit server's error spans lines, which begin with "Code: " and "* ".
+        with: &seal_lines { node: "${node}", pattern: "seal|kms|crypt|code: |* ", lines: 6 }
         onFailure: continue
-        shows:
-          - when: result.count > 0
-            say: |
-              ```
-              ${result.lines.join("\n")}
-              ```
-          - elseWhen: "!result.found"
-            say: There is no log, because its pod is missing or has not started.
-          - else: No line of the last 15 minutes names the seal or the key service.
-  - id: how
-    title: How to ask the key service
-    say:
-      - |
-        Ask it with the *node's own* identity, from the node's machine or pod: your own rights prove nothing.
-      - when: "!has(steps.seal)"
-        say: "No node answers: the seal stanza of the server's configuration names the service and the key."
-      - elseWhen: steps.seal.type == "awskms"
-        say: |-
-          - `aws sts get-caller-identity`
-          - `aws kms describe-key --key-id KEY_ID` (look at KeyState)
-          - `aws kms encrypt --key-id KEY_ID --plaintext dGVzdA==`
-      - elseWhen: steps.seal.type == "gcpckms"
-        say: |-
-          - `gcloud auth list`
-          - `gcloud kms keys versions list --key KEY --keyring RING --location LOCATION` (look at the state)
-      - elseWhen: steps.seal.type == "azurekeyvault"
-        say: |-
-          - `az account show`
-          - `az keyvault key show --vault-name VAULT --name KEY` (is it enabled, and when does it expire?)
-          - `az keyvault key list-deleted --vault-name VAULT`
-      - elseWhen: steps.seal.type == "transit"
-        say: |-
-          - `vault status -address=KMS_ADDRESS` (is it sealed?)
-          - `vault token lookup`, with the token of the seal stanza (has it expired?)
-          - `vault write transit/encrypt/KEY plaintext=dGVzdA==`, with the same token
-
-          If that server is OpenBao, type `bao` instead of `vault`.
-      - else: >-
-          Seal `${steps.seal.type}`: the seal stanza of the configuration names the key. Encrypt something with it.
+        fold: false
+        shows: &lines
+          - { when: result.count > 0, say: "```\n${result.lines.join('\\n')}\n```" }
+          - { elseWhen: result.found, say: Nothing about the seal in the last 15 minutes. }
+          - else: "No log: the pod is missing or has not started."
   - id: state
-    title: What does the key service say?
+    title: Test the KMS key
     when: "!fault_seen"
     ask:
-      - What does the key service say?
-      - when: has(steps.logs)
-        say: The logs above may tell.
-      - elseWhen: on_kubernetes
-        say: "The node's log tells too: `kubectl logs -n ${in_namespace} POD`."
-      - else: "The node's log tells too: `journalctl -u ${service} -n 200` or `kubectl logs POD`."
-      - |-
-        - `denied`: it answers, and refuses.
-        - `unreachable`: it does not answer (network, DNS, clock, an outage), or it is sealed itself.
-        - `destroyed`: the key cannot be brought back.
+      - Do not restart unsealed nodes.
+      - { when: leader_misses_key, say: The active node cannot use the KMS. }
+      - "Test the key from a node, with the node's own identity:"
+      - when: provider == "awskms"
+        say: "```\naws kms encrypt --key-id KEY_ID --plaintext dGVzdA==\n```"
+      - elseWhen: provider == "gcpckms"
+        say: "```\ngcloud kms keys versions list --key KEY --keyring RING --location LOCATION\n```"
+      - elseWhen: provider == "azurekeyvault"
+        say: "```\naz keyvault key show --vault-name VAULT --name KEY\n```"
+      - elseWhen: provider == "transit"
+        say: "```\n${program} write -address=KMS_ADDRESS transit/encrypt/KEY plaintext=dGVzdA==\n```"
+      - else: encrypt something with the key that its `seal` stanza names.
+      - What is the result?
     answer: { type: enum, options: [disabled, deletion-pending, denied, unreachable, destroyed, works, unknown] }
-  - id: restarters
-    fold: false
-    title: What could restart a pod by itself?
-    when: steps.kube.reads && !key_works
-    check: kubernetes.stateful-set
-    onFailure: continue
-    shows:
-      - when: result.rolling
-        say: "*The strategy is `RollingUpdate`*: a change of the pod template restarts the pods."
-      - else: The strategy is `OnDelete`, so a change of the pod template restarts no pod.
-      - when: result.liveness_probe
-        say: "*The servers have a liveness probe.* Removing it changes the pod template."
-      - else: The servers have no liveness probe.
-      - when: result.managers.size() > 0
-        say: The StatefulSet seems to be managed by ${result.managers}.
-  - id: freeze
-    title: Freeze what restarts nodes by itself
-    when: "!key_works"
-    manual:
-      - Nothing may restart a node that is still unsealed, not even by accident. Go through this list, and confirm.
-      - >-
-        1. Kubernetes: no drain, no eviction, no node upgrade; pause the cluster autoscaler. A PodDisruptionBudget of
-        `maxUnavailable: 0` for the servers stops evictions.
-      - >-
-        2. No rollout: pause the pipeline, Argo CD or Flux for this release. A changed ConfigMap or Secret may roll the
-        pods too.
-      - "3. Liveness probes: one that fails on a sealed or slow node restarts it. If yours does, switch it off now."
-      - "4. Machines: pause the autoscaling group, unattended upgrades and the reboots after them."
-      - "5. Configuration management (Ansible, Puppet, Chef, Salt): stop the agents on these machines."
-      - when: product == "openbao"
+    labels:
+      disabled: Key disabled
+      deletion-pending: Pending deletion
+      denied: Access denied
+      unreachable: Unreachable or sealed
+      destroyed: Destroyed for good
+      works: It works
+      unknown: Not sure
+    help: &help
+      - "- The `seal` stanza names the key. Do not wake the holders of recovery keys: those cannot unseal."
+      - { when: on_kubernetes, say: "- Read the error: `kubectl logs -n ${steps.kube.namespace} POD`" }
+      - else: "- Read the error: `journalctl -u ${service} -n 200`"
+      - {
+          when: aws,
+          say: "- Identity: `aws sts get-caller-identity`. KeyState: `aws kms describe-key --key-id KEY_ID`",
+        }
+      - { when: gcp, say: "- Identity: `gcloud auth list`" }
+      - when: azure
+        say: "- Identity: `az account show`. Has the key expired? Deleted keys: `az keyvault key list-deleted --vault-name VAULT`"
+      - when: transit
         say: >-
-          6. Backups: keep the old ones, and stop the rotation that deletes them. The job seems to work, but what it
-          stores now cannot be restored: OpenBao answers 200 and sends 10 bytes.
-      - else: >-
-          6. Backups: keep the old ones, and stop the rotation that deletes them. The job seems to work, but what it
-          stores now cannot be restored: a snapshot may have nearly its usual size and lack its end, as `tar -tzf FILE`
-          shows.
-      - "7. Tell everybody in the channel: no restart, no upgrade, no seal of any node, until this run says so."
-    commands:
-      - when: on_kubernetes
-        run: kubectl get pdb,pods -n ${in_namespace} -o wide
-      - else: kubectl get pdb,pods -n NAMESPACE -o wide
-      - kubectl get nodes
-  - id: enable
-    title: Enable the key
-    when: has(steps.state) && steps.state.answer == "disabled"
-    say: |-
-      Ask first who disabled the key, and why: it may have been an emergency stop. Then enable it:
-      - AWS: `aws kms enable-key --key-id KEY_ID`
-      - Google: `gcloud kms keys versions enable VERSION --key KEY --keyring RING --location LOCATION`
-      - Azure: `az keyvault key set-attributes --vault-name VAULT --name KEY --enabled true`
-      - Transit: look at the key's `min_decryption_version`
-  - id: undelete
-    title: Stop the deletion
-    when: has(steps.state) && steps.state.answer == "deletion-pending"
-    say: |-
-      Look up when the key will be deleted, tell the owner of this cluster, and stop the deletion now:
-      - AWS: `aws kms cancel-key-deletion --key-id KEY_ID`, then `aws kms enable-key --key-id KEY_ID`
-      - Google: `gcloud kms keys versions restore VERSION --key KEY --keyring RING --location LOCATION`, then `enable`
-      - Azure: `az keyvault key recover --vault-name VAULT --name KEY`
-  - id: permit
-    title: Give the rights back
-    when: has(steps.state) && steps.state.answer == "denied"
-    say: |-
-      The nodes' identity needs the rights to encrypt, decrypt and describe this key. See what changed last:
-      - AWS: the key policy, IAM, grants, service control policies
-      - Google: the roles cryptoKeyEncrypterDecrypter and viewer
-      - Azure: the permissions wrapKey, unwrapKey, get
-      - Transit: has the token of the seal stanza expired? May it update encrypt and decrypt? Does the key still exist?
-  - id: reach
-    title: Find out why the nodes cannot reach it
-    when: has(steps.state) && steps.state.answer == "unreachable"
-    say: >-
-      From the node, check the DNS name of the endpoint, the route, firewall, proxy and VPC endpoint. Check its clock: a
-      skew of minutes is refused as a bad signature. Look at your quota and at the provider's status page. With transit,
-      the other cluster may be sealed or stopped.
+          - Is the transit server sealed? `${program} status -address=KMS_ADDRESS`. Has the stanza's token expired? Run
+          `${program} token lookup` with it, against that server.
+      - >-
+        - Expired credential in the stanza: test that a new one encrypts and decrypts, and put it in every node's
+        configuration. A node reads it only at startup, so escalate: the cluster's owner must decide on a rolling restart.
+        That is safe only one standby at a time, the active node last, and while each unseals itself.
+  - id: broken
+    phase: Fix KMS
+    when: "!key_works"
+    steps:
+      - id: restarters
+        title: What could restart a pod?
+        when: steps.kube.reads
+        check: kubernetes.stateful-set
+        onFailure: continue
+      - id: freeze
+        title: Pause automatic restarts
+        manual:
+          - Do not let an unsealed node restart, and tell your team.
+          - { when: on_kubernetes, say: "Pause rollouts, drains, node upgrades and the autoscaler." }
+          - else: Pause deployments, autoscaling, unattended upgrades and configuration management.
+          - when: has(steps.restarters) && steps.restarters.managers.size() > 0
+            say: Pause ${steps.restarters.managers} for this release.
+          - when: has(steps.restarters) && steps.restarters.rolling
+            say: "Do not change the pod template, probes included: `RollingUpdate` would restart the pods."
+          - when: has(steps.restarters) && steps.restarters.liveness_probe
+            say: The liveness probe may restart a slow node.
+          - "Pause backup rotation too: snapshots taken now cannot be restored."
+        commands:
+          - { when: on_kubernetes, run: "kubectl get pdb,pods -n ${steps.kube.namespace} -o wide" }
+          - { when: on_kubernetes, run: kubectl get nodes }
+        labels: { done: Paused }
+        help:
+          - "- Do not upgrade or seal a node either. On the hosts, pause reboots and Ansible, Puppet, Chef or Salt."
+          - >-
+            - Pods: a PodDisruptionBudget with `maxUnavailable: 0` blocks evictions. Pause Argo CD or Flux; a changed
+            ConfigMap or Secret may roll the pods too. Remove a liveness probe that fails on sealed or slow nodes only under
+            the update strategy `OnDelete`; running pods keep it.
+          - { when: product == "openbao", say: "- Backups seem to work, but OpenBao answers 200 and sends 10 bytes." }
+          - else: "- Backups seem to work and have nearly their usual size, but `tar -tzf FILE` shows them truncated."
   - id: key_back
-    title: Bring the key back
+    title: Restore the KMS key
     when: fault_seen
     manual:
-      - when: steps.key.state == "pending-deletion" && steps.key.deletion_time != ""
-        say: >
-          *Key `${steps.key.key}` will be destroyed at ${steps.key.deletion_time}*, and with it all that it seals,
-          backups too. Tell the owner of this cluster, and have the key's owner stop the deletion now.
-      - elseWhen: steps.key.state == "pending-deletion"
-        say: >
-          *Key `${steps.key.key}` will be destroyed*, and with it all that it seals, backups too. Its service names no
-          time. Tell the owner of this cluster, and have the key's owner stop the deletion now.
+      - when: steps.key.state == "pending-deletion"
+        say: &undelete Have the key's owner cancel the deletion now, and tell the cluster's owner. Data and backups are lost with the key.
       - elseWhen: steps.key.state == "disabled"
-        say: >
-          Key `${steps.key.key}` is disabled. Ask first who disabled it, and why: it may have been an emergency stop.
-          Then have its owner enable it.
+        say: &enable "First ask who disabled the key: it may be an emergency stop. Then have its owner enable it."
       - elseWhen: steps.key.state == "missing"
-        say: >
-          Key `${steps.key.key}` was not found. See first that the seal stanza names `${steps.key.key_id}` too, in the
-          same place. If so, have its owner bring back *the very same key*, or its alias: a new key of that name
-          decrypts nothing.
-      - else: >
-          Key `${steps.key.key}` cannot be used, or its service is sealed or fails. Have its owner repair what sealwatch
-          saw above.
-      - when: steps.key.command != ""
-        say: |
-          ```
-          ${steps.key.command}
-          ```
-      - >-
-        This step ends by itself when sealwatch sees every key enabled. Choose *Skip* if the key cannot be brought back,
-        or if the nodes do not use it.
+        say: >-
+          First check that the `seal` stanza names `${steps.key.key_id}` too, in the same location. Have its owner restore
+          that key or its alias. Do not create a new key: it decrypts nothing.
+      - else: Key `${steps.key.key}` is unusable, or its KMS is sealed or failing. Have its owner fix that.
+      - { when: steps.key.deletion_time != "", say: "*Deadline: ${steps.key.deletion_time}.*" }
+      - { when: steps.key.command != "", say: "```\n${steps.key.command}\n```" }
+    labels: { skip: Key is lost or unused }
     watch:
       check: kms.keys
       until: result.state == "enabled"
       progress:
         - ${result.says}
-        - when: result.command != "" && result.command != steps.key.command
-          say: "Next: `${result.command}`"
+        - { when: result.command != "" && result.command != steps.key.command, say: "Next: `${result.command}`" }
       every: 10s
   - id: gone
     title: Is the key destroyed?
     when: fault_seen && !has(steps.key_back) && steps.key.state in ["missing", "unavailable"]
-    ask: Does the key's owner say that the nodes' key is destroyed, and cannot be brought back?
+    ask: Does the key's owner confirm that the nodes' key is destroyed, and cannot be restored?
     answer: { type: bool }
+    labels: { "yes": Destroyed for good, "no": Not confirmed }
   - id: agrees
-    title: Does the active node say so too?
+    title: Wait until the active node can use the KMS
     when: key_works && leader_misses_key
     wait: vault.metric
-    with: { name: vault_seal_unreachable_time, labels: 'seal_wrapper_name=""' }
-    until: result.found && result.max == 0.0
-    progress:
-      - when: result.max > 0.0
-        say: "No: it has not been able to use the key service for ${seconds_without_key} s. It tries every minute."
-      - elseWhen: result.found
-        say: Yes.
-      - else: It does not tell.
+    with: *metric
+    until: &usable result.found && result.max == 0.0
+    progress: *last_test
+    help: *help
     every: 10s
     timeout: 2m
   - id: rescue
-    title: Save what is still unsealed
+    title: Export the secrets
     when: key_destroyed
     manual:
-      - |
-        Get a second opinion first: a key that waits for its deletion, or is disabled, is *not* destroyed.
-      - If it is destroyed, the unsealed nodes hold the only readable copy, in memory, until they restart.
+      - "Get a second opinion first: a key that is disabled or pending deletion can be restored."
       - when: nodes.unsealed > 0
-        say: ${count(nodes.unsealed, "node is", "nodes are")} unsealed (${nodes.unsealed_nodes}).
-      - else: No node is known to be unsealed.
-      - "1. Protect these machines: no reboot, no host maintenance, no memory pressure."
+        say: "*Do not restart ${nodes.unsealed_nodes}*: the only readable copy depends on their memory."
       - when: leader.known
-        say: >-
-          2. `${leader.node}` leads: export *now*, into a place as safe as this one. Take the most important secrets
-          first: KV mounts, PKI keys where they are exportable, transit keys, the configuration of auth methods, and
-          policies.
-      - else: >-
-          2. No node leads, so nothing can be read. Bring back the network and the processes that are still unsealed;
-          restart none of them.
-      - "3. Copying files or snapshots saves nothing: they need the destroyed key. So do all your backups."
-      - 4. Build a new cluster with a new seal, and import into it. A migration of the seal needs the old key too.
-      - Secrets go from terminal to terminal, never through Slack. Confirm when you have exported all that you can.
-  - id: returns
-    title: Watch for its return
-    when: needs_repair && !all_unsealed
-    manual:
-      - when: has(steps.key_back)
-        say: The key is enabled for sealwatch; the nodes have yet to show that they can use it.
-      - else: Repair the key service.
-      - >
-        Restart nothing: nodes that are starting try again every 5 s and unseal by themselves, and a supervisor starts
-        those that gave up.
-      - |
-        This step ends by itself when the first node is back.
-      - >-
-        Does the key service work, and still no node comes back? A node that was sealed by a call, or whose process
-        ended, does not come back by itself. Choose *Skip*, and write what the key service answered.
-    watch:
-      check: vault.cluster-nodes
-      until: result.unsealed > nodes.unsealed
-      progress: >-
-        ${result.unsealed} of ${count(result.expected, "node")} unsealed, ${result.sealed} sealed, ${result.unreachable}
-        unreachable; ${result.quorum} needed
-  - id: heals
-    title: Watch for its return
-    when: needs_repair && all_unsealed && leader_misses_key
-    manual:
-      - when: has(steps.key_back)
-        say: The key is enabled for sealwatch; the nodes have yet to show that they can use it.
-      - else: Repair the key service.
-      - |
-        Every node is unsealed, so clients need not notice anything.
-        `${leader.node}` tries the key service every minute. This step ends by itself when that works.
-      - >-
-        There is one reason to restart: the token or the credential in the seal stanza has ended. A server reads it only
-        at its start. In that case:
-      - 1. Prove that the new one encrypts and decrypts.
-      - 2. Write it into the configuration of every node.
-      - 3. Restart one standby at a time, and the leader last. Stop if a node does not unseal itself.
-    watch:
-      check: vault.metric
-      with: { name: vault_seal_unreachable_time, labels: 'seal_wrapper_name=""' }
-      until: result.found && result.max == 0.0
-      progress:
-        - when: "!result.found"
-          say: not known
-        - elseWhen: result.max > 0.0
-          say: not usable for ${seconds_without_key} s
-        - else: usable again
-      every: 15s
-  - id: told
-    title: Say when it works
-    when: needs_repair && all_unsealed && !leader_misses_key
-    manual:
-      - when: has(steps.key_back)
-        say: The key is enabled for sealwatch, which does not prove that the nodes can use it.
-      - else: Repair the key service.
-      - when: has(steps.metric) && steps.metric.found
-        say: |
-          Every node is unsealed, and the active node has not noticed the fault yet: only you can tell when it works.
-      - else: |
-          Every node is unsealed, and no metric says how the key service is: only you can tell when it works.
-      - Confirm when it encrypts *and* decrypts with the node's own identity.
+        say: Export from `${leader.node}` now, most important secrets first, to equally safe storage and never through Slack.
+      - else: Without a leader nothing can be read. Restore the network between any nodes that are still unsealed.
+      - Snapshots, file copies and a seal migration all need the destroyed key.
+    labels: { done: Exported }
+    help:
+      - "- Export KV mounts, exportable PKI and transit keys, the configuration of auth methods, and policies."
+      - "- Protect these machines from reboots, host maintenance and memory pressure."
+  - id: repair
+    when: "!key_works && !key_destroyed"
+    # One task with three proofs: a node unseals itself, the active node's test passes, or a person tests the key.
+    steps:
+      - id: returns
+        title: Restore KMS access
+        when: "!all_unsealed"
+        manual: &fix
+          - { when: has(steps.key_back), say: The key is enabled. That does not yet prove that the nodes can use it. }
+          - { elseWhen: answer == "disabled", say: *enable }
+          - { elseWhen: answer == "deletion-pending", say: *undelete }
+          - {
+              elseWhen: answer == "denied",
+              say: "Let the nodes' identity encrypt, decrypt and describe the key again.",
+            }
+          - elseWhen: answer == "unreachable"
+            say: >-
+              From a node, check DNS, route, firewall, proxy, VPC endpoint and clock skew. Check your quota and the
+              provider's status page.
+          - else: Send the KMS error in a node's log to the key's owner.
+          - { when: aws && answer == "denied", say: "AWS: check key policy, IAM, grants and service control policies." }
+          - { when: gcp && answer == "denied", say: "Google: check the roles cryptoKeyEncrypterDecrypter and viewer." }
+          - { when: azure && answer == "denied", say: "Azure: check the permissions wrapKey, unwrapKey and get." }
+          - {
+              when: transit && answer == "denied",
+              say: "Transit: check the token's expiry and policy, and that the key exists.",
+            }
+          - { when: transit && answer == "disabled", say: "Transit: check the key's `min_decryption_version`." }
+          - { when: transit && answer == "unreachable", say: A transit server may be sealed or stopped. }
+          - { when: "!all_unsealed", say: "Do not restart nodes: they retry every 5 s." }
+          - { elseWhen: "!leader_misses_key", say: Confirm once it encrypts and decrypts with a node's own identity. }
+        commands: &fix_commands
+          - { when: aws && answer == "deletion-pending", run: aws kms cancel-key-deletion --key-id KEY_ID }
+          - { when: 'aws && answer in ["deletion-pending", "disabled"]', run: aws kms enable-key --key-id KEY_ID }
+          - when: gcp && answer == "deletion-pending"
+            run: gcloud kms keys versions restore VERSION --key KEY --keyring RING --location LOCATION
+          - when: gcp && answer in ["deletion-pending", "disabled"]
+            run: gcloud kms keys versions enable VERSION --key KEY --keyring RING --location LOCATION
+          - { when: azure && answer == "deletion-pending", run: az keyvault key recover --vault-name VAULT --name KEY }
+          - when: azure && answer == "disabled"
+            run: az keyvault key set-attributes --vault-name VAULT --name KEY --enabled true
+        labels: { skip: "Fixed, but no node unseals" }
+        help: *help
+        watch: { check: vault.cluster-nodes, until: result.unsealed > nodes.unsealed }
+      - id: heals
+        title: Restore KMS access
+        when: all_unsealed && leader_misses_key
+        manual: *fix
+        commands: *fix_commands
+        help: *help
+        watch: { check: vault.metric, with: *metric, until: *usable, progress: *last_test, every: 15s }
+      - id: told
+        title: Restore KMS access
+        when: all_unsealed && !leader_misses_key
+        manual: *fix
+        commands: *fix_commands
+        labels: { done: It works }
+        help: *help
   - id: back
-    title: Do the nodes come back by themselves?
+    phase: Unseal
+    title: Wait for auto-unseal
     when: "!key_destroyed && !all_unsealed"
     wait: vault.cluster-nodes
     until: result.unsealed == result.expected
-    progress: >-
-      ${result.unsealed} of ${count(result.expected, "node")} unsealed, ${result.sealed} sealed, ${result.unreachable}
-      unreachable.
     every: 2s
     timeout: 20s
     onFailure: continue
-  - id: still
-    title: Which are not back?
-    check: vault.cluster-nodes
-    shows:
-      - when: result.unsealed == result.expected
-        say: Every node is unsealed.
-      - else: "Not unsealed: ${not_unsealed}."
+    fold: true
+  - { id: still, title: Which nodes are not back?, check: vault.cluster-nodes }
   - id: works
-    title: Does the key service work now?
-    when: needs_repair && steps.still.unsealed < steps.still.expected && !node_came_back
-    ask: |-
-      No node came back by itself, so nothing proves that the key service works. A restart helps only if it does.
-      Did it encrypt *and* decrypt with the node's own identity, just now?
+    title: Does the KMS work now?
+    when: "!key_works && !key_destroyed && steps.still.unsealed < steps.still.expected && !node_came_back"
+    ask: >-
+      A node that was sealed through the API, or has exited, does not come back by itself. A restart helps only if the KMS
+      works. Did it just encrypt and decrypt with the node's own identity?
     answer: { type: bool }
+    labels: { "yes": It works, "no": It still fails }
   - id: restart
-    title: Restart what does not come back, one at a time
+    title: Restart the nodes that are not back
     when: "!key_destroyed && (key_works || node_came_back || (has(steps.works) && steps.works.answer))"
     forEach: steps.still.sealed_nodes + steps.still.unreachable_nodes
     as: node
     steps:
       # Read before the node's health, so that an eviction can only hit the pod that was seen not to be unsealed.
       - id: pod
-        title: How is the pod of `${node}`?
+        title: Read the pod of `${node}`
         when: steps.kube.reads
         check: kubernetes.pod
-        with: { node: "${node}" }
+        with: &node { node: "${node}" }
         onFailure: continue
-        shows: ${result.summary}.
-      - id: now
-        title: Is `${node}` still not unsealed?
-        check: vault.health
-        with: { node: "${node}" }
-        expect: "!result.unsealed"
-        shows:
-          yes:
-            - when: result.sealed
-              say: It is sealed.
-            - elseWhen: result.reachable
-              say: It answers, but has no data or was removed.
-            - else: It does not answer.
-          no: It is back.
-        otherwise: { say: "`${node}` is unsealed by now: do not touch it." }
+      - { id: now, title: "Is `${node}` unsealed by now?", check: vault.health, with: *node }
       - id: others
-        title: What is left without `${node}`?
+        title: Can the cluster spare `${node}`?
         when: "!steps.now.unsealed"
         check: vault.cluster-nodes
         expect: steps.now.sealed || result.majority
-        shows:
-          both:
-            - >-
-              ${count(result.unsealed, "other node is", "other nodes are")} unsealed,
-              ${count(result.quorum, "is", "are")} needed.
-            - when: steps.now.sealed
-              say: "`${node}` is sealed, so its restart takes nothing from the cluster."
         otherwise:
           say: >-
-            Do not restart `${node}`: it does not answer sealwatch, but may be unsealed and needed. Look at its machine
-            first. If its process does not run, start it.
-      - id: budget
-        title: May its pod be evicted?
-        when: may_restart && steps.kube.acts && has(steps.pod) && steps.pod.found && !steps.pod.terminating
-        check: kubernetes.disruption-budget
-        with: { node: "${node}" }
-        onFailure: continue
-        shows:
-          - when: result.allows
-            say: "Yes: ${result.why}."
-          - else: "No: ${result.why}."
-      - id: evict
-        title: Restart the pod of `${node}`
-        when: has(steps.budget) && steps.budget.allows
-        do: kubernetes.restart-pod
-        with: { node: "${node}", uid: "${steps.pod.uid}", unsealed: false }
-      - id: same
-        fold: false
-        title: Is it still the same pod?
-        when: may_restart && has(steps.pod) && !has(steps.evict)
-        check: kubernetes.pod
-        with: { node: "${node}" }
-        onFailure: continue
-        shows:
-          - when: result.found && !result.terminating && result.uid == steps.pod.uid
-            say: Yes.
-          - else: No, so do not restart it again. ${result.summary}.
-      - id: again
-        title: Restart `${node}`
-        when: may_restart && !restarted
-        remedy: { kind: restart, node: "${node}" }
-        manual:
-          - when: has(steps.budget) && !steps.budget.allows
-            say: >
-              sealwatch does not evict the pod, because ${steps.budget.why}. `kubectl delete pod` ignores the budget, so
-              that decision is yours.
-          - when: has(steps.pod) && !has(steps.same)
-            say: >
-              sealwatch cannot see the pod now. Look at its age first, and do not delete a pod that was just made anew.
-          - when: on_kubernetes
-            say: >-
-              Delete the pod of `${node}`, this one only. The new pod gets the StatefulSet's present image, so make sure
-              that no upgrade is waiting there.
-          - else: Restart `${node}`, this one only, through its supervisor.
-          - >
-            ${count(steps.others.unsealed, "other node is", "other nodes are")} unsealed,
-            ${count(steps.others.quorum, "is", "are")} needed.
-          - >-
-            It fetches its key while it starts and unseals by itself; then this step ends. If that takes more than a
-            minute, the key service does not work for *this* node: read its log, and restart no other node.
-        commands:
-          - when: "!on_kubernetes"
-            run: ${restartCommand(node)}
-          - when: on_kubernetes
-            run: kubectl delete pod ${pod_name} -n ${in_namespace}
-          - else: kubectl delete pod ${node} -n NAMESPACE
-        watch:
-          check: vault.health
-          with: { node: "${node}" }
-          until: result.unsealed
-          progress:
-            - when: result.unsealed
-              say: unsealed
-            - elseWhen: result.sealed
-              say: still sealed
-            - else: does not answer
-          every: 2s
+            Do not restart `${node}`: it may be unsealed, and the quorum needs ${result.quorum} nodes. Check its machine,
+            and start the server if it is stopped.
+      - id: safe
+        when: has(steps.others) && (steps.now.sealed || steps.others.majority)
+        steps:
+          - id: budget
+            title: May its pod be evicted?
+            when: steps.kube.acts && has(steps.pod) && steps.pod.found && !steps.pod.terminating
+            check: kubernetes.disruption-budget
+            with: *node
+            onFailure: continue
+          - id: evict
+            title: Restart the pod of `${node}`
+            when: has(steps.budget) && steps.budget.allows
+            do: kubernetes.restart-pod
+            with: { node: "${node}", uid: "${steps.pod.uid}", unsealed: false }
+          - id: same
+            title: Is it still the same pod?
+            when: has(steps.pod) && !has(steps.evict)
+            check: kubernetes.pod
+            with: *node
+            onFailure: continue
+          - id: again
+            title: Restart `${node}`
+            when: "!restarted"
+            remedy: { kind: restart, node: "${node}" }
+            manual:
+              - when: has(steps.budget) && !steps.budget.allows
+                say: "Your decision: ${steps.budget.why}, and this command ignores that."
+              - when: has(steps.pod) && !has(steps.same)
+                say: Check the pod's age first. Do not delete a pod that was just replaced.
+              - {
+                  when: on_kubernetes,
+                  say: "Make sure that no upgrade is pending: the new pod gets the StatefulSet's image.",
+                }
+              - "`${node}` unseals itself at startup. Do not restart other nodes."
+            commands:
+              - { when: on_kubernetes, run: "kubectl delete pod ${pod_name} -n ${steps.kube.namespace}" }
+              - else: ${restartCommand(node)}
+            help: "Still sealed after a minute: the KMS does not work for this node. Read its log."
+            watch: { check: vault.health, with: *node, until: result.unsealed, every: 2s }
       - id: unseals
-        title: Does `${node}` unseal itself in its new pod?
+        title: Wait until `${node}` unseals itself in its new pod
         when: restarted
         wait: vault.cluster-nodes
         until: node in result.unsealed_nodes
-        progress:
-          - when: node in result.unsealed_nodes
-            say: It is unsealed.
-          - elseWhen: node in result.sealed_nodes
-            say: It is sealed.
-          - else: It does not serve yet.
         every: 2s
         timeout: 3m
         onFailure: continue
-      - id: new_log
-        fold: false
-        title: What does its new pod log of the seal?
+      - id: stays_sealed
         when: restarted && !has(steps.unseals)
-        check: kubernetes.logs
-        with: { node: "${node}", pattern: "${key_service_lines}", lines: 6 }
-        onFailure: continue
-        shows:
-          - when: result.count > 0
-            say: |
-              ```
-              ${result.lines.join("\n")}
-              ```
-          - elseWhen: "!result.found"
-            say: There is no log, because its pod is missing or has not started.
-          - else: No line of the last 15 minutes names the seal or the key service.
-      - id: halt
-        title: Restart no other node
-        when: restarted && !has(steps.unseals)
-        say: >-
-          `${node}` was not seen to unseal itself after its restart. Either the key service does not work for it, or its
-          pod does not start: `kubectl describe pod ${pod_name} -n ${in_namespace}` tells. Restart no other node, and
-          start this runbook again when that is repaired.
-        finish: stopped
+        steps:
+          - {
+              id: new_log,
+              title: Its log,
+              check: kubernetes.logs,
+              with: *seal_lines,
+              onFailure: continue,
+              fold: false,
+              shows: *lines,
+            }
+          - id: halt
+            title: It did not unseal
+            say: >-
+              `${node}` was not seen to unseal itself. Do not restart other nodes. Check its KMS access and
+              `kubectl describe pod ${pod_name} -n ${steps.kube.namespace}`, then start this runbook again.
+            finish: stopped
   - id: end
+    phase: Verify
     title: Are all nodes unsealed?
     check: vault.cluster-nodes
     expect: result.unsealed == result.expected && !key_destroyed
-    shows:
-      both: ${result.unsealed} of ${count(result.expected, "node")} unsealed.
     otherwise:
       finish: stopped
       say:
         - when: key_destroyed
-          say: >-
-            The key is destroyed. Keep every unsealed node running (${result.unsealed_nodes}) until the new cluster
-            serves, and keep the freeze.
-        - else: >-
-            Not unsealed: ${not_unsealed}. The cluster needs ${count(result.quorum, "unsealed node")}, and has
-            ${result.unsealed} of ${result.expected}.
-        - when: has(steps.works) && !steps.works.answer
-          say: The key service does not work, so no restart was offered.
-        - when: "!key_destroyed"
-          say: >-
-            Keep the freeze, restart no node that is unsealed, and start this runbook again when the key service
-            answers.
+          say: The key is destroyed. Import the secrets into a new cluster with a new seal.
+        - else: Not every node is unsealed. Start this runbook again when the KMS works.
+        - Keep every unsealed node running until then, and automatic restarts paused.
   - id: key_end
-    title: What does sealwatch see of the key now?
+    title: Is the KMS key enabled?
     when: "!has(steps.key) || steps.key.configured"
     check: kms.keys
-    # A key that was at fault and can no longer be read is not repaired.
+    # A key that was at fault and can no longer be read is not fixed.
     expect: result.state == "enabled" || (!(result.state in key_faults) && (!fault_seen || has(steps.key_back)))
-    shows:
-      both: ${result.says}
     otherwise:
       finish: stopped
       say: >-
-        Every node is unsealed, but sealwatch does not see the key enabled, so a node that restarts may not come back.
-        Restart nothing, and start this runbook again. If the nodes do not use this key, correct `kmsKeys` in
-        sealwatch's configuration.
-  - id: leads
-    title: Does a node lead?
-    wait: vault.leader
-    until: result.known
-    progress:
-      - when: result.known
-        say: "`${result.node}` leads."
-      - else: No node leads yet. An election takes some seconds.
-    timeout: 1m
+        Do not restart any node: sealwatch does not see the key enabled. Start this runbook again, or correct `kmsKeys` if
+        the nodes do not use this key.
+  - { id: leads, title: Wait for a leader, wait: vault.leader, until: result.known, timeout: 1m }
   - id: verify
-    title: Have they caught up?
+    title: Have the nodes caught up?
     forEach: nodes.sealed_nodes + nodes.unreachable_nodes
     as: node
     steps:
       - id: caught_up
-        title: Has `${node}` caught up?
+        title: Wait until `${node}` has caught up
         wait: vault.caught-up
-        with: { node: "${node}" }
+        with: *node
         until: result.caught_up && result.healthy
-        progress:
-          - when: result.caught_up
-            say: It has caught up.
-          - else: It is behind the leader.
-          - when: "!result.healthy"
-            say: Autopilot does not call it healthy yet.
         timeout: 3m
         onFailure: continue
   - id: done
-    title: What comes next
+    title: After the KMS outage
     say:
-      - Every node is unsealed, and `${steps.leads.node}` leads.
-      - 1. Undo the freeze.
-      - >-
-        2. Make a backup, and check that its archive ends with SHA256SUMS.sealed. Do not trust the backups that were
-        made while the key service was away.
-      - 3. Find out what changed on the key, its rights or its network.
-      - "4. Protect the key: switch on deletion protection, and add an alert on the key's own audit log."
+      - { when: has(steps.freeze), say: Resume what you paused. }
+      - Do not trust snapshots from a KMS outage. Take a new one, and check that it ends with `SHA256SUMS.sealed`.
+      - { when: "!key_works", say: "Find out what changed, and give the key deletion protection and an audit alert." }

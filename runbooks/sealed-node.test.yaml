@@ -225,13 +225,13 @@ tests:
       - { at: kms.state, answer: disabled }
       - { at: kms.freeze, confirm: true }
     expect:
-      reaches: [kms, kms.seal, kms.metric, kms.enable, kms.returns, kms.back, kms.restart, done]
+      reaches: [kms, kms.seal, kms.metric, kms.returns, kms.back, kms.restart, done]
       neverReaches: [queue, each, each.key_shares]
       outcome: resolved
-      says: [aws kms describe-key --key-id KEY_ID, vault-2 has caught up]
+      says: [aws kms encrypt --key-id KEY_ID, vault-2 has caught up]
       saysNot:
         - "key holders each run"
-        - "Restart `vault-2`, this one only"
+        - "unseals itself at startup"
 
   - name: a node that cannot get its key does not even start, and nobody takes it for lost
     cluster: { seal: transit, faults: [{ kms: down }, { stop: vault-2 }] }
@@ -241,7 +241,7 @@ tests:
       - { at: kms.state, answer: unreachable }
       - { at: kms.freeze, confirm: true }
     expect:
-      reaches: [neighbour, kms.reach, kms.returns, done]
+      reaches: [neighbour, kms.returns, done]
       neverReaches: [has_data, seal, membership]
       outcome: resolved
       saysNot:

@@ -74,7 +74,7 @@ export function calledBy(step: Step): { readonly kind: "check" | "action"; reado
 }
 
 export function givesResult(step: Step): boolean {
-  if ("remedy" in step) return true;
+  if ("manual" in step) return true;
   return calledBy(step) !== undefined || "ask" in step || "causes" in step || "include" in step || "forEach" in step;
 }
 
@@ -88,8 +88,8 @@ function resultType(step: Step, { declarations: { checks, actions }, typesOf }: 
   if ("causes" in step) return CAUSES;
   if ("forEach" in step) return COUNTS;
   const called = calledBy(step);
-  // It has no values, but `has(steps.ID)` tells a remedy that was confirmed from one that was skipped.
-  if (called === undefined) return "remedy" in step ? { object: {} } : undefined;
+  // It has no values, but `has(steps.ID)` tells a task that was confirmed from one that was skipped.
+  if (called === undefined) return "manual" in step ? { object: {} } : undefined;
   const declared = (called.kind === "check" ? checks : actions).get(called.name);
   return declared === undefined ? "any" : zodObjectType(declared.output);
 }

@@ -69,7 +69,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(wordsOf(carried.ended)).toContain("2 other nodes are unsealed, 2 are needed.");
+    expect(wordsOf(carried.ended)).toContain("2 of 3 nodes unsealed.");
     expect(stepsOf(carried.ended)).toMatchObject({
       "kms.freeze": "skipped",
       "kms.restart[0].again": "done",
@@ -106,7 +106,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
     expect(wordsOf(carried.ended)).toContain(
-      `1 other node is unsealed, 2 are needed. Do not restart \`${hanging.name}\`: it does not answer sealwatch, but may be unsealed and needed.`,
+      `Do not restart \`${hanging.name}\`: it may be unsealed, and the quorum needs 2 nodes.`,
     );
     expect(hanging.pid).toBe(process);
     await waitFor("a leader, now that the node goes on", async () => await cluster.activeNode());

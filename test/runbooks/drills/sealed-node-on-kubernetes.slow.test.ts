@@ -10,7 +10,7 @@ import { startKubernetesDrill, type KubernetesDrillWorld } from "./on-kubernetes
 import { commandsOf } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf, wordsOf } from "./seen.ts";
+import { standbysOf, stepsOf } from "./seen.ts";
 
 const NEEDS = ["vault", "openbao", "openssl", "etcd", "kube-apiserver"] as const;
 const CLUSTER = `${AUTO_UNSEALED}, as pods`;
@@ -131,7 +131,7 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [] });
     expect(textOf(carried.ended, "logs[0].log")).toContain("disallowed by policy");
-    expect(wordsOf(carried.ended)).toContain("The servers have no liveness probe.");
+    expect(carried.ended.run.results["restarters"]).toMatchObject({ liveness_probe: false });
     expect(await readReplaced(world, before)).toEqual([]);
     expect(await isSealed(world, node)).toBe(false);
     await endDrill(world, carried, {
