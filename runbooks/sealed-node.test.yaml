@@ -10,7 +10,7 @@ tests:
       - { when: "each[0].key_shares", after: 60s, do: [{ share: vault-2 }] }
     expect:
       outcome: resolved
-      says: [Unseal progress 2/3, vault-2 has caught up]
+      says: [Do not restart other nodes, Unseal progress 2/3, vault-2 has caught up]
       commands:
         - "bao operator unseal -address=https://vault-2.prod.example:8200"
       cluster: { leader: vault-0, sealed: [] }
@@ -521,3 +521,8 @@ tests:
     cluster: { storage: postgresql, faults: [{ seal: vault-2 }, { stop: [vault-0, vault-1] }] }
     changes: [{ when: "each[0].key_shares", after: 1m, do: [{ unseal: vault-2 }] }]
     expect: { neverReaches: [listed], outcome: resolved }
+
+  - name: five nodes can lose one more, so there is no warning
+    cluster: { nodes: 5 }
+    changes: [{ when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }]
+    expect: { neverReaches: [tolerance], outcome: resolved }

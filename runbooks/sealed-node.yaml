@@ -35,6 +35,7 @@ names:
   is_stale: has(steps.look.problems) && inputs.node in steps.look.problems.nodes.stale_node
   spared: "has(steps.deliberate) ? steps.deliberate.nodes.sealed_on_purpose : []"
   intent_unknown: '!has(steps.deliberate) || steps.deliberate.is.sealed_on_purpose == "unknown"'
+  shares_rejected: has(steps.look.problems) && steps.look.problems.is.rejected_shares == "there"
 goal:
   - check: vault.health
     with: &node { node: "${inputs.node}" }
@@ -152,12 +153,20 @@ steps:
         - *rejoin
   - id: summary
     title: Before you unseal
-    when: intent_unknown || steps.deliberate.on_purpose + steps.deliberate.upgrade != "" || spared.size() > 0
+    when: intent_unknown || shares_rejected || steps.deliberate.on_purpose + steps.deliberate.upgrade != "" || spared.size() > 0
     say:
       - { when: intent_unknown, say: sealwatch cannot tell whether it was sealed on purpose. Ask in the channel first. }
       - { elseWhen: steps.deliberate.on_purpose != "", say: "${steps.deliberate.on_purpose}" }
       - { elseWhen: spared.size() > 0, say: "Do not unseal ${spared}: sealed on purpose." }
       - { when: has(steps.deliberate), say: "${steps.deliberate.upgrade}" }
+      - when: shares_rejected
+        say: >-
+          The last key shares seem to have been rejected. After a snapshot restore, restart `${inputs.node}`, which is
+          sealed anyway, and use the key shares of the cluster that the snapshot is from.
+  - id: tolerance
+    title: Impact
+    when: leader.known && nodes.margin == 0
+    say: ${inputs.cluster} is up, but one more failure takes it down. Do not restart other nodes.
   - point: before-unseal
   - id: migration
     phase: Unseal
