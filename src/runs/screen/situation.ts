@@ -16,11 +16,14 @@ export function situationOf(run: OpenRun, told: ToldCluster | undefined, now: Ti
   if (isOutdated(run, told, now)) return { condition: "Unknown", sentences: [`Reading ${run.cluster} again.`] };
   const { condition, problems, doNot, gaps, firingNames = [] } = told;
   if (condition === "Healthy") return { condition, sentences: [] };
-  const [worst, ...others] = problems;
+  const gravest = problems.filter(({ severity }) => severity === problems[0]?.severity);
+  const own = gravest.filter(({ runbook }) => runbook === run.runbook.id);
+  const worst = own.find(({ node }) => node === run.inputs["node"]) ?? own[0] ?? gravest[0];
   const firing = firingNames.length === 0 ? undefined : `Firing: ${firingNames.join(", ")}.`;
-  const more = others.length === 0 ? "" : ` (+${others.length} more)`;
+  const more = problems.length <= 1 ? "" : ` (+${problems.length - 1} more)`;
   const wrong = worst === undefined ? (firing ?? gaps) : `${worst.says.replace(/\.$/u, "")}${more}.`;
-  return { condition, sentences: [wrong, doNot[0]].filter((sentence) => sentence !== undefined) };
+  const prohibition = wrong?.includes("Do not ") === true ? undefined : doNot[0];
+  return { condition, sentences: [wrong, prohibition].filter((sentence) => sentence !== undefined) };
 }
 
 /** Whether the reading is old, or from before the run's last call or task ended. */

@@ -1,0 +1,23 @@
+import { expect, it } from "@jest/globals";
+import type { ToldProblem } from "../../../src/diagnosis/told-cluster.ts";
+import type { OpenRun } from "../../../src/runs/engine/run.ts";
+import { situationOf } from "../../../src/runs/screen/situation.ts";
+import { loaded } from "../../slack/draw/draw.ts";
+import { started, T0 } from "../../slack/timeline.ts";
+import { SEALED, toldProblem } from "../../slack/told.ts";
+
+const run = loaded([started("R1")]).run as OpenRun;
+const own = toldProblem("Its own.", { severity: "warning" });
+const sentences = (...problems: ToldProblem[]) => situationOf(run, { ...SEALED, problems }, T0)?.sentences;
+
+it.each([
+  ["another runbook's", { severity: "warning", runbook: "stale-backup" }, "Its own (+1 more)."],
+  ["another node's", { severity: "warning", node: "vault-1" }, "Its own (+1 more)."],
+  ["a graver", { severity: "critical", runbook: "no-leader" }, "The other (+1 more)."],
+] as const)("a card chooses between its run's problem and %s problem", (_name, other, first) => {
+  expect(sentences(toldProblem("The other.", other), own)).toEqual([first, SEALED.doNot[0]]);
+});
+
+it("a card has one prohibition at most", () => {
+  expect(sentences(toldProblem("Sealed on purpose. Do not unseal."))).toHaveLength(1);
+});
