@@ -9,9 +9,11 @@ export function changeableAnswer(run: OpenRun): StepRecord | undefined {
   return run.steps.slice(index + 1).some((step) => wasActedOn(run, step)) ? undefined : run.steps[index];
 }
 
-/** A skipped task may be half done. */
-function wasActedOn({ gates }: OpenRun, { id, kind, attempts, status }: StepRecord): boolean {
-  if (kind === "manual") return attempts > 0 && status !== "running";
+/** A task that was skipped, has failed or was retried may be half done. */
+function wasActedOn(run: OpenRun, { id, kind, attempts, status }: StepRecord): boolean {
+  const { gates, phase } = run;
+  if (kind === "manual")
+    return attempts > 0 && (status !== "running" || phase.name === "stuck" || attempts > undoneAttempts(run, id) + 1);
   // A gate that was passed can become void later, also after a first attempt.
   return gates.some(
     ({ gate, brokenBy }) => gate.step === id && (brokenBy !== undefined || gate.votes.length >= gate.approvals),

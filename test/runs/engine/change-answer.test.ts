@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { readReply } from "../../../src/cli/run/prompt.ts";
+import { changeableAnswer } from "../../../src/runs/engine/rewind.ts";
 import { bookOf, innerOf, playBook, type Play } from "./nested-specification.ts";
 import { actor, T0 } from "./run-specification.ts";
 import { draw } from "../../slack/draw/draw.ts";
@@ -49,6 +50,20 @@ describe("a changed answer", () => {
     const play = answered("no");
     play.tell({ type, step: "each[0].wipe", reason: "half done", ...alice });
     expect(() => play.tell(change)).toThrow("cannot change the answer");
+  });
+
+  it("is refused once a task has failed, also after its retry", () => {
+    const watch = { check: "test.peers", until: "result.known" };
+    const play = playBook(bookOf([ASK, { id: "wipe", manual: "Wipe.", watch }]));
+    play.tell(answer("no"));
+    const failure = { reason: "timeout", retryable: true, message: "half done" } as const;
+    const stuck = { ...play.open(), phase: { name: "stuck", step: "wipe", failure } } as const;
+    const retried = { ...play.open(), steps: play.open().steps.map((step) => ({ ...step, attempts: 2 })) };
+    expect([play.open(), stuck, retried].map((run) => changeableAnswer(run)?.id)).toEqual([
+      "way",
+      undefined,
+      undefined,
+    ]);
   });
 
   it("is refused to a viewer", () => {
