@@ -56,8 +56,11 @@ export function fillCommand(lines: readonly string[], nodes: readonly string[], 
   return [...new Set(filled)].join("\n");
 }
 
+export function needsKeyHolders(commands: readonly string[]): boolean {
+  return commands.some((command) => /\boperator (?:unseal|generate-root|rekey)\b/u.test(command));
+}
+
 /** Names the key holders under an instruction whose commands ask for their shares, unless it names them itself. */
 export function withKeyHolders(text: string, commands: readonly string[], holders: string): string {
-  const needsShares = commands.some((command) => /\boperator (?:unseal|generate-root|rekey)\b/u.test(command));
-  return needsShares && !text.includes(holders) ? `${text}\nKey holders: ${holders}.` : text;
+  return needsKeyHolders(commands) && !text.includes(holders) ? `${text}\nKey holders: ${holders}.` : text;
 }

@@ -1,5 +1,6 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Failure } from "../../lib/failure.ts";
+import { needsKeyHolders } from "../../lib/site.ts";
 import { briefingOf } from "../../runs/engine/briefing.ts";
 import { guardOf, isWithdrawn } from "../../runs/engine/guard.ts";
 import { printedNow } from "../../runs/engine/printed.ts";
@@ -27,7 +28,7 @@ export function askedNow(run: OpenRun, draw: RunContext): Asked | undefined {
   const { phase } = run;
   // A run that is being aborted asks no more questions.
   if (run.cancelling !== undefined) return undefined;
-  const mention = mentionAssignee(run, draw);
+  const mention = [...new Set([mentionAssignee(run, draw), ...mentionKeyHolders(run, draw)])].join(" ").trim();
   const asks = (kind: AskingKind, which: string, content: Content): Asked =>
     asked({ run, kind, which, mention }, { ...content, blocks: [...content.blocks, choices(run, draw)] });
   switch (phase.name) {
@@ -119,6 +120,14 @@ function mentionAssignee({ assignee, startedBy, origin }: OpenRun, { memberOf }:
   const unlisted = /^slack:(?<member>.+)$/u.exec(assignee.id)?.groups?.["member"];
   const member = memberOf?.(assignee) ?? unlisted;
   return member === undefined ? "" : mentions([member]);
+}
+
+/** Those who are listed under `access.people` with a Slack id. A withdrawn task has no commands, and wakes none. */
+function mentionKeyHolders({ phase, site }: OpenRun, { memberOf }: RunContext): readonly string[] {
+  if (phase.name !== "manual" || !needsKeyHolders(phase.commands)) return [];
+  return (site?.keyHolders ?? [])
+    .flatMap((id) => memberOf?.({ id, name: id }) ?? [])
+    .map((member) => mentions([member]));
 }
 
 function attemptOf(run: OpenRun, step: string): string {
