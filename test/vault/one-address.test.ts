@@ -132,6 +132,19 @@ it.each([
   expect(seal).toHaveBeenCalledTimes(calls);
 });
 
+it("sealing through a balancer asks again after an answer without a cluster id", async () => {
+  await using world = await atStandby();
+  const node = world.context.cluster.node("entry");
+  const seal = jest.fn(async () => {
+    throw new FailureError({ reason: "denied", retryable: false, message: "cannot seal" });
+  });
+  const health = jest.fn(async () => await node.health());
+  health.mockResolvedValueOnce({ ...(await node.health()), clusterId: undefined });
+
+  await expect(sealThroughBalancer(world.context, { ...node, health, seal })).rejects.toThrow("cannot seal");
+  expect([health.mock.calls.length, seal.mock.calls.length]).toEqual([2, 1]);
+});
+
 it("another cluster gets no token and supplies no nodes", async () => {
   await using world = await atStandby({}, { clusterId: "ours" });
 

@@ -43,7 +43,7 @@ async function sealWhileItServes(context: ActionContext, balancer: VaultNode): P
   // Also limited by count, because the clock may be set back.
   for (let look = 0; look * PAUSE_MS < LONGEST_MS && clock.now() < end; look++) {
     const health = await unlessFailed(context, async () => await balancer.health(anew));
-    if (health?.sealed === false) {
+    if (health?.sealed === false && isIdentified(health.clusterId, clusterId)) {
       // A load balancer may fail over to another cluster, and a replica may accept the same token.
       if (health.clusterId !== clusterId) break;
       const call = await sealNow(context, balancer);
@@ -60,4 +60,9 @@ async function sealWhileItServes(context: ActionContext, balancer: VaultNode): P
 async function cannotElect(context: ActionContext): Promise<boolean> {
   const topology = await readTopology(context, await readNodeStates(context));
   return topology.entry?.hidesNodes === false && !canElect(topology, votersThatAre(topology, "unsealed", "unseen"));
+}
+
+/** A node that is taking over may not tell its cluster yet. It is neither sealed nor taken for another cluster's. */
+function isIdentified(told: string | undefined, ours: string | undefined): boolean {
+  return ours === undefined || (told ?? "") !== "";
 }
