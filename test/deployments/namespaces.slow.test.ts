@@ -143,7 +143,10 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       const page = await seeMetric(world, /unseen_leases.* (?:299|300)/u);
       expect(page).toMatch(/lease_walk_complete.* 0/u);
       expect(page.match(TROUBLE)).toBeNull();
-      expect(await world.terminal("status")).toMatch(/^prod: Healthy/u);
+      // Just after its start, the server may not have stored its listing of the backups for the terminal.
+      expect(await world.terminal("status")).toMatch(
+        /^prod: (?:Healthy|Unknown.*Not checked: broken-backup, stale-backup,)/su,
+      );
       expect(await world.terminal("doctor")).toMatch(/cannot\s+see\s+sealed\s+namespaces/u);
       const { ended } = await carryOut(world, LEASES, { typed: skippedBy("alice", "unknown") });
       expect(ended.run).toMatchObject({ result: "stopped" });
