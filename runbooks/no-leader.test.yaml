@@ -4,49 +4,40 @@ inputs: { cluster: prod }
 tests:
   - name: a node leads again before anybody looks, and the numbers are good
     expect:
-      path: [look, views, lead, clocks, ports, host, numbers, now, fine]
       outcome: resolved
-      says:
-        - "`vault-0` has led for"
-        - Every unsealed node names it as leader.
-        - From here 3 of 3 known cluster ports take a connection.
-        - "vault-1: disk 41.5 % of /vault/data, memory 43.8 %, CPU 10 %, waiting for the disk 0 %"
-        - "- Clock: good, within 0 s."
+      neverReaches: [way, hand_over, repair]
+      says: ["`vault-0` has been active for", "- Clock: good"]
 
   - name: HashiCorp's standbys tell less of their machines
     cluster: { product: vault, faults: [{ stop: vault-2 }] }
     expect:
       reaches: [numbers, fine]
       outcome: resolved
-      says:
-        - "No report from vault-1, vault-2."
-        - "No answer from vault-2. Bring a lost node back with its data, or start the runbook lost-peer."
+      says: ["Unknown: vault-1, vault-2", "Bring back vault-2 (unreachable), or start the runbook lost-peer."]
 
   - name: a cluster that was sealed on purpose is left sealed
     cluster:
       runs: [{ runbook: acme-emergency, age: 5m, outcome: open, called: [vault.seal-cluster] }]
       faults: [{ seal: [vault-0, vault-1] }]
     expect:
-      path: [look, deliberate]
       outcome: stopped
       says: [Sealed on purpose by bob at, Do not unseal.]
       saysNot: [Unseal them]
+      neverReaches: [sealed, bring_back]
 
   - name: every node is empty, so nothing is initialised and the way back is told
     cluster: { faults: [{ empty: [vault-0, vault-1, vault-2] }] }
     expect:
       reaches: [empty]
       outcome: stopped
-      says:
-        - "Every node that answers is empty (vault-0, vault-1, vault-2)"
-        - Initialise nothing yet.
+      says: ["Do not initialize any node.", "rebuild-from-snapshot"]
 
   - name: those that answer are empty, and the silent one may hold everything
     cluster: { faults: [{ empty: [vault-0, vault-1] }, { stop: vault-2 }] }
     expect:
       reaches: [empty]
       outcome: stopped
-      says: ["No answer from vault-2: the data may still be there. Save it first."]
+      says: ["may still be on vault-2 (unreachable): save it first."]
 
   - name: all nodes are sealed, which another runbook answers
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
@@ -54,46 +45,40 @@ tests:
       reaches: [sealed]
       neverReaches: [empty]
       outcome: stopped
-      says:
-        - "All nodes that answer are sealed. Nothing is lost: unseal 2 more, with the runbook sealed-node, for vault-0, vault-1, vault-2."
+      says: ["2 more unsealed nodes. Start the runbook sealed-node for vault-0, vault-1, vault-2."]
 
   - name: too few nodes are unsealed
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
     expect:
       reaches: [sealed]
       outcome: stopped
-      says: ["Only 1 of 3 nodes are unsealed, and 2 are needed. Nothing is lost: unseal 1 more"]
+      says: ["1 more unsealed node."]
 
   - name: the majority is lost, and comes back with its data
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     changes: [{ when: bring_back, after: 5m, do: [{ start: vault-1 }, { unseal: vault-1 }] }]
     people: [{ at: way, answer: "yes" }]
-    expect: &back
-      reaches: [alive, lost, bring_back, done]
-      neverReaches: [empty, lead, clocks, ports, host, numbers, now, fine, hand_over, step_down, settled, again, repair]
+    expect:
+      reaches: [way, bring_back, done]
       failures: [{ step: members, reason: timeout }]
       outcome: resolved
-      says:
-        - "The majority is lost: 1 of 3 nodes are left, 2 are needed."
-        - "wipe, initialise, remove and upgrade nothing."
-        - "Can 1 of vault-1, vault-2 come back"
-        - Highest index
-        - 2 of 3 nodes are unsealed.
       saysNot: [peers.json]
       cluster: { leader: vault-0, members: [vault-0, vault-1, vault-2] }
+      neverReaches: [stop, peers, step_down]
+      says: ["Do not wipe, initialize, remove or upgrade vault-0", "Can 1 of vault-1, vault-2 come back"]
+      commands:
+        - "systemctl start openbao"
+        - "bao operator unseal -address=https://vault-1.prod.example:8200"
+        - "bao operator unseal -address=https://vault-2.prod.example:8200"
 
   - name: nodes that hang are not lost, and one that goes on is all that it takes
     cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
     changes: [{ when: cause, after: 5m, do: [{ thaw: [vault-1, vault-2] }] }]
     expect:
       reaches: [cause, mended, over]
-      neverReaches: [empty]
       outcome: resolved
-      says:
-        - "vault-1 of prod takes connections and does not answer"
-        - "*Not now:*"
-        - Write down what the cause was
-      saysNot: [The majority is lost, "peers.json` on every survivor"]
+      says: ["vault-1 of prod takes connections and does not answer", "*Not now:*"]
+      neverReaches: [way, peers]
 
   - name: nothing is thrown away because people are impatient with nodes that hang
     cluster: { faults: [{ freeze: [vault-1, vault-2] }] }
@@ -114,7 +99,7 @@ tests:
       - { when: bring_back, after: 5m, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }] }
     people: [{ at: way, answer: "yes" }]
     expect:
-      reaches: [cause, mended, over, lost, bring_back, done]
+      reaches: [cause, mended, over, way, bring_back, done]
       outcome: resolved
 
   - name: a leader that comes late is not treated as a lost quorum
@@ -123,7 +108,7 @@ tests:
       - { when: cause, after: 5m, do: [{ stop: [vault-1, vault-2] }] }
       - { when: mended, after: 110s, do: [{ start: vault-1 }, { unseal: vault-1 }] }
     expect:
-      neverReaches: [lost]
+      neverReaches: [way]
       outcome: stopped
       failures: [{ step: mended, reason: timeout }]
       says: [has only just become active]
@@ -135,22 +120,26 @@ tests:
       - { when: bring_back, after: 5m, do: [{ start: vault-1 }, { unseal: vault-1 }] }
     people: [{ at: way, answer: "yes" }]
     expect:
-      reaches: [cause, lost, bring_back, done]
+      reaches: [cause, way, bring_back, done]
       neverReaches: [over]
       outcome: resolved
       failures: [{ step: mended, reason: timeout }, { step: members, reason: timeout }]
-      says: ["The majority is lost: 1 of 3 nodes are left, 2 are needed."]
+      says: ["1 of 3 voters left."]
 
   - name: a survivor is sealed, and the lost come back sealed too
-    cluster: { faults: [{ stop: [vault-1, vault-2] }] }
+    cluster: { faults: [{ seal: vault-0 }, { stop: [vault-1, vault-2] }] }
     changes:
-      - { when: look.nodes, do: [{ seal: vault-0 }] }
       - { when: bring_back, after: 1m, do: [{ start: [vault-1, vault-2] }, { unseal: [vault-0, vault-1, vault-2] }] }
     people: [{ at: way, answer: "yes" }]
     expect:
-      reaches: [lost, bring_back, done]
+      reaches: [way, bring_back, done]
       outcome: resolved
-      says: [No survivor tells its index (sealed), "Every voter is healthy: the cluster can lose 1 of 3."]
+      says: ["vault-0 may be enough", "Failure tolerance: 1."]
+      commands:
+        - "systemctl start openbao"
+        - "bao operator unseal -address=https://vault-0.prod.example:8200"
+        - "bao operator unseal -address=https://vault-1.prod.example:8200"
+        - "bao operator unseal -address=https://vault-2.prod.example:8200"
 
   - name: the lost nodes are gone for good, and the survivor goes on alone
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
@@ -161,14 +150,13 @@ tests:
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
     expect:
-      reaches: [lost, still, stop, peers, done]
+      reaches: [way, still, stop, peers, done]
       neverReaches: [bring_back]
       outcome: resolved
+      cluster: { leader: vault-0, members: [vault-0] }
       says:
         - '{"id":"vault-0","address":"vault-0.prod.example:8201","non_voter":false}'
-        - Ids and addresses are as raft had them.
-        - Make a backup now. Then add nodes one by one
-      cluster: { leader: vault-0, members: [vault-0] }
+        - "Take a snapshot now."
 
   - name: it cannot be brought back after all, and the survivors are sealed, so that people fill in the blanks
     cluster: { nodes: 5, faults: [{ stop: [vault-2, vault-3, vault-4] }] }
@@ -181,35 +169,33 @@ tests:
       - { at: bring_back, skip: the volumes are gone }
       - { at: copies, confirm: true }
     expect:
-      reaches: [lost, stop, peers, done]
+      reaches: [way, stop, peers, done]
       outcome: resolved
-      says:
-        ['{"id":<node_id of vault-0>,"address":<cluster_addr of vault-0>,"non_voter":false}', Fill in what stands in <>]
       cluster: { members: [vault-0, vault-1] }
+      says: ["<node_id of vault-0>", "Replace each <…>"]
 
   - name: the majority comes back by itself while people decide to go on without it
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     changes: [{ when: way, do: [{ start: vault-1 }, { unseal: vault-1 }] }]
     people: [{ at: way, answer: "no" }]
     expect:
-      reaches: [lost, still]
+      reaches: [way, still]
       neverReaches: [cause]
       outcome: resolved
-      says: ["`vault-0` leads again: a majority came back by itself."]
       saysNot: [peers.json]
+      says: ["Do not go on with the survivors alone."]
 
-  - name: nobody answers which way, copies, stops or writes, and the steps are left out
+  - name: without a copy, no survivor is stopped
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     changes: [{ when: final, do: [{ start: vault-1 }, { unseal: vault-1 }] }]
     people:
       - { at: way, skip: we do not know }
       - { at: copies, skip: the storage makes copies by itself }
-      - { at: stop, skip: we try something else }
     expect:
-      reaches: [lost, done]
-      neverReaches: [peers]
+      reaches: [way, done]
       failures: [{ step: members, reason: timeout }]
       outcome: resolved
+      neverReaches: [stop, peers]
 
   - name: the file is not written, because a lost node comes back after all
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
@@ -221,7 +207,7 @@ tests:
       - { at: copies, confirm: true }
       - { at: peers, skip: vault-1 was found in another rack }
     expect:
-      reaches: [lost, stop, done]
+      reaches: [way, stop, done]
       failures: [{ step: members, reason: timeout }]
       outcome: resolved
       cluster: { members: [vault-0, vault-1, vault-2] }
@@ -232,8 +218,7 @@ tests:
     expect:
       reaches: [election, numbers, fine]
       outcome: resolved
-      says:
-        ["No node leads. In 3 looks, the lead changed 0 times, and 3 looks found no leader.", "`vault-1` has led for"]
+      says: ["`vault-1` has been active for"]
 
   - name: enough nodes are unsealed, and the network between them is cut until somebody mends it
     cluster: { faults: [{ sever: [vault-0, vault-1] }] }
@@ -243,10 +228,7 @@ tests:
       neverReaches: [lead, fine]
       failures: [{ step: election, reason: timeout }]
       outcome: resolved
-      says:
-        - "*Network: the cluster port of vault-0, vault-1 takes no connection from here, though its API answers"
-        - "Enough nodes are unsealed, and none leads."
-        - "Every voter is healthy"
+      says: ["*Network: sealwatch reaches the API of vault-0, vault-1, but not", "Do not restart an unsealed node"]
 
   - name: the clocks are apart
     cluster: { electionTakes: 5m, faults: [{ clockBehind: vault-2 }, { stop: vault-0 }] }
@@ -256,7 +238,7 @@ tests:
       reaches: [numbers, repair, done]
       failures: [{ step: election, reason: timeout }, { step: members, reason: timeout }]
       outcome: resolved
-      says: ["*Clock: wrong on vault-2. The nodes are 39 s apart", "Begin with what the numbers above point to: Clock."]
+      says: ["*Clock: wrong on vault-2. The skew is 39 s", "Begin with: Clock."]
 
   - name: a disk is full and processors are busy
     cluster: { electionTakes: 5m, faults: [{ diskFull: vault-1 }, { cpuBusy: vault-2 }, { stop: vault-0 }] }
@@ -265,9 +247,7 @@ tests:
       reaches: [numbers, repair, done]
       failures: [{ step: election, reason: timeout }, { step: members, reason: timeout }]
       outcome: resolved
-      says:
-        - "*Disk: full on vault-1. Raft cannot write there.*"
-        - "*CPU and memory: short on vault-2"
+      says: ["*Disk: full on vault-1.", "*CPU and memory: short on vault-2"]
 
   - name: no number explains it, and the token may not read the machines
     cluster: { electionTakes: 5m, faults: [{ stop: vault-0 }, { deny: reading }] }
@@ -278,11 +258,7 @@ tests:
         - { step: host, reason: denied }
         - { step: members, reason: timeout }
       outcome: resolved
-      says:
-        - "- CPU and memory: unknown. sealwatch reads the machines with a token, and that failed."
-        - "- Network: unknown, sealwatch knows the cluster ports only of nodes that are sealed or do not answer."
-        - "None of these explains a missing leader"
-        - "Not every voter is known to be healthy: look with `bao operator raft autopilot state`."
+      says: ["CPU and memory: unknown", "Network: unknown", "Not every voter is known to be healthy"]
 
   - name: the repair is given up by the one who is on call
     cluster: { faults: [{ sever: [vault-0, vault-1] }] }
@@ -310,9 +286,7 @@ tests:
       neverReaches: [election]
       failures: [{ step: lead, reason: timeout }]
       outcome: resolved
-      says:
-        - "leads, but not for long: the lead comes and goes."
-        - "The lead comes and goes. The numbers above point to no cause"
+      says: ["leadership is flapping"]
 
   - name: nobody says whether the leader shall hand over, so it does not
     changes: *flapping
@@ -329,14 +303,13 @@ tests:
       - { at: step_down, approve: true, refused: role }
       - { at: step_down, by: approver, approve: true }
     expect:
-      reaches: [numbers, settled, again, done]
+      reaches: [numbers, settled, done]
       neverReaches: [repair]
       calls: [vault.step-down on vault-0]
       gates: [{ step: step_down, danger: disruptive, outcome: agreed }]
       outcome: resolved
-      says: ["Only its machine is short of something (vault-0: disk 41.5 % of /vault/data, memory 43.8 %, CPU 97 %"]
-      saysNot: [leads again]
       cluster: { leader: vault-1 }
+      says: ["Only its host is overloaded"]
 
   - name: the leader's clock alone is off
     cluster: { faults: [{ clockBehind: vault-0 }] }
@@ -348,7 +321,6 @@ tests:
       calls: [vault.step-down on vault-0]
       gates: [{ step: step_down, danger: disruptive, outcome: agreed }]
       outcome: resolved
-      saysNot: [leads again]
       cluster: { leader: vault-1 }
       says: [Only its clock is off.]
 
@@ -359,14 +331,11 @@ tests:
       - { at: hand_over, answer: true }
       - { at: step_down, by: approver, approve: true }
     expect:
-      reaches: [numbers, done]
       calls: [vault.step-down on vault-0]
       gates: [{ step: step_down, danger: disruptive, outcome: agreed }]
-      outcome: resolved
-      says:
-        ["`vault-0` leads again. It had stepped down, stood for election again after 10 s, as it always does, and won."]
-      saysNot: []
       cluster: { leader: vault-0 }
+      says: ["Not fixed: `vault-0` stepped down, and won the election again."]
+      outcome: stopped
 
   - name: one person says no to the step-down, and it is left out
     inputs: { leader_sick: true }
@@ -375,12 +344,12 @@ tests:
       - { at: step_down, by: approver, reject: the backup is running }
       - { at: step_down, skip: after the backup }
     expect:
-      reaches: [numbers, done]
       neverReaches: [repair]
       gates: [{ step: step_down, outcome: rejected }]
       failures: [{ step: step_down, reason: refused }]
-      outcome: resolved
       cluster: { leader: vault-0 }
+      says: ["Not fixed: `vault-0` is still the active node."]
+      outcome: stopped
 
   - name: nobody comes to approve, and then a follower is lost, which forbids it
     inputs: { leader_sick: true }
@@ -453,15 +422,15 @@ tests:
     expect:
       reaches: [sealed]
       outcome: stopped
-      says: ["vault-0 does not say (sealed, or silent)", "unseal 1 more, with the runbook sealed-node, for vault-0"]
+      says: ["Start the runbook sealed-node for vault-0."]
 
   - name: non-voters are gone, and one unseal is enough
     cluster:
       { nodes: 5, nonVoters: [vault-3, vault-4], faults: [{ stop: [vault-2, vault-3, vault-4] }, { seal: vault-1 }] }
     expect:
       outcome: stopped
-      says: ["unseal 1 more, with the runbook sealed-node, for vault-1."]
       saysNot: [peers.json]
+      says: ["1 more unsealed node. Start the runbook sealed-node for vault-1."]
 
   - name: most nodes run, and most voters do not
     cluster: { nodes: 5, nonVoters: [vault-3, vault-4], faults: [{ stop: [vault-1, vault-2] }] }
@@ -469,20 +438,20 @@ tests:
     people: [{ at: way, answer: "yes" }]
     expect:
       outcome: resolved
-      says: ["1 of 3 voters are left, 2 are needed.", "Can 1 of vault-1, vault-2 come back"]
+      says: ["1 of 3 voters left. Can 1 of vault-1, vault-2 come back"]
 
   - name: the survivors are sealed, and nobody knows which nodes vote
     cluster: { nodes: 5, faults: [{ seal: [vault-0, vault-1] }, { stop: [vault-2, vault-3, vault-4] }] }
     expect:
       outcome: stopped
-      says: ["these may be enough: unseal vault-0, vault-1"]
       saysNot: [peers.json]
+      says: ["may be enough. Start the runbook sealed-node for vault-0, vault-1."]
 
   - name: an ordered StatefulSet waits for its first pod
     cluster: { kubernetes: { ordered: true }, faults: [{ seal: vault-0 }, { stop: [vault-1, vault-2] }] }
     expect:
       outcome: stopped
-      says: ["Unseal vault-0, with the runbook sealed-node.", "Kubernetes starts vault-1, vault-2 only then"]
+      says: ["Kubernetes starts vault-1, vault-2 only", "sealed-node for vault-0."]
 
   - name: PostgreSQL is down and comes back
     cluster: { storage: postgresql, faults: [{ seal: vault-2 }, { storage: down }] }
@@ -491,6 +460,7 @@ tests:
       neverReaches: [sealed]
       outcome: resolved
       says: [cannot use their storage, connection refused]
+      saysNot: &raft [raft, Raft, RAFT, peers.json, quorum, Quorum, voter, snapshot]
 
   - name: no node on Consul runs
     cluster: { storage: consul }
@@ -498,6 +468,7 @@ tests:
     expect:
       outcome: stopped
       says: ["one node is enough. The data is in the storage (consul)"]
+      saysNot: *raft
 
   - name: no node on Consul gets the lock
     cluster: { storage: consul, electionTakes: 1h, faults: [{ stop: vault-0 }] }
@@ -506,7 +477,60 @@ tests:
       failures: [{ step: election, reason: timeout }]
       outcome: resolved
       says: [Begin with the storage (consul)]
+      saysNot: *raft
 
   - name: the nodes are behind a load balancer
     cluster: { balancer: true, unconfigured: [vault-1, vault-2], faults: [{ seal: [vault-1, vault-2] }] }
     expect: { outcome: stopped, says: [No leader answers through the one address], saysNot: [peers.json] }
+
+  - name: no node on Consul runs, and sealwatch has never seen the storage type
+    cluster: { storage: consul, faults: [{ stop: [vault-0, vault-1, vault-2] }] }
+    expect: { outcome: stopped, says: [start the servers that are down, sealed-node], saysNot: *raft }
+
+  - name: the nodes on PostgreSQL find no data
+    cluster: { storage: postgresql, faults: [{ empty: [vault-0, vault-1, vault-2] }] }
+    expect: { outcome: stopped, says: [Do not initialize any node., "`storage` stanza"], saysNot: *raft }
+
+  - name: a node on Consul hangs and keeps the lock
+    cluster: { storage: consul, electionTakes: 1h, faults: [{ freeze: vault-0 }] }
+    changes: [{ when: cause, after: 1m, do: [{ thaw: vault-0 }, { lead: vault-1 }] }]
+    expect: { outcome: resolved, saysNot: *raft }
+
+  - name: a sealed survivor that may be the only voter is unsealed before any recovery
+    cluster: { faults: [{ seal: vault-0 }, { stop: [vault-1, vault-2] }] }
+    people: [{ at: way, answer: "no" }]
+    expect: { neverReaches: [copies, stop, peers], outcome: stopped, says: [Start the runbook sealed-node.] }
+
+  - name: with auto-unseal nobody is asked for key shares
+    cluster: { seal: awskms, faults: [{ stop: [vault-1, vault-2] }] }
+    changes: [{ when: bring_back, after: 1m, do: [{ start: [vault-1, vault-2] }] }]
+    people: [{ at: way, answer: "yes" }]
+    expect: { outcome: resolved, saysNot: [key holders] }
+
+  - name: the seal type cannot be read, so the unseal commands are shown
+    cluster: { faults: [{ stop: [vault-1, vault-2] }] }
+    changes: [{ when: seal, do: [{ isolate: vault-0 }] }]
+    people: [{ at: way, answer: "yes" }, { at: bring_back, abort: the network first }]
+    expect:
+      failures: [{ step: seal, reason: unreachable }]
+      outcome: aborted
+      says: ["the key holders unseal each node"]
+
+  - name: on Kubernetes the claims are retained, and no file is written unless the pods were stopped
+    cluster: { kubernetes: {}, faults: [{ stop: [vault-1, vault-2] }] }
+    people:
+      - { at: way, answer: "yes" }
+      - { at: bring_back, skip: the volumes are gone }
+      - { at: copies, confirm: true }
+      - { at: stop, skip: we try something else }
+      - { at: final, abort: tomorrow }
+    expect:
+      neverReaches: [peers]
+      outcome: aborted
+      commands:
+        - "kubectl get pods -n vault"
+        - "kubectl exec -it -n vault vault-1 -- bao operator unseal"
+        - "kubectl exec -it -n vault vault-2 -- bao operator unseal"
+        - "bao status -address=NODE_ADDRESS"
+        - "tar -C RAFT_PATH -czpf /OTHER_DISK/NODE_NAME-raft.tar.gz ."
+        - 'kubectl patch statefulset -n vault vault --type merge --patch ''{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}'' && kubectl scale statefulset -n vault vault --replicas=0'

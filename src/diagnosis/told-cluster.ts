@@ -94,7 +94,7 @@ export function tellCluster(judgement: Judgement): ToldCluster {
     state: isServing ? servingWords(condition, problems.length + firing.filter(isWarning).length) : condition,
     serves: isServing,
     problems: problems.map((problem) => tellProblem(problem, at)),
-    doNot: prohibitions([...problems, ...consequences]),
+    doNot: prohibitions(onThisStorage(judgement, [...problems, ...consequences])),
     gaps: gapsLine(judgement, notKnown),
     unknown: notKnown,
     notChecked: notCheckedLine(judgement),
@@ -222,6 +222,18 @@ function problemAge({ since, isSettled }: Pick<FoundProblem, "since" | "isSettle
 /** What helps, with the runbook's name if there is one. */
 export function problemAdvice({ helps, runbook }: Pick<FoundProblem, "helps" | "runbook">): string {
   return runbook === undefined || helps.endsWith(` ${runbook}.`) ? helps : `${helps} (runbook ${runbook})`;
+}
+
+/** Leaves out the warnings against remedies that only raft has, if the cluster is known to have none. */
+export function onThisStorage(
+  { topology }: Pick<Judgement, "topology">,
+  problems: readonly FoundProblem[],
+): readonly FoundProblem[] {
+  if (topology.ha === "raft") return problems;
+  return problems.map((problem) => ({
+    ...problem,
+    forbids: problem.forbids.filter(({ remedy }) => remedy !== "peers.json" && remedy !== "remove"),
+  }));
 }
 
 /** What must not be done while these problems last, and why; empty if nothing is forbidden. */

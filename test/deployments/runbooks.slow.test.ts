@@ -138,7 +138,7 @@ describeWith(["openbao", "openssl"], "runbooks with non-voters", () => {
     await node("vault-1").seal();
     await node("vault-2").kill();
     expect(await run(world, "no-leader prod", "stopped")).toContain(
-      "unseal 1 more, with the runbook sealed-node, for vault-1.",
+      "1 more unsealed node. Start the runbook sealed-node for vault-1.",
     );
 
     await node("vault-1").kill();
@@ -147,7 +147,7 @@ describeWith(["openbao", "openssl"], "runbooks with non-voters", () => {
       way: answeredBy("alice", "yes"),
       bring_back: bringBack,
     });
-    expect(said).toContain("1 of 3 voters are left");
+    expect(said).toContain("1 of 3 voters left");
   });
 });
 
@@ -172,7 +172,7 @@ describeWith(
           expect(await world.scrape()).toMatch(/^sealwatch_problem\{.*waiting-pods/mu);
           expect(await world.terminal("status", "--json")).toContain(`unseal ${pod}; missing:`);
         });
-        expect(await run(world, "no-leader prod", "stopped")).toContain(`Unseal ${pod}, with the runbook sealed-node.`);
+        expect(await run(world, "no-leader prod", "stopped")).toContain(`Start the runbook sealed-node for ${pod}.`);
         await world.cluster.node(pod).unseal();
       }
       await world.cluster.activeNode();

@@ -140,7 +140,10 @@ it.each(LEADERLESS)("seed %i: status and checks agree on what brings a leader ba
 /** Vault's standbys list no members without a leader, and a rehearsal remembers none: only Enterprise has non-voters there. */
 function rehearsalOf(seed: number) {
   const { setting, sealed, stopped, unsealingHelps } = draw(seed);
-  const stops = unsealingHelps || setting.storage !== "raft" || sealed.length + stopped.length === setting.nodes;
+  const areVotersUnknown = sealed.length + stopped.length === setting.nodes;
+  // A lone sealed survivor gets its unseal command together with the lost nodes.
+  const isLone = areVotersUnknown && sealed.length === 1 && stopped.length > 0;
+  const stops = setting.storage !== "raft" || (!isLone && (unsealingHelps || areVotersUnknown));
   const back = [{ start: stopped }, { unseal: [...sealed, ...stopped] }];
   const faults = [...sealed.map((seal) => ({ seal })), ...stopped.map((stop) => ({ stop }))];
   return {

@@ -35,6 +35,15 @@ export const survivors = defineCheck({
     lost_names: Names.describe(
       "Nodes that are silent, empty or removed, or that answer with something other than their health.",
     ),
+    to_unseal: z
+      .array(
+        z.object({
+          name: z.string().describe("The node's name."),
+          address: z.string().describe("Its API address."),
+          pod: z.string().describe("The name of its pod, if the cluster is on Kubernetes."),
+        }),
+      )
+      .describe("The sealed survivors, and then the lost nodes, which come back sealed."),
     newest_names: Names.describe("The survivors with the highest reported index. Sealed nodes do not report theirs."),
     newest_index: z.int().describe("The highest raft index that a survivor has applied; 0 if none reports one."),
     untold_names: Names.describe("Survivors that do not report their index."),
@@ -72,6 +81,7 @@ export const survivors = defineCheck({
     return {
       survivor_names: alive,
       lost_names: states.map(({ node }) => node.name).filter((name) => !alive.includes(name)),
+      to_unseal: listToUnseal(context, states),
       newest_names: newest === 0 ? [] : indexes.filter(({ index }) => index === newest).map(({ name }) => name),
       newest_index: newest,
       untold_names: indexes.filter(({ index }) => index === undefined).map(({ name }) => name),
@@ -81,6 +91,14 @@ export const survivors = defineCheck({
     };
   },
 });
+
+function listToUnseal({ cluster, services }: ActionContext, readings: readonly NodeReading[]) {
+  const pods = services.workload?.(cluster.name)?.settings.pods;
+  return readings
+    .filter(({ state }) => state !== "unsealed")
+    .toSorted((left, right) => Number(right.state === "sealed") - Number(left.state === "sealed"))
+    .map(({ node: { name, address } }) => ({ name, address, pod: pods?.get(name) ?? name }));
+}
 
 async function throwIfNotLost(
   context: ActionContext,
@@ -98,7 +116,7 @@ async function throwIfNotLost(
   throw new FailureError({
     reason: "refused",
     retryable: true,
-    message: `cannot call the majority of ${context.cluster.name} lost: ${why.replace(/[.]$/u, "")}. Stop, wipe and remove nothing`,
+    message: `cannot call the majority of ${context.cluster.name} lost: ${why.replace(/[.]$/u, "")}. Do not stop, wipe or remove any node`,
   });
 }
 

@@ -57,7 +57,7 @@ export const FIVE: readonly Emergency[] = [
       },
     },
     fix: "bring_back",
-    limits: { messages: 4, words: 390, wordsBeforeFix: 200, clicks: 3, cardWords: 65 },
+    limits: { messages: 5, words: 280, wordsBeforeFix: 130, clicks: 3, cardWords: 65 },
   },
   {
     runbook: "high-latency",

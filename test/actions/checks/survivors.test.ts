@@ -23,6 +23,13 @@ describe("vault.survivors", () => {
     ]);
   });
 
+  it("lists the nodes to unseal, those that run first", async () => {
+    const fake = createFakeCluster(["uninitialized", "standby", "sealed", "uninitialized", "removed"]);
+    expect((await survivors.read(contextOf(fake), {}))["to_unseal"]).toMatchObject(
+      ["vault-2", "vault-0", "vault-3", "vault-4"].map((name) => ({ name, address: expect.stringContaining(name) })),
+    );
+  });
+
   it("leaves blanks when every survivor is sealed, and says that it does", async () => {
     const answer = await survivors.read(contextOf(createFakeCluster(["sealed", "unreachable", "frozen"])), {});
     expect(answer).toMatchObject({ complete: false, newest_names: [], newest_index: 0, untold_names: ["vault-0"] });
@@ -82,7 +89,7 @@ describe("vault.survivors", () => {
   it.each(speaksAgainst)("calls no majority lost when $name", async ({ states, says }) => {
     await expect(survivors.read(contextOf(createFakeCluster(states)), {})).rejects.toMatchObject({
       reason: "refused",
-      message: `cannot call the majority of prod lost: ${says}. Stop, wipe and remove nothing`,
+      message: `cannot call the majority of prod lost: ${says}. Do not stop, wipe or remove any node`,
     });
   });
 
@@ -93,7 +100,7 @@ describe("vault.survivors", () => {
       reason: "refused",
       message:
         "cannot call the majority of prod lost: vault-2 hears a living leader, so a majority serves; sealwatch alone cannot reach " +
-        "vault-0 and vault-1: look at the network and the addresses between them. Stop, wipe and remove nothing",
+        "vault-0 and vault-1: look at the network and the addresses between them. Do not stop, wipe or remove any node",
     });
   });
 

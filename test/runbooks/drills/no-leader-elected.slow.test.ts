@@ -22,10 +22,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (
 
     const { run } = carried.ended;
     expect(run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(pathOf(carried.ended)).toEqual([...FIRST_LOOK, "views", "lead", ...CAUSES, "fine"]);
+    expect(pathOf(carried.ended)).toEqual([...FIRST_LOOK, "views", "kube", "lead", ...CAUSES, "fine"]);
     const said = run.status === "finished" ? run.text : "";
-    expect(said).toContain(`\`${next.name}\` has led for`);
-    expect(said).toContain(`No answer from ${old.name}.`);
+    expect(said).toContain(`\`${next.name}\` has been active for`);
+    expect(said).toContain(`Bring back ${old.name} (unreachable)`);
     expect((await cluster.activeNode()).name).toBe(next.name);
     await endDrill(world, carried, {
       name: "no-leader-healed-by-itself",

@@ -5,6 +5,7 @@ import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { answeredBy, carryOut, doneBy, mended } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
+import { commandsOf, openShell } from "./operator-shell.ts";
 import { FIRST_LOOK, pathOf } from "./path-of.ts";
 import { othersThan, readPeers, waitForNoLeader } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
@@ -25,18 +26,21 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
 
     const carried = await carryOut(world, ALERT, {
       way: answeredBy("alice", "yes"),
-      bring_back: mended(async () => {
+      bring_back: async (moment) => {
+        const shell = await openShell(world);
         for (const node of lost) await node.start();
-        for (const node of lost) await node.unseal();
-      }),
+        for (const unseal of commandsOf(moment).slice(1))
+          for (const share of cluster.unsealKeys.slice(0, 2)) expect((await shell(unseal, share)).code).toBe(0);
+      },
     });
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [] });
     expect(pathOf(carried.ended)).toEqual([
       ...FIRST_LOOK,
       "views",
+      "kube",
       "alive",
-      "lost",
+      "seal",
       "way",
       "bring_back",
       "final",
@@ -87,8 +91,9 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
     expect(pathOf(carried.ended)).toEqual([
       ...FIRST_LOOK,
       "views",
+      "kube",
       "alive",
-      "lost",
+      "seal",
       "way",
       "still",
       "copies",

@@ -4,13 +4,13 @@ import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, playOut } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { begin } from "../../support/slack-hands.ts";
-import { FIRST_LOOK, pathOf, textOf } from "./path-of.ts";
+import { FIRST_LOOK, pathOf } from "./path-of.ts";
 import { readActiveTime } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
 
 const CAUSES = ["clocks", "ports", "host", "numbers", "now"];
-const BEFORE = [...FIRST_LOOK, "views", "lead", ...CAUSES];
-const AFTER = ["again", "final", "members", "after", "done"];
+const BEFORE = [...FIRST_LOOK, "views", "kube", "lead", ...CAUSES];
+const AFTER = ["final", "members", "after"];
 
 describeOnBoth(
   ["vault", "openbao", "openssl"],
@@ -48,11 +48,11 @@ describeOnBoth(
 
       expect(carried.ended.run).toMatchObject({
         status: "finished",
-        result: "resolved",
+        result: "stopped",
+        text: expect.stringContaining(`\`${sick.name}\` stepped down, and won the election again`),
         gates: [{ outcome: "agreed" }],
       });
       expect(pathOf(carried.ended)).toEqual([...BEFORE, "hand_over", "step_down", "settled", ...AFTER]);
-      expect(textOf(carried.ended, "again")).toContain(`\`${sick.name}\` leads again. It had stepped down`);
       expect(Date.parse(await readActiveTime(cluster, sick))).toBeGreaterThan(Date.parse(ledSince) + 10_000);
       await endDrill(world, carried, {
         name: "no-leader-sick-leader-steps-down",

@@ -22,7 +22,9 @@ describeOnBoth(
       const first = sealed.ended.run;
       expect(first).toMatchObject({ status: "finished", result: "stopped" });
       expect(pathOf(sealed.ended)).toEqual([...FIRST_LOOK, "views", "sealed"]);
-      expect(first.status === "finished" && first.text).toContain("unseal 2 more, with the runbook sealed-node");
+      expect(first.status === "finished" && first.text).toContain(
+        "2 more unsealed nodes. Start the runbook sealed-node",
+      );
       await endDrill(world, sealed, {
         name: "no-leader-all-sealed",
         fault: "all nodes sealed",
@@ -40,7 +42,7 @@ describeOnBoth(
       const second = empty.ended.run;
       expect(second).toMatchObject({ status: "finished", result: "stopped" });
       expect(pathOf(empty.ended)).toEqual([...FIRST_LOOK, "views", "empty"]);
-      expect(second.status === "finished" && second.text).toContain("Initialise nothing yet.");
+      expect(second.status === "finished" && second.text).toContain("Do not initialize any node.");
       await waitFor("three empty nodes", async () => {
         const said = await Promise.all(cluster.nodes.map(async (node) => await cluster.call(node, "GET", "sys/init")));
         return said.every(({ body }) => (body as { initialized?: boolean }).initialized === false) ? true : undefined;

@@ -28,7 +28,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (
     const told = textOf(carried.ended, "numbers");
     expect(told).toContain("- Clock: good");
     if (product === "vault") expect(told).toContain("- Disk: unknown");
-    const open = "- Network: open from here. sealwatch cannot see whether the nodes reach each other.";
+    const open = "- Network: open from sealwatch, unknown between the nodes.";
     // Without a leader, Vault names a cluster address only while a standby still believes in the lost one.
     const network = product === "vault" ? [open, "- Network: unknown"] : [open];
     expect(network.filter((row) => told.includes(row))).toHaveLength(1);
