@@ -64,15 +64,17 @@ names:
   only_leader_is_short: has(host) && host.alone_name == steps.now.node
   only_leader_clock_is_off: clocks.odd_names == [steps.now.node]
   handing_over: has(steps.hand_over) && steps.hand_over.answer
+  steady: result.stable && result.leads_seconds >= 15
 goal:
   - check: vault.stability
-    expect: result.known && result.stable && !(handing_over && !has(steps.repair) && result.leader == steps.now.node)
+    expect: steady && !(handing_over && !has(steps.repair) && result.leader == steps.now.node)
+    timeout: 30s # one election during the check is not flapping
     shows:
       yes: "`${result.leader}` is active."
       no:
         - when: "!result.known"
           say: ${inputs.cluster} still has no leader.
-        - elseWhen: "!result.stable"
+        - elseWhen: "!steady"
           say: the leader of ${inputs.cluster} is not stable.
         - elseWhen: has(steps.step_down)
           say: >-
@@ -129,7 +131,7 @@ steps:
     title: Wait for a leader
     when: has(steps.cause)
     wait: vault.stability
-    until: result.stable && result.leads_seconds >= 15
+    until: steady
     timeout: 2m # after an outage of Consul, the old lock has to expire first
     onFailure: continue
   - id: unsteady
@@ -451,7 +453,7 @@ steps:
     phase: Verify
     title: Wait for a stable leader
     wait: vault.stability
-    until: result.stable && result.leads_seconds >= 15
+    until: steady
     timeout: 2m
   - id: members
     title: Are all nodes healthy?
