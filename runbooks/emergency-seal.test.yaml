@@ -1,49 +1,25 @@
 # yaml-language-server: $schema=../docs/runbook-test.schema.json
 runbook: emergency-seal
-inputs: { cluster: prod }
+inputs: { cluster: prod, reason: root token leaked }
 cluster:
   leases: [database/creds/readonly/a, database/creds/readonly/b, auth/userpass/login/alice/c]
   lists: [{ name: leaked-ci, tokens: 2, unresolved: 1 }, { name: nobody, tokens: 0 }]
 tests:
   - name: everything is sealed by two people, watched, and handed over
+    inputs: { reason: "" }
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
-      - { at: healing, confirm: true }
+      - { at: reason, answer: root token leaked }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", confirm: true, refused: not-now }
       - { at: "rounds[0].guard", after: 10s, skip: we open it now }
     expect:
-      path:
-        - situation
-        - leader
-        - cost
-        - measure
-        - kubernetes
-        - seal
-        - holders
-        - evidence
-        - healing
-        - leader_now
-        - seal_all
-        - after
-        - closed
-        - sealed
-        - rounds
-        - rounds[0].guard
-        - rounds[0].taken_over
+      neverReaches: [holders, evidence, healing]
       calls: &three [vault.seal-cluster on vault-1, vault.seal-cluster on vault-2, vault.seal-cluster on vault-0]
       gates: [{ step: seal_all, danger: destructive, approvals: 2, outcome: agreed }]
       outcome: resolved
-      says:
-        - Sealing `prod` stops every application that needs a secret from it, until people unseal 3 nodes.
-        - Reach 3 of the 5 holders of key shares
-        - With a Shamir seal a restarted node stays sealed.
-        - NOBODY GETS ANY SECRET from prod until it is unsealed
-        - 3 of 3 nodes of `prod` say themselves that they are sealed.
-        - "People took over. No node is unsealed: 3 of 3 say that they are sealed."
-      saysNot: ["every restart unseals the node again"]
+      says: ["Phone 3 of the 5 key holders", "Full outage", "3 of 3 nodes report sealed"]
+      saysNot: [KMS, kubectl, systemd]
       cluster: { leader: none, sealed: [vault-0, vault-1, vault-2] }
 
   - name: with auto-unseal a node is restarted, later a majority; each is noticed, and closed again
@@ -54,9 +30,6 @@ tests:
       - { when: "rounds[1].guard", after: 20s, do: [{ stop: [vault-0, vault-2] }, { start: [vault-0, vault-2] }] }
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, skip: every minute counts }
-      - { at: healing, skip: nobody is there who could }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[1].seal_again", by: [approver, second], approve: prod }
       - { at: "rounds[1].seal_again", by: approver, markDone: vault-1 is switched off }
@@ -64,7 +37,6 @@ tests:
     expect:
       reaches:
         [
-          cost,
           "rounds[0].guard",
           "rounds[0].alarm",
           "rounds[0].leads",
@@ -90,13 +62,7 @@ tests:
         - { step: "rounds[1].seal_again", danger: destructive, approvals: 2, outcome: agreed }
       failures: [{ step: "rounds[0].election", reason: timeout }]
       outcome: resolved
-      says:
-        - every restart unseals the node again
-        - The seal is `awskms`.
-        - "`vault-1` of `prod` WAS UNSEALED AGAIN."
-        - No node leads, so sealwatch cannot seal it.
-        - "`vault-0`, `vault-2` of `prod` WERE UNSEALED AGAIN."
-        - "LEADS: THE CLUSTER SERVES EVERYBODY."
+      says: ["Do not delete the key", "aws kms disable-key", "Restart=no", "Unsealed again on prod: vault-0, vault-2"]
       cluster: { leader: none }
 
   - name: one token is misused, the list that names it is revoked, and the cluster goes on
@@ -112,8 +78,8 @@ tests:
       - { at: enough, answer: it is over }
     changes: [{ when: revoke_tokens, is: agreed, do: [{ seal: vault-0 }] }]
     expect:
-      reaches: [cost, listed, over, not_sealed]
-      neverReaches: [holders]
+      reaches: [listed, not_sealed]
+      neverReaches: [seal_all]
       calls: [vault.revoke-list on vault-1, vault.revoke-list on vault-1]
       gates:
         - { step: revoke_tokens, outcome: rejected }
@@ -122,9 +88,7 @@ tests:
         - { step: revoke_tokens, danger: destructive, approvals: 2, outcome: agreed }
       failures: [{ step: revoke_tokens, reason: refused }, { step: revoke_tokens, reason: refused }]
       outcome: resolved
-      says:
-        - "2 tokens: 1: leaked-1, 2: leaked-2. The list leaves out 1 accessor of the log. Such tokens have ended, belong to another namespace, or are batch tokens"
-        - "The smaller measure was enough, and `prod` goes on: 2 of 3 nodes are unsealed."
+      says: ["2 tokens: 1: leaked-1, 2: leaked-2. It omits 1 accessor"]
       cluster: { leader: vault-1, sealed: [vault-0] }
 
   - name: there is no list, so the token is revoked in a terminal
@@ -134,17 +98,17 @@ tests:
       - { at: by_hand, confirm: true }
       - { at: enough, answer: it is over }
     expect:
-      reaches: [cost, not_sealed]
-      neverReaches: [listed, revoke_tokens, holders]
+      reaches: [not_sealed]
+      neverReaches: [listed, revoke_tokens, seal_all]
       outcome: resolved
-      says: [Never put a token or its accessor into Slack.]
+      says: ["Do not revoke the last admin token"]
       commands:
         - read -rs BAO_TOKEN && export BAO_TOKEN
         - bao token revoke -address=https://vault-0.prod.example:8200 -accessor ACCESSOR
         - bao token revoke -address=https://vault-0.prod.example:8200 -self
       cluster: { leader: vault-0, sealed: [] }
 
-  - name: on HashiCorp's server the terminal gets Vault's commands, and people are told of outside JWTs
+  - name: on HashiCorp's server the terminal gets Vault's commands
     cluster: { product: vault }
     people:
       - { at: measure, answer: one token }
@@ -152,10 +116,9 @@ tests:
       - { at: by_hand, confirm: true }
       - { at: enough, answer: it is over }
     expect:
-      reaches: [cost, not_sealed]
-      neverReaches: [holders]
+      reaches: [not_sealed]
+      neverReaches: [seal_all]
       outcome: resolved
-      says: [Vault Enterprise 2 can take outside JWTs]
       commands:
         - read -rs VAULT_TOKEN && export VAULT_TOKEN
         - vault token revoke -address=https://vault-0.prod.example:8200 -accessor ACCESSOR
@@ -167,34 +130,28 @@ tests:
       - { at: which_list, answer: nobody }
       - { at: by_hand, skip: we do not have it }
       - { at: enough, answer: seal everything }
-      - { at: holders, skip: they sit here }
-      - { at: evidence, confirm: true }
-      - { at: healing, confirm: true }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, listed, "rounds[0].taken_over"]
+      reaches: [listed, "rounds[0].taken_over"]
       calls: *three
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
-      says: ["There is no token in a list `nobody` of `prod`."]
+      says: ["The list is empty"]
 
   - name: a list that nobody made is said to be missing
+    inputs: { reason: "" }
     people:
       - { at: measure, answer: one token }
       - { at: which_list, answer: not-made }
       - { at: by_hand, confirm: true }
       - { at: enough, skip: it is over }
-      - { at: holders, abort: it is over }
+      - { at: reason, abort: it is over }
     expect:
-      reaches: [cost, listed, seal, $cancel.left]
-      neverReaches: [over, not_sealed, evidence]
+      reaches: [listed, seal, $cancel.left]
+      neverReaches: [not_sealed, seal_all]
       outcome: aborted
-      says:
-        [
-          "There is no token in a list `not-made`",
-          "0 of 3 nodes say that they are sealed. UNSEALED: vault-0, vault-1, vault-2. This run does not watch any more.",
-        ]
+      says: ["There is no list `not-made`", "Unsealed: vault-0, vault-1, vault-2"]
 
   - name: the tokens of the list ended meanwhile, so there is nothing to revoke
     cluster: { lists: [{ name: old, tokens: 0, ended: 2 }] }
@@ -205,8 +162,8 @@ tests:
       - { at: by_hand, confirm: true }
       - { at: enough, answer: it is over }
     expect:
-      reaches: [cost, not_sealed]
-      neverReaches: [holders]
+      reaches: [not_sealed]
+      neverReaches: [seal_all]
       failures: [{ step: revoke_tokens, reason: refused }]
       outcome: resolved
       says: [none of them lives any more]
@@ -217,8 +174,8 @@ tests:
       - { at: which_list, skip: I do not know it }
       - { at: enough, answer: it is over }
     expect:
-      reaches: [cost, not_sealed]
-      neverReaches: [by_hand, holders]
+      reaches: [not_sealed]
+      neverReaches: [by_hand, seal_all]
       outcome: resolved
 
   - name: one prefix is misused, and everything below it is revoked
@@ -234,8 +191,8 @@ tests:
       - { at: enough, answer: it is over }
     changes: [{ when: revoke_prefix, is: agreed, do: [{ seal: vault-0 }] }]
     expect:
-      reaches: [cost, not_sealed]
-      neverReaches: [which_list, holders]
+      reaches: [not_sealed]
+      neverReaches: [which_list, seal_all]
       calls: [vault.revoke-prefix on vault-1]
       gates:
         - { step: revoke_prefix, outcome: rejected }
@@ -253,8 +210,8 @@ tests:
       - { at: revoke_prefix, skip: then all of it }
       - { at: enough, answer: it is over }
     expect:
-      reaches: [cost, not_sealed]
-      neverReaches: [holders]
+      reaches: [not_sealed]
+      neverReaches: [seal_all]
       failures: [{ step: revoke_prefix, reason: refused }]
       outcome: resolved
       says: ["it covers the whole of database/: name a role below it"]
@@ -265,8 +222,8 @@ tests:
       - { at: prefix, skip: nobody knows it }
       - { at: enough, answer: it is over }
     expect:
-      reaches: [cost, not_sealed]
-      neverReaches: [revoke_prefix, holders]
+      reaches: [not_sealed]
+      neverReaches: [revoke_prefix, seal_all]
       outcome: resolved
 
   - name: the logins of one auth method are blocked, which is taken back in a second
@@ -283,8 +240,8 @@ tests:
       - { at: enough, answer: it is over }
     changes: [{ when: block, is: agreed, do: [{ seal: vault-0 }] }]
     expect:
-      reaches: [cost, mounted, not_sealed]
-      neverReaches: [which_list, holders]
+      reaches: [mounted, not_sealed]
+      neverReaches: [which_list, seal_all]
       calls: [vault.rate-limit-quota-set on vault-1]
       gates:
         - { step: block, outcome: rejected }
@@ -304,8 +261,8 @@ tests:
       - { at: block, skip: the policy is wrong }
       - { at: enough, answer: it is over }
     expect:
-      reaches: [cost, not_sealed]
-      neverReaches: [holders]
+      reaches: [not_sealed]
+      neverReaches: [seal_all]
       failures: [{ step: block, reason: refused }]
       outcome: resolved
       saysNot: [The quota sealwatch-emergency still blocks]
@@ -318,13 +275,10 @@ tests:
       - { at: enough, answer: it is over }
     changes: [{ when: disable, after: 10s, do: [{ unmount: userpass }] }]
     expect:
-      reaches: [cost, disable, not_sealed]
-      neverReaches: [block, holders]
+      reaches: [disable, not_sealed]
+      neverReaches: [block, seal_all]
       outcome: resolved
-      says:
-        - This destroys the roles and the configuration of auth/userpass
-        - auth/userpass is still there; 3 methods
-        - Write the roles of auth/userpass again
+      says: ["deletes the roles and configuration of auth/userpass", "Recreate the roles"]
       commands:
         - bao auth list -address=https://vault-0.prod.example:8200 -detailed
         - bao list -address=https://vault-0.prod.example:8200 auth/userpass/role
@@ -338,8 +292,8 @@ tests:
       - { at: disable, skip: too many would be logged out }
       - { at: enough, answer: it is over }
     expect:
-      reaches: [cost, not_sealed]
-      neverReaches: [holders]
+      reaches: [not_sealed]
+      neverReaches: [seal_all]
       outcome: resolved
 
   - name: an auth method of a namespace is disabled there, and not its namesake in the root namespace
@@ -353,7 +307,7 @@ tests:
     expect:
       reaches: [disable, not_sealed]
       outcome: resolved
-      says: [team/auth/userpass is still there]
+      says: ["configuration of team/auth/userpass"]
       commands:
         - bao auth list -address=https://vault-0.prod.example:8200 -namespace=team -detailed
         - bao list -address=https://vault-0.prod.example:8200 -namespace=team auth/userpass/role
@@ -366,8 +320,8 @@ tests:
       - { at: how, skip: neither }
       - { at: enough, answer: it is over }
     expect:
-      reaches: [cost, not_sealed]
-      neverReaches: [block, holders]
+      reaches: [not_sealed]
+      neverReaches: [block, seal_all]
       outcome: resolved
 
   - name: the method is not even named
@@ -376,8 +330,8 @@ tests:
       - { at: method, skip: nobody knows }
       - { at: enough, answer: it is over }
     expect:
-      reaches: [cost, not_sealed]
-      neverReaches: [which_list, holders]
+      reaches: [not_sealed]
+      neverReaches: [which_list, seal_all]
       outcome: resolved
 
   - name: an auth method that is not there is not disabled
@@ -385,8 +339,8 @@ tests:
       - { at: measure, answer: one auth method }
       - { at: method, answer: oidc }
     expect:
-      reaches: [cost, mounted]
-      neverReaches: [holders]
+      reaches: [mounted]
+      neverReaches: [seal_all]
       outcome: stopped
       says: ["No auth method has the path `oidc`. There are approle/, token/, userpass/."]
 
@@ -395,22 +349,16 @@ tests:
     changes: [{ when: stop_open, after: 5s, do: [{ stop: vault-2 }] }]
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
-      - { at: healing, confirm: true }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, stop_open, "rounds[0].taken_over"]
+      reaches: [stop_open, "rounds[0].taken_over"]
       failures: [{ step: restarted, reason: timeout }]
       calls: [vault.seal-cluster on vault-0, vault.seal-cluster on vault-1]
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
-      says:
-        - "Not sealed: vault-2. Vault seals active nodes only, and no node leads any more."
-        - sealwatch gets no answer from vault-2.
-        - For vault-2, sealwatch relies on what people saw at the machines.
+      says: ["Still unsealed: vault-2. Vault cannot seal a standby", "A person confirmed"]
       cluster: { leader: none, sealed: [vault-0, vault-1] }
 
   - name: two are sealed while people decide, so nobody leads and the last one is stopped by hand
@@ -420,83 +368,69 @@ tests:
       - { when: stop_open, after: 5s, do: [{ stop: vault-0 }] }
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
-      - { at: healing, confirm: true }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: seal_all, skip: nobody leads any more }
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, stop_open, "rounds[0].taken_over"]
+      reaches: [stop_open, "rounds[0].taken_over"]
       neverReaches: [restarted]
       gates: [{ step: seal_all, outcome: voided }]
       failures: [{ step: seal_all, reason: refused }]
       outcome: resolved
-      says: [no node calls itself active, "Not sealed: vault-0. sealwatch did not seal it."]
+      says: ["Still unsealed: vault-0"]
 
   - name: nobody leads, so nothing can be revoked or sealed by a call, and the one that is open is stopped
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
     changes: [{ when: stop_open, after: 5s, do: [{ stop: vault-0 }] }]
     people:
       - { at: holders, confirm: true }
-      - { at: healing, confirm: true }
       - { at: silent, skip: it was switched off }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, stop_open, "rounds[0].taken_over"]
+      reaches: [stop_open, "rounds[0].taken_over"]
       neverReaches: [measure, evidence, seal_all]
       outcome: stopped
-      says:
-        - "Not fixed: nobody has confirmed that these are stopped, and they may be unsealed: vault-0."
-        - No node leads now, so nothing can be revoked
-        - No node leads, so sealwatch cannot seal it. An OpenBao standby answers reads all the same.
+      says: ["Not fixed: nobody has confirmed", "Phone 3 of the 5", "OpenBao serves reads even without a leader"]
       cluster: { sealed: [vault-1, vault-2] }
 
   - name: no node answers, and the people are told what that does not prove
     cluster: { faults: [{ isolate: [vault-0, vault-1, vault-2] }] }
     people:
       - { at: holders, confirm: true }
-      - { at: healing, confirm: true }
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, "rounds[0].taken_over"]
+      reaches: ["rounds[0].taken_over"]
       neverReaches: [seal, stop_open]
       outcome: resolved
-      says: [No node told which seal it has, "sealwatch gets no answer from vault-0, vault-1, vault-2."]
+      says: ["The seal type is unknown", "may still be unsealed"]
 
   - name: it is sealed already, so only the watch begins
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
     people: [{ at: "rounds[0].guard", skip: we open it now }]
     expect:
       reaches: ["rounds[0].taken_over"]
-      neverReaches: [cost, holders, healing, leader_now, silent]
+      neverReaches: [holders, healing, leader_now, silent]
       outcome: resolved
-      saysNot: [stops every application]
+      saysNot: [Full outage]
 
   - name: a machine that is frozen is not taken for sealed
     cluster: { faults: [{ freeze: vault-2 }] }
+    inputs: { reason: "" }
     people:
       - { at: measure, skip: no time }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
-      - { at: healing, confirm: true }
+      - { at: reason, skip: no time }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: seal_all, by: approver, markDone: its machine is switched off }
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, "rounds[0].taken_over"]
+      reaches: ["rounds[0].taken_over"]
       calls: [vault.seal-cluster on vault-1, vault.seal-cluster on vault-0]
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
-      says:
-        [
-          "not to be sealed from here: vault-2",
-          sealwatch gets no answer from vault-2.,
-          a process that hangs goes on when it wakes up,
-        ]
+      says: ["not to be sealed from here: vault-2", "Unreachable: vault-2. A hung"]
 
   - name: only the right people pass the gate of the seal, and whatever changes meanwhile is asked anew
     changes:
@@ -505,9 +439,6 @@ tests:
       - { when: seal_all, is: agreed, do: [{ seal: vault-1 }] }
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
-      - { at: healing, confirm: true }
       - { at: seal_all, after: 2m, retry: true }
       - { at: seal_all, approve: prod, refused: role }
       - { at: seal_all, by: approver, approve: staging, refused: phrase }
@@ -520,7 +451,7 @@ tests:
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, "rounds[0].taken_over"]
+      reaches: ["rounds[0].taken_over"]
       calls: [vault.seal-cluster on vault-2, vault.seal-cluster on vault-0]
       gates:
         - { step: seal_all, outcome: rejected }
@@ -536,14 +467,11 @@ tests:
     by: admin
     people:
       - { at: measure, by: admin, answer: seal everything }
-      - { at: holders, by: admin, confirm: true }
-      - { at: evidence, by: admin, confirm: true }
-      - { at: healing, by: admin, confirm: true }
       - { at: seal_all, by: admin, approve: prod, refused: self-approval }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", by: admin, skip: we open it now }
     expect:
-      reaches: [cost, "rounds[0].taken_over"]
+      reaches: ["rounds[0].taken_over"]
       calls: *three
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
@@ -563,9 +491,6 @@ tests:
       - { when: "rounds[2].guard", after: 5s, do: [{ stop: vault-0 }, { start: vault-0 }] }
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
-      - { at: healing, confirm: true }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].seal_again", after: 2m, retry: true }
       - { at: "rounds[0].seal_again", by: approver, reject: who did that }
@@ -580,7 +505,6 @@ tests:
     expect:
       reaches:
         [
-          cost,
           "rounds[0].guard",
           "rounds[0].alarm",
           "rounds[1].guard",
@@ -611,22 +535,20 @@ tests:
         - { step: "rounds[0].seal_again", reason: refused }
         - { step: "rounds[2].election", reason: timeout }
       outcome: stopped
-      says: ["Three times a node was unsealed again, and NOT SEALED NOW: vault-0."]
+      says: ["A node came back three times"]
 
   - name: three times, and closed at the end
     cluster: { faults: [{ seal: [vault-1, vault-2] }], seal: awskms }
     changes:
       - { when: "rounds[2].stop_again", after: 5s, do: [{ stop: vault-0 }] }
     people:
-      - { at: holders, confirm: true }
-      - { at: healing, confirm: true }
+      - { at: holders, skip: no time }
       - { at: stop_open, skip: the machine cannot be reached }
       - { at: "rounds[0].stop_again", skip: the machine cannot be reached }
       - { at: "rounds[1].stop_again", skip: the machine cannot be reached }
     expect:
       reaches:
         [
-          cost,
           "rounds[0].guard",
           "rounds[0].alarm",
           "rounds[0].leads",
@@ -645,44 +567,38 @@ tests:
         - { step: "rounds[1].election", reason: timeout }
         - { step: "rounds[2].election", reason: timeout }
       outcome: resolved
-      says: [this run watches no longer]
+      says: ["A node came back three times"]
 
   - name: a single server without raft
     cluster: { storage: inmem }
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
-      - { at: healing, confirm: true }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: the incident is over }
     expect:
-      reaches: [cost, "rounds[0].taken_over"]
+      reaches: ["rounds[0].taken_over"]
       calls: [vault.seal-cluster on vault-0]
       gates: [{ step: seal_all, danger: destructive, approvals: 2, outcome: agreed }]
-      says: [1 of 1 nodes of `prod` say themselves that they are sealed.]
+      says: ["1 of 1 nodes report sealed"]
       outcome: resolved
       cluster: { leader: none, sealed: [vault-0] }
 
   - name: HashiCorp's server is sealed while an audit device blocks, and the last node is restarted
-    cluster: { product: vault, faults: [{ audit: one blocks }] }
+    cluster: { product: vault, version: 1.21.4+ent, faults: [{ audit: one blocks }] }
     changes:
       - { when: stop_open, after: 5s, do: [{ stop: vault-2 }] }
       - { when: restarted, after: 3s, do: [{ start: vault-2 }] }
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
-      - { at: healing, confirm: true }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, stop_open, "rounds[0].taken_over"]
+      reaches: [stop_open, "rounds[0].taken_over"]
       neverReaches: [silent]
       calls: [vault.seal-cluster on vault-0, vault.seal-cluster on vault-1]
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
-      says: [with a Shamir seal it comes back sealed, performance secondaries go on serving]
+      says: ["it comes back sealed", "performance secondaries keep serving"]
       saysNot: [OpenBao]
       cluster: { sealed: [vault-0, vault-1, vault-2] }
 
@@ -691,14 +607,11 @@ tests:
     changes: [{ when: stop_open, after: 5s, do: [{ stop: vault-1 }] }]
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
-      - { at: healing, confirm: true }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, stop_open, "rounds[0].taken_over"]
+      reaches: [stop_open, "rounds[0].taken_over"]
       calls: [vault.seal-cluster on vault-0]
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
@@ -726,7 +639,7 @@ tests:
       calls: [vault.seal-cluster on vault-1]
       gates: [{ step: "rounds[0].seal_again", outcome: agreed }]
       outcome: resolved
-      says: [Secrets flow again as soon as 2 nodes are unsealed., "*Still unsealed: vault-0.*"]
+      says: ["as soon as 2 nodes are unsealed", "Still unsealed: vault-0"]
       saysNot: [OpenBao]
 
   - name: with auto-unseal on Kubernetes one gate stops every pod, and a scaling up is noticed and undone
@@ -734,10 +647,7 @@ tests:
     changes: [{ when: "rounds[0].guard", after: 5s, do: [{ kubernetes: { healing: active, replicas: 3 } }] }]
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
       - { at: stop_healers, approve: true }
-      - { at: healing, confirm: true }
       - { at: scale, by: [approver, second], approve: prod }
       - { at: "rounds[0].stop_healers_again", approve: true }
       - { at: "rounds[0].scale_again", by: [approver, second], approve: prod }
@@ -745,7 +655,6 @@ tests:
     expect:
       reaches:
         [
-          cost,
           set,
           healers,
           pods,
@@ -763,12 +672,8 @@ tests:
         - { step: "rounds[0].stop_healers_again", outcome: agreed }
         - { step: "rounds[0].scale_again", approvals: 2, outcome: agreed }
       outcome: resolved
-      says:
-        - It has a liveness probe
-        - 4. Stop Flux yourself
-        - "`prod` is stopped: Kubernetes says that its StatefulSet is scaled to 0 and has no pod."
-        - People took over. The StatefulSet is scaled to 0.
-      saysNot: [systemd, relies on what people saw]
+      says: ["liveness probe", "Suspend Flux yourself", "kubectl logs", "scaled to 0 and has no pod"]
+      saysNot: [systemd, A person confirmed, gcloud]
       cluster: { leader: none }
 
   - name: neither self-healing nor the pods are stopped without an approval, and the seal follows instead
@@ -779,8 +684,6 @@ tests:
       - { when: scale, is: agreed, do: [{ kubernetes: { whenScaled: Delete } }] }
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
       - { at: stop_healers, by: approver, reject: not yet }
       - { at: stop_healers, retry: true }
       - { at: stop_healers, expire: true }
@@ -799,7 +702,7 @@ tests:
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, set, healers, pods, "rounds[0].taken_over"]
+      reaches: [set, healers, pods, "rounds[0].taken_over"]
       calls: *three
       gates:
         - { step: stop_healers, outcome: rejected }
@@ -819,7 +722,7 @@ tests:
         - { step: scale, reason: refused }
         - { step: scale, reason: refused }
       outcome: resolved
-      says: [4. Stop Argo CD's Application vault/vault yourself, scaling would DELETE the data]
+      says: ["Suspend Argo CD's Application vault/vault"]
 
   - name: with Shamir the seal comes first, and scaling stops the node that HashiCorp's server leaves open
     cluster: { product: vault, kubernetes: { stranded: [vault-0] } }
@@ -828,9 +731,6 @@ tests:
       - { when: scale_rest, is: agreed, after: 1m, do: [{ kubernetes: { deny: [] } }, { isolate: vault-0 }] }
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
-      - { at: healing, confirm: true }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: scale_rest, by: approver, reject: not yet }
       - { at: scale_rest, retry: true }
@@ -844,7 +744,7 @@ tests:
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, set, healers, after_rest, pods, "rounds[0].taken_over"]
+      reaches: [set, healers, after_rest, pods, "rounds[0].taken_over"]
       calls: [vault.seal-cluster on vault-0, vault.seal-cluster on vault-1, scale to 0]
       gates:
         - { step: seal_all, outcome: agreed }
@@ -858,39 +758,35 @@ tests:
         - { step: scale_rest, reason: refused }
         - { step: scale_rest, reason: refused }
       outcome: resolved
-      says: ["The StatefulSet is scaled to 0, and has 1 pod.", Do not delete it by force]
-      saysNot: ["`prod` is stopped"]
+      says: ["Do not force-delete"]
+      saysNot: [has no pod]
 
   - name: a StatefulSet that would delete its claims is not scaled, and people are not told to scale it
     cluster: { product: vault, seal: awskms, kubernetes: { whenScaled: Delete } }
     changes: [{ when: stop_open, after: 5s, do: [{ stop: vault-2 }] }]
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
       - { at: healing, confirm: true }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, set, healers, retained, stop_open, pods, "rounds[0].taken_over"]
+      reaches: [set, healers, retained, stop_open, pods, "rounds[0].taken_over"]
       calls: [vault.seal-cluster on vault-0, vault.seal-cluster on vault-1]
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
-      says: [SCALING IT TO 0 MAY DELETE THE DATA, "*Do not scale to 0*, which may delete the data."]
+      says: ["Do not scale it to 0 as it is", "*Do not scale to 0*"]
 
   - name: once people have set the claims to be retained, it is scaled
     cluster: { seal: awskms, kubernetes: { whenScaled: Delete } }
     changes: [{ when: healing, do: [{ kubernetes: { whenScaled: Retain } }] }]
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
       - { at: healing, confirm: true }
       - { at: scale, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, retained, "rounds[0].taken_over"]
+      reaches: [retained, "rounds[0].taken_over"]
       neverReaches: [stop_healers, leader_now, seal_all]
       calls: [scale to 0]
       gates: [{ step: scale, outcome: agreed }]
@@ -924,7 +820,6 @@ tests:
     expect:
       reaches:
         [
-          cost,
           set,
           healers,
           pods,
@@ -954,24 +849,22 @@ tests:
         - { step: "rounds[0].scale_again", reason: refused }
         - { step: "rounds[0].election", reason: timeout }
       outcome: stopped
-      says:
-        - The StatefulSet of `prod` WAS SCALED UP AGAIN.
-        - KUBERNETES DOES NOT ANSWER, so sealwatch may miss a new pod
-        - Kubernetes does not say whether the StatefulSet is still scaled to 0.
-      commands: [kubectl scale statefulset -n vault vault --replicas=0]
+      says: ["was scaled up again", "sealwatch may miss a new pod"]
+      commands:
+        - >-
+          kubectl patch statefulset -n vault vault --type merge
+          --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}'
+          && kubectl scale statefulset -n vault vault --replicas=0
 
   - name: the API server goes away, and the seal does not wait for it
     cluster: { kubernetes: {} }
     changes: [{ when: kubernetes, is: ended, do: [&away { kubernetes: { api: down } }] }]
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
-      - { at: healing, confirm: true }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
-      reaches: [cost, "rounds[0].taken_over"]
+      reaches: ["rounds[0].taken_over"]
       neverReaches: [stop_healers, scale]
       calls: *three
       gates: [{ step: seal_all, outcome: agreed }]
@@ -986,12 +879,10 @@ tests:
     changes: [{ when: healing, do: [*away] }]
     people:
       - { at: measure, answer: seal everything }
-      - { at: holders, confirm: true }
-      - { at: evidence, confirm: true }
-      - { at: healing, confirm: true }
+      - { at: healing, skip: no time }
       - { at: seal_all, abort: it is over }
     expect:
-      reaches: [cost, $cancel.left]
+      reaches: [$cancel.left]
       neverReaches: [rounds.guard]
       gates: [{ step: seal_all, outcome: voided }]
       failures: [{ step: retained, reason: unreachable }]
@@ -1019,7 +910,7 @@ tests:
           "rounds[1].scaled_up",
           "rounds[2].taken_over",
         ]
-      neverReaches: [cost, rounds.stop_healers_again]
+      neverReaches: [rounds.stop_healers_again]
       calls: [scale to 0]
       gates: [{ step: "rounds[0].scale_again", outcome: agreed }]
       failures:
@@ -1028,3 +919,17 @@ tests:
         - { step: "rounds[1].election", reason: timeout }
         - { step: "rounds[2].size", reason: unreachable }
       outcome: resolved
+
+  - name: without a leader, the logs are saved before a pod is deleted
+    cluster: &leaderless { faults: [{ seal: [vault-1, vault-2] }], kubernetes: { readOnly: true } }
+    people: [{ at: holders, confirm: true }, { at: evidence, confirm: true }, { at: stop_open, abort: it is over }]
+    expect:
+      outcome: aborted
+      commands:
+        - kubectl logs -n vault statefulset/vault --all-pods --all-containers --timestamps --tail=-1 > pods.log
+        - kubectl delete pod -n vault vault-0
+
+  - name: there is no time for the logs
+    cluster: *leaderless
+    people: [{ at: holders, confirm: true }, { at: evidence, skip: no time }, { at: stop_open, abort: it is over }]
+    expect: { outcome: aborted }

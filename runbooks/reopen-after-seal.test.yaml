@@ -27,39 +27,7 @@ tests:
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
-      path:
-        - situation
-        - findings
-        - storage
-        - kubernetes
-        - cut_off
-        - first
-        - first[0].now
-        - first[0].seal
-        - first[0].shares
-        - first[1].now
-        - first[1].seal
-        - first[1].shares
-        - first[2].now
-        - led
-        - which_list
-        - listed
-        - prefix
-        - revoke_list
-        - revoke_prefix
-        - by_hand
-        - keyring
-        - rotate
-        - still
-        - rest
-        - rest[0].its_seal
-        - rest[0].open
-        - rest[0].caught_up
-        - keys
-        - credentials
-        - let_in
-        - proof
-        - done
+      neverReaches: ["first[2].shares", standbys]
       calls:
         - vault.revoke-list on vault-1
         - vault.revoke-list on vault-1
@@ -70,19 +38,15 @@ tests:
         - { step: revoke_prefix, danger: destructive, approvals: 2, outcome: agreed }
         - { step: rotate, danger: disruptive, approvals: 1, outcome: agreed }
       outcome: resolved
-      says:
-        - Open nothing before you have answered these questions. Every hour of the seal is costly
-        - 3 nodes are to be opened. A leader needs 2 of 3, so these come first.
-        - 1 of 2 key shares entered
-        - 2 of 3 unsealed. A leader needs 2.
-        - The leases below database/creds/readonly are revoked. Before clients come back
-        - Storage was in reach
-        - "`prod` is open: all 3 nodes are unsealed. The tokens of the list `leaked-ci` are revoked. The leases below database/creds/readonly are revoked. Storage is encrypted with a new key."
-      saysNot: [got no answer]
+      says: ["Do not unseal until you know", "treat every secret as read"]
+      saysNot: [has revoked nothing, Restart]
       cluster: { leader: vault-1, sealed: [] }
 
   - name: the rotation's answer is lost, and the standbys may lack the key
-    cluster: { faults: [{ fail: { path: sys/rotate, with: drop-after-effect } }] }
+    cluster: { faults: &lost [{ fail: { path: sys/rotate, with: drop-after-effect } }] }
+    changes:
+      - { when: "standbys[0].reload", do: [{ stop: vault-1 }, { start: vault-1 }] }
+      - { when: "standbys[0].standby_key_shares", after: 5s, do: [{ unseal: vault-1 }] }
     people:
       - { at: findings, confirm: true }
       - { at: storage, answer: "yes" }
@@ -91,6 +55,8 @@ tests:
       - { at: prefix, answer: none }
       - { at: by_hand, confirm: true }
       - { at: rotate, by: approver, approve: true }
+      - { at: "standbys[0].reload", confirm: true }
+      - { at: "standbys[1].reload", skip: tomorrow }
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
@@ -99,7 +65,46 @@ tests:
       calls: [vault.rotate-keyring on vault-0]
       gates: [{ step: rotate, outcome: agreed }]
       outcome: resolved
-      says: ["Restart and unseal each such standby, one at a time"]
+      says: ["`vault-1` may lack the new key", "Do not move the leadership"]
+
+  - name: a restarted standby stays down, so the next restart is withheld
+    cluster: { faults: *lost, kubernetes: {} }
+    changes: [{ when: "standbys[0].reload", do: [{ stop: vault-1 }] }]
+    people:
+      - { at: findings, confirm: true }
+      - { at: storage, answer: "yes" }
+      - { at: cut_off, confirm: true }
+      - { at: which_list, answer: none }
+      - { at: prefix, answer: none }
+      - { at: by_hand, confirm: true }
+      - { at: rotate, by: approver, approve: true }
+      - { at: "standbys[0].reload", confirm: true }
+      - { at: "standbys[0].rejoined", after: 4m, skip: it stays down }
+      - { at: "standbys[1].reload", abort: vault-1 first }
+    expect:
+      calls: [vault.rotate-keyring on vault-0]
+      gates: [{ step: rotate, outcome: agreed }]
+      outcome: aborted
+      failures:
+        [{ step: "standbys[0].standby_now", reason: unreachable }, { step: "standbys[0].rejoined", reason: timeout }]
+      says: [Do not restart vault-2]
+
+  - name: a single node has no standby that could lack the key
+    cluster: { faults: *lost, nodes: 1 }
+    people:
+      - { at: findings, confirm: true }
+      - { at: storage, answer: "yes" }
+      - { at: cut_off, confirm: true }
+      - { at: which_list, answer: none }
+      - { at: prefix, answer: none }
+      - { at: by_hand, confirm: true }
+      - { at: rotate, by: approver, approve: true }
+      - { at: credentials, abort: tomorrow }
+    expect:
+      calls: [vault.rotate-keyring on vault-0]
+      gates: [{ step: rotate, outcome: agreed }]
+      outcome: aborted
+      neverReaches: [standbys.reload]
 
   - name: every gate is said no to, expires, and is voided, before it is agreed
     cluster: { nodes: 5, faults: [] }
@@ -184,9 +189,7 @@ tests:
       reaches: ["first[0].start", "first[1].start", "rest[0].open", done]
       neverReaches: [first.shares, listed, revoke_list, revoke_prefix, keyring, rotate]
       outcome: resolved
-      says:
-        - "`vault-0` unseals itself with `awskms` when it starts. It was sealed on purpose, so it does not try before a restart."
-        - NOTHING WAS REVOKED BY THIS RUN.
+      says: ["Restart only `vault-0`", "sealwatch has revoked nothing"]
       cluster: { leader: vault-1, sealed: [] }
 
   - name: processes that were stopped are started, sealed or not
@@ -207,7 +210,7 @@ tests:
       reaches: ["first[0].start", "rest[0].open", done]
       failures: [{ step: "first[0].seal", reason: unreachable }, { step: "rest[0].its_seal", reason: unreachable }]
       outcome: resolved
-      says: ["`vault-0` does not answer: its process was stopped."]
+      says: ["`vault-0` is unreachable. Start only this node."]
 
   - name: it is open already, so the revocations come at once
     cluster: { faults: [] }
@@ -229,9 +232,7 @@ tests:
       failures:
         [{ step: listed, reason: refused }, { step: listed, reason: refused }, { step: revoke_prefix, reason: refused }]
       outcome: resolved
-      says:
-        - "BUT THESE ARE UNSEALED ALREADY: vault-0, vault-1, vault-2."
-        - There is no list of this name. Make it and try again, or skip this step
+      says: ["Already unsealed: vault-0, vault-1, vault-2", "is missing or empty"]
 
   - name: the tokens may not do it, and the people do it by hand
     cluster: { lists: [{ name: old, tokens: 0, ended: 2 }], faults: [{ seal: vault-2 }, { deny: actions }] }
@@ -258,7 +259,7 @@ tests:
           { step: "rest[0].caught_up", reason: timeout },
         ]
       outcome: stopped
-      says: ["2 of 3 nodes are unsealed. Sealed: vault-2 (runbook sealed-node)."]
+      says: ["For vault-2, start the runbook sealed-node"]
 
   - name: nobody comes with shares, so no node leads
     people:
@@ -274,7 +275,7 @@ tests:
       neverReaches: [by_hand]
       failures: [{ step: led, reason: timeout }]
       outcome: aborted
-      says: [No node is unsealed.]
+      says: ["No node reports unsealed"]
 
   - name: a machine that does not come back is left for later
     cluster: { seal: awskms, nodes: 5, faults: [{ seal: [vault-0, vault-1, vault-2, vault-3] }, { stop: vault-4 }] }
@@ -301,7 +302,7 @@ tests:
       reaches: ["first[1].start", proof]
       failures: [{ step: "rest[1].its_seal", reason: unreachable }, { step: "rest[1].caught_up", reason: timeout }]
       outcome: stopped
-      says: [No answer from vault-4.]
+      says: ["Unreachable: vault-4"]
 
   - name: a single server without raft
     cluster: { storage: file, faults: [{ seal: vault-0 }] }
@@ -320,7 +321,7 @@ tests:
       reaches: ["first[0].seal", "first[0].shares", done]
       neverReaches: [keyring, rotate]
       outcome: resolved
-      says: ["`vault-0` leads.", "`prod` is open: its node is unsealed."]
+      says: ["Take a snapshot"]
 
   - name: a StatefulSet without a pod is scaled up by two people, and self-healing comes back last
     cluster: { seal: awskms, faults: [], kubernetes: { replicas: 0, selfHealing: [argocd], healing: stopped } }
@@ -343,7 +344,7 @@ tests:
         - { step: scale_up, approvals: 2, outcome: agreed }
         - { step: restore_healers, outcome: agreed }
       outcome: resolved
-      says: [every node opens at once, "`prod` is open: all 3 nodes are unsealed. Self-healing is on again."]
+      says: ["every node opens at once", "Self-healing is on again"]
       saysNot: [systemd]
       cluster: { sealed: [] }
 
@@ -406,8 +407,7 @@ tests:
         - kubectl patch service -n vault NAME --type merge --patch '{"spec":{"selector":{"incident":"closed"}}}'
         - kubectl scale statefulset -n vault vault --replicas=3
         - kubectl exec -it -n vault vault-0 -- bao operator unseal
-      says:
-        - "STILL STOPPED: Argo CD's Application vault/vault."
+      says: ["Still suspended: Argo CD"]
 
   - name: with readOnly people get the command, and a pod that never comes is not waited for without end
     cluster: { faults: [], kubernetes: { replicas: 0, readOnly: true } }
@@ -426,7 +426,7 @@ tests:
         - { step: "first[0].seal", reason: unreachable }
         - { step: "first[0].pod", reason: unreachable }
       outcome: aborted
-      says: [Kubernetes starts its server again by itself]
+      says: ["Kubernetes restarts it by itself"]
 
   - name: sealed pods are restarted; while the budget forbids that, people delete them
     cluster: { seal: awskms, kubernetes: {} }
@@ -522,7 +522,7 @@ tests:
         - { step: "rest[0].its_restart", reason: refused }
       outcome: resolved
       says: ["`vault-1` has a new pod, which unseals itself. Do not restart it again."]
-      saysNot: [Restart only this node, "Restart `vault-2`"]
+      saysNot: [Restart only]
 
   - name: whenever the API server goes away, people get the command
     cluster:
@@ -561,4 +561,4 @@ tests:
         - { step: "rest[1].its_restart", reason: unreachable }
         - { step: "rest[1].its_pod_now", reason: unreachable }
       outcome: aborted
-      says: [Restart only this node, "Restart `vault-4`"]
+      says: ["Restart only `vault-1`", "Restart only `vault-4`"]

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { definitionPath } from "../runbook/steps.ts";
+import { briefingOf } from "../runs/engine/briefing.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import type { Performance } from "./play.ts";
 import type { CrashPoint } from "./stage/stage.ts";
@@ -156,9 +157,15 @@ function factsOf({ events, run, calls, cluster }: Performance): Facts {
         : [],
     ),
     commands: events.flatMap((event) => (event.type === "ManualBegun" ? event.commands : [])),
-    said: events.flatMap(textsOf).map(oneLine),
+    said: events.flatMap((event) => [...textsOf(event), ...checklistOf(event, run)]).map(oneLine),
     cluster,
   };
+}
+
+function checklistOf(event: RunEvent, run: Performance["run"]): readonly string[] {
+  const text =
+    event.type === "GateOpened" && run !== undefined ? briefingOf(run, event.gate.step).meanwhile : undefined;
+  return text === undefined ? [] : [text];
 }
 
 export function oneLine(text: string): string {

@@ -27,9 +27,7 @@ jest.setTimeout(420_000);
 
 const SEALING: Script = {
   measure: answeredBy("alice", "seal everything"),
-  holders: doneBy("alice"),
-  evidence: doneBy("erin"),
-  healing: doneBy("alice"),
+  reason: answeredBy("alice", "a token leaked"),
   seal_all: sealedByTwo,
   stop_open: closedByHand,
   "rounds.guard": skippedBy("alice", "the investigation knows enough"),

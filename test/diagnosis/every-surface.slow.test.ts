@@ -104,9 +104,8 @@ describeOnBoth(["vault", "openbao", "prometheus", "postgresql"], "a seal by a te
       world,
       { command: "runbook acme-emergency prod", by: "erin" },
       {
-        ...Object.fromEntries(
-          ["holders", "evidence", "healing", "silent"].map((id) => [`shipped.${id}`, doneBy("erin")]),
-        ),
+        "shipped.reason": answeredBy("erin", "a token leaked"),
+        "shipped.silent": doneBy("erin"),
         "shipped.measure": answeredBy("erin", "seal everything"),
         "shipped.seal_all": sealedByTwo,
         "shipped.stop_open": closedByHand,

@@ -188,6 +188,6 @@ it("the gate of a seal says that a node beyond reach can serve alone on shared s
   expect(facts.find(({ name }) => name === "stops")).toMatchObject({
     ok: true,
     value: { needed: 1, beyond_reach: ["vault-2"] },
-    text: expect.stringContaining("CAN SERVE ALONE"),
+    text: expect.stringContaining("Warning: one unsealed node can serve alone"),
   });
 });

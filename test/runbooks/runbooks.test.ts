@@ -213,11 +213,12 @@ describe("the runbooks", () => {
     expect(policyNeeded({ ...rest, steps: withoutCalls })).toEqual([]);
   });
 
-  it("in emergency-seal make sure of the way back and switch off what restarts nodes, before they seal", () => {
-    const order = runbook("emergency-seal").steps.flatMap(({ id }) =>
-      ["cost", "holders", "evidence", "healing", "seal_all", "rounds"].includes(id) ? [id] : [],
+  it("in emergency-seal show the way back and what restarts nodes at each gate that closes the cluster", () => {
+    const checklists = runbook("emergency-seal").steps.flatMap((step) =>
+      "do" in step && ["scale", "seal_all"].includes(step.id) ? [JSON.stringify(step.meanwhile)] : [],
     );
-    expect(order).toEqual(["cost", "holders", "evidence", "healing", "seal_all", "rounds"]);
+    const complete = expect.stringMatching(/key holders.*Restart=no.*audit logs/u);
+    expect(checklists).toEqual([complete, complete]);
   });
 
   it("watch a sealed cluster every second", () => {

@@ -59,9 +59,9 @@ export const sealCluster = defineAction({
   policy: RAFT_VIEW_POLICY,
   grants: [CALL],
   explain: ({ cluster }) => ({
-    call: `PUT sys/seal on every node of ${cluster}, each at its own address; on HashiCorp's Vault on one leader after the other`,
-    cost: `NOBODY GETS ANY SECRET from ${cluster} until it is unsealed: no logins, no renewals, no certificates. Leases that end meanwhile are revoked only afterwards. The token of this call cannot be revoked on a sealed cluster; it ends with its own short life.`,
-    proof: `Every node of ${cluster} says in its own sys/seal-status that it is sealed. On HashiCorp's Vault: no node leads, and too few are unsealed to elect one.`,
+    call: `PUT sys/seal on every node of ${cluster}`,
+    cost: `Full outage: every client loses ${cluster} until it is unsealed. Nothing is revoked while it is sealed.`,
+    proof: `Every node of ${cluster} reports sealed in its own sys/seal-status. Vault seals only each active node in turn, so there: no leader, and too few unsealed nodes to elect one. The short-lived token of this call is left to expire.`,
   }),
   preconditions: async (context, { cluster }) => {
     const facts = await readActivePreconditions(context, async (active) => await readFacts(context, active));
@@ -129,7 +129,7 @@ function stopsFact(topology: Topology, onlyLeaders: boolean): Precondition {
     return {
       ...fact,
       ok: true,
-      text: `${entry.name} is no node's own address: it is called until it leads to no unsealed node. NODES THAT IT DOES NOT LEAD TO STAY UNSEALED and may serve: stop their processes.`,
+      text: `${entry.name} is no node's own address: it is called until it leads to no unsealed node. Warning: nodes that it does not route to stay unsealed and may serve: stop their processes.`,
     };
   if (entry !== undefined && (canElect(topology, beyond) || beyond.length === 0))
     return {
@@ -153,7 +153,7 @@ function beyondReach({ seats, entry }: Topology): string[] {
 
 function describeWithoutRaft(topology: Topology, beyond: readonly string[]): string {
   if (beyond.length === 0) return `${describeVoters(topology)}; every node can be reached: the cluster stops.`;
-  return `${describeVoters(topology)}; not to be sealed from here: ${beyond.join(", ")}. ONE UNSEALED NODE CAN SERVE ALONE: stop each of these on its machine.`;
+  return `${describeVoters(topology)}; not to be sealed from here: ${beyond.join(", ")}. Warning: one unsealed node can serve alone, so stop each of these on its machine.`;
 }
 
 function describeWithRaft(topology: Topology, beyond: readonly string[], onlyLeaders: boolean): string {

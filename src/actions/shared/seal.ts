@@ -13,7 +13,7 @@ import { readTopology } from "./topology.ts";
 export function unsealFact({ type, threshold, shares, recoverySeal }: SysSealStatus): Precondition {
   const itself = recoverySeal || type !== "shamir";
   const text = itself
-    ? `the seal is ${type}: a restart of the process unseals it again, and a failing liveness probe restarts it; stop that first, or disable the key at the KMS`
+    ? `Warning: with ${type}, a restart of the process unseals it again. Switch off supervisors and liveness probes, or disable the KMS key.`
     : `the seal is shamir: ${threshold} of ${shares} key holders unseal it again, each node at its own address`;
   return { name: "unseal", ok: true, value: { type, threshold, shares }, text };
 }

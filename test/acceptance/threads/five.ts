@@ -68,15 +68,19 @@ export const FIVE: readonly Emergency[] = [
   },
   {
     runbook: "emergency-seal",
+    inputs: () => 'reason="root token leaked"',
     answers: { measure: "seal everything" },
     work: {
-      stop_open: async ({ stop, unsealed }) => {
-        for (const node of await unsealed()) await stop(node);
+      stop_open: async ({ stop, start, unsealed }) => {
+        for (const node of await unsealed()) {
+          await stop(node);
+          await start(node);
+        }
       },
     },
     fix: "seal_all",
     restsAt: "guard",
-    limits: { messages: 7, words: 960, wordsBeforeFix: 765, clicks: 10, cardWords: 65 },
+    limits: { messages: 7, words: 450, wordsBeforeFix: 200, clicks: 7, cardWords: 65 },
   },
   {
     runbook: "upgrade",

@@ -67,9 +67,7 @@ describeWith(["vault", "vault-previous", "chromium", "strace"], "by clicks at 37
       const { figures, thread, run } = await measureThread(stage, emergency);
       if (file !== undefined) await writeFile(`${file}.txt`, `${JSON.stringify(figures)}\n\n${thread}\n`);
       expect(run).toMatchObject(emergency.restsAt === undefined ? { result: "resolved" } : { status: "open" });
-      // Vault leaves one standby unsealed, and a person confirms that it is stopped.
-      const extra = emergency.runbook === "emergency-seal" ? 1 : 0;
-      expect(figures.clicks).toBeLessThanOrEqual(emergency.limits.clicks + extra);
+      expect(figures.clicks).toBeLessThanOrEqual(emergency.limits.clicks);
     },
     600_000,
   );

@@ -4,9 +4,9 @@ import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { pathOf as apiPathOf } from "../../support/kubernetes/objects.ts";
 import { selfHealerPath } from "../../support/kubernetes/self-healers.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { holds } from "../../support/slack-hands.ts";
+import { holds, reject } from "../../support/slack-hands.ts";
 import { autoUnsealOf, startKms } from "./auto-unsealed.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, mended, skippedBy } from "./carry-out.ts";
+import { answeredBy, approvedBy, carryOut, doneBy, inTurn, mended, skippedBy } from "./carry-out.ts";
 import type { CarriedOut, Moment, Scene, Script } from "./carry-out.ts";
 import { startIntruder } from "./intruder.ts";
 import { runKubectl } from "./kubectl.ts";
@@ -15,7 +15,6 @@ import { pathOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 import { listTokensOf, LISTS } from "./revocation-list.ts";
 import { sealedByTwo } from "./sealed-by-two.ts";
-import { wordsOf } from "./seen.ts";
 
 jest.setTimeout(600_000);
 
@@ -28,9 +27,7 @@ const byTwo = approvedBy("bob", "carol");
 
 const CLOSING: Script = {
   measure: answeredBy("alice", "seal everything"),
-  holders: doneBy("alice"),
-  evidence: doneBy("erin"),
-  healing: doneBy("alice"),
+  reason: answeredBy("alice", "a token leaked"),
   "rounds.guard": skippedBy("alice", "the investigation knows enough"),
 };
 
@@ -136,10 +133,19 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
       ...CLOSING,
       "rounds[0].guard": mended(async () => await patchSet(world, { replicas: 3 })),
       "rounds[0].scale_again": byTwo,
+      "rounds[1].guard": mended(async () => await patchSet(world, { replicas: 3 })),
+      "rounds[1].scale_again": inTurn(
+        async ({ loaded }) => void (await reject(world, loaded, "bob", "we do it by hand")),
+        skippedBy("alice", "we do it by hand"),
+      ),
+      "rounds[1].stop_again": async (moment) => {
+        for (const command of commandsOf(moment).join().replaceAll("'", "").split(" && "))
+          await runKubectl(world, command);
+      },
     });
 
-    await world.slack.waitForMessage((message) => message.broadcast && holds(message, "WAS SCALED UP AGAIN"));
-    expect(pathOf(watched.ended)).not.toContain("holders");
+    await world.slack.waitForMessage((message) => message.broadcast && holds(message, "was scaled up again"));
+    expect(pathOf(watched.ended)).not.toContain("reason");
     await expectStopped(world);
     await endDrill(world, watched, {
       name: "emergency-seal-kubernetes-scaled-up",
@@ -195,7 +201,7 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
 
     expect(closed.ended.run).toMatchObject({ result: "resolved" });
     expect(callsOf(closed)).toEqual(["vault.seal-cluster"]);
-    expect(wordsOf(closed.ended)).toContain("SCALING IT TO 0 MAY DELETE THE DATA");
+    expect(closed.ended.run.briefings?.["healing"]?.text).toContain("Do not scale it to 0");
     expect((await world.pods.read()).set.spec.replicas).toBe(3);
     expect(await claimsOf(world)).toEqual(claims);
     await intruder.getsNothing();

@@ -17,9 +17,7 @@ const begun = `/vault ${COMMAND.command}`;
 /** It has no scene for a call of unknown outcome: that question fails the drill. */
 const UNTIL_SEALED: Script = {
   measure: answeredBy("alice", "seal everything"),
-  holders: doneBy("alice"),
-  evidence: doneBy("erin"),
-  healing: doneBy("alice"),
+  reason: answeredBy("alice", "a token leaked"),
   seal_all: approvedBy("bob", "carol"),
   silent: doneBy("alice"),
 };

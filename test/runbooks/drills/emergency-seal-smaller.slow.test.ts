@@ -88,9 +88,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
 
       const carried = await carryOut(world, COMMAND, {
         measure: answeredBy("alice", "seal everything"),
-        holders: doneBy("alice"),
-        evidence: doneBy("alice"),
-        healing: doneBy("alice"),
+        reason: answeredBy("alice", "a token leaked"),
         seal_all: inTurn(wrongTurns, triedAgainBy("alice"), sealedByTwo, sealedByTwo),
         stop_open: closedByHand,
         silent: async (moment) => {

@@ -159,9 +159,7 @@ async function sealAll(world: DrillWorld): Promise<void> {
     { command: "runbook emergency-seal prod" },
     {
       measure: answeredBy("alice", "seal everything"),
-      holders: doneBy("alice"),
-      evidence: doneBy("alice"),
-      healing: doneBy("alice"),
+      reason: answeredBy("alice", "a token leaked"),
       seal_all: sealedByTwo,
       stop_open: closedByHand,
       silent: doneBy("alice"),

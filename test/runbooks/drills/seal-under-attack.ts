@@ -65,9 +65,7 @@ export async function sealUnderAttack(world: DrillWorld, { name, words, itself }
 /** What the people of the drill do until everything is sealed. */
 const AS_ASKED: Script = {
   measure: answeredBy("alice", "seal everything"),
-  holders: doneBy("alice"),
-  evidence: doneBy("erin"),
-  healing: doneBy("alice"),
+  reason: answeredBy("alice", "a token leaked"),
   // OpenBao 2.7.2 now and then ends when it is sealed; whoever looks sees that the process is gone.
   silent: async (moment) => {
     expect(moment.world.cluster.nodes.some(({ pid }) => pid === undefined)).toBe(true);
@@ -105,7 +103,7 @@ function unsealedAgain(intruder: Intruder, quiet: () => Promise<void>): Scene {
 }
 
 async function expectNoticed({ app, slack }: DrillWorld, runId: string): Promise<number> {
-  await slack.waitForMessage((message) => message.broadcast && holds(message, "WAS UNSEALED AGAIN"));
+  await slack.waitForMessage((message) => message.broadcast && holds(message, "Unsealed again on prod"));
   const stored = await app.core.store.runs.read(runId);
   const seen = stored.find(({ event }) => event.type === "StepSucceeded" && event.step === "rounds[0].guard");
   const took = (seen?.event.at ?? Number.POSITIVE_INFINITY) - (unsealedAt.get(runId) ?? 0);

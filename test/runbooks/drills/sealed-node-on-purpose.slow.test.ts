@@ -18,9 +18,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
       { command: "runbook emergency-seal prod", by: "erin" },
       {
         measure: answeredBy("erin", "seal everything"),
-        holders: doneBy("erin"),
-        evidence: doneBy("erin"),
-        healing: doneBy("erin"),
+        reason: answeredBy("erin", "a token leaked"),
         silent: doneBy("erin"),
         seal_all: sealedByTwo,
         stop_open: closedByHand,
