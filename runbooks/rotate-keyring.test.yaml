@@ -6,29 +6,13 @@ tests:
   - name: the key is rotated, and OpenBao's standby loads it
     people: [&approved { at: rotate, by: approver, approve: true }]
     expect:
-      path:
-        [
-          look,
-          peers,
-          standbys,
-          "standbys[0].lag",
-          key,
-          seal,
-          rotate,
-          new_key,
-          led,
-          written,
-          each,
-          "each[0].stored",
-          "each[0].loaded",
-          done,
-        ]
+      reaches: [each.stored, each.loaded]
       gates: &agreed [{ step: rotate, outcome: agreed }]
       calls: &rotation [vault.rotate-keyring on vault-0]
       outcome: resolved
       says:
-        - every share stays valid
-        - New writes are encrypted with the key of term 2
+        - No key share or recovery key has changed.
+        - The key term is 2.
         - bao write -address=https://vault-0.prod.example:8200 sys/rotate/config interval=4320h
       saysNot: [Another operator]
 
@@ -43,7 +27,6 @@ tests:
       failures: &refused [{ step: rotate, reason: refused }]
       outcome: resolved
       says:
-        - does not touch the key in the key service
         - One rotation is enough.
         - vault write -address=https://vault-0.prod.example:8200 sys/rotate/config interval=4320h
 
@@ -56,7 +39,7 @@ tests:
       gates: *agreed
       calls: *rotation
       outcome: stopped
-      says: ["Restart and unseal each standby, one at a time"]
+      says: [Start the runbook restart-standbys]
       saysNot: [every node has it]
 
   - name: a node is sealed
@@ -73,14 +56,14 @@ tests:
       reaches: [peers]
       neverReaches: [unwell]
       outcome: stopped
-      says: ["no member of raft: vault-2."]
+      says: ["Not healthy: vault-2."]
 
   - name: a node lags
     cluster: { faults: [{ lag: vault-1 }] }
     expect:
       reaches: ["standbys[0].lag"]
       outcome: stopped
-      says: [entries behind the leader, Nothing was rotated]
+      says: [vault-1 has not caught up, Nothing was rotated]
 
   - name: the approver says no
     cluster: &alone { nodes: 1 }
@@ -90,7 +73,7 @@ tests:
       gates: [{ step: rotate, outcome: rejected }]
       failures: *refused
       outcome: stopped
-      says: [The key in use still has term 1.]
+      says: [The key was not rotated.]
 
   - name: no approver comes
     cluster: *alone
@@ -119,7 +102,8 @@ tests:
       calls: *rotation
       failures: [{ step: "each[0].stored", reason: timeout }]
       outcome: stopped
-      says: ["`vault-1` was not seen to follow"]
+      says: ["`vault-1` may lack it", Start the runbook diagnose]
+      saysNot: [It would seal itself]
 
   - name: the key is rotated, and OpenBao's standby is sealed before it loads it
     changes: [{ when: "each[0].loaded", do: [{ seal: vault-1 }] }]

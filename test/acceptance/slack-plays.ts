@@ -195,6 +195,7 @@ export const PLAYS: readonly Play[] = [
     answers: { alone: "yes", way_in: "yes" },
   },
   { runbook: "replication-dr", begin: { command: "runbook replication-dr prod" }, ends: "stopped" },
+  { runbook: "restart-standbys", begin: { command: "runbook restart-standbys prod" } },
   {
     runbook: "restore-drill",
     begin: { form: { destination: "nightly" } },

@@ -37,7 +37,7 @@ const action = defineAction({
   grants: [CALL],
   explain: ({ term }) => ({
     call: `PUT sys/rotate on the active node, while the key of term ${term} is in use`,
-    cost: `What is written from now on is encrypted with a new key; the key of term ${term} stays, to read what it wrote. No key share is needed and nothing stops, but it cannot be undone. If the call is cut off, the standbys may not get the key, and may seal themselves when they take over. Then act before the leader changes: if the term stayed, rotate again; if it rose, restart and unseal each standby.`,
+    cost: `What is written from now on is encrypted with a new key; the key of term ${term} stays, to read what it wrote. No key share is needed and nothing stops, but it cannot be undone. If the call is cut off, the standbys may not get the key, and may seal themselves when they take over. Then act before the leader changes: if the term stayed, rotate again; if it rose, start the runbook restart-standbys.`,
     proof: `sys/key-status on the active node tells a term above ${term}.`,
   }),
   preconditions: async (context, { term }) =>

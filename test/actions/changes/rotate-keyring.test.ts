@@ -23,7 +23,7 @@ describe("vault.rotate-keyring", () => {
     const { cost } = rotateKeyring.explain({ term: 3 });
 
     expect(cost).toContain("may seal themselves when they take over");
-    expect(cost).toContain("if the term stayed, rotate again; if it rose, restart and unseal each standby");
+    expect(cost).toContain("if the term stayed, rotate again; if it rose, start the runbook restart-standbys");
   });
 
   const started = { data: { started: true, required: 2 } };

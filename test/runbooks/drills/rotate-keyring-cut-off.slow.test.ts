@@ -5,10 +5,10 @@ import type { OpenBaoCluster, ServerProduct } from "../../../src/sandbox/openbao
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { nodesWithoutKey, stepDown } from "../../troubles/cut-rotation.ts";
-import { restart } from "../../troubles/operator.ts";
 import { approvedBy, carryOut, skippedBy } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
-import { standbysOf, termAt, wordsOf } from "./seen.ts";
+import { restartStandbys } from "./restart-standbys.ts";
+import { termAt, wordsOf } from "./seen.ts";
 
 jest.setTimeout(400_000);
 
@@ -35,17 +35,16 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cu
     expect(await stepDown(cluster, leader)).toBeUndefined();
   });
 
-  it("says to restart the standbys if the term rose, and then one of them takes over", async () => {
+  it("leads to restart-standbys if the term rose, and then a standby takes over", async () => {
     await using world = await startCutOff(product, KEYRING_WRITES[product]);
     const { cluster, leader } = world;
 
     const { ended } = await carryOut(world, COMMAND, SCRIPT);
-    for (const node of await standbysOf(cluster)) {
-      await restart(node);
-      await waitUntilSettled(cluster);
-    }
+    const restarted = await restartStandbys(world);
 
-    expect(ended.run).toMatchObject({ text: expect.stringMatching(/restart and unseal/iu) });
+    expect(ended.run).toMatchObject({ text: expect.stringContaining("Start the runbook restart-standbys") });
+    expect(restarted.ended.run).toMatchObject({ result: "resolved" });
+    await waitUntilSettled(cluster);
     expect(await stepDown(cluster, leader)).toBeDefined();
     expect(await nodesWithoutKey(cluster)).toEqual([]);
   });
@@ -73,7 +72,7 @@ async function startCutOff(product: ServerProduct, write: number) {
     return { "vault-0": `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
   };
   const options = { product, nodes: 3, tls: false, links: true, multiplier: 5 } as const;
-  const world = stack.use(await startDrill(options, { addresses, runbooks: ["rotate-keyring"] }));
+  const world = stack.use(await startDrill(options, { addresses, runbooks: ["rotate-keyring", "restart-standbys"] }));
   await waitUntilSettled(world.cluster);
   const leader = await world.cluster.activeNode();
   expect(leader.name).toBe("vault-0");

@@ -92,7 +92,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
       const carried = await carryOut(world, COMMAND, { rotate: overtaken });
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-      expect(textOf(carried.ended, "new_key")).toContain("One rotation is enough.");
+      expect(textOf(carried.ended, "done")).toContain("One rotation is enough.");
       expect(await termAt(cluster, active)).toBe(2);
       await endDrill(world, carried, {
         name: "rotate-keyring-term-moved",

@@ -66,6 +66,7 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
   "rebuild-from-snapshot": isWhole,
   "reopen-after-seal": isWhole,
   "replication-dr": ({ state }) => state.replication === "primary" || state.replication === "secondary",
+  "restart-standbys": isWhole,
   "restore-drill": ({ stage, setting }) => stage.calls.length > 0 && setting.restoreDrill?.fails === undefined,
   "rollback-upgrade": (end) => isLed(end) && known(end).every((node) => compare(node, end) <= 0),
   "rotate-database-root": (end) => wasCalled(end, "rotate-root"),
