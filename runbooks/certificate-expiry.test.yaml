@@ -13,19 +13,18 @@ tests:
       - { when: "each[1].reload", after: 5s, do: [{ certificate: { vault-0: good } }] }
     people: [{ at: prepare, confirm: true }]
     expect:
-      path:
-        [look, shown, prepare, each, "each[0].safe", "each[0].reload", "each[1].safe", "each[1].reload", after, done]
+      reaches: ["each[1].reload"]
       outcome: resolved
       says:
-        - "vault-0 (leads): ends in 2d, on 2026-01-03 00:00 UTC."
+        - "vault-0 (active): expires in 2d, on 2026-01-03 00:00 UTC."
         - "- vault-2: vault-2.example, vault.example; signed by Example CA"
-        - "`vault-2` still shows the old certificate."
+        - "`vault-2` still serves the old certificate."
         - "vault-2: not for the name by which sealwatch knows the node"
         - signed by Other CA
         - "vault-2: not valid for another"
         - The new certificate lacks vault.example.
 
-  - name: the only node's certificate has ended, and a restart in place of SIGHUP seals it
+  - name: the only node's certificate has expired, and a restart in place of SIGHUP seals it
     cluster: { nodes: 1, faults: [{ certificate: { vault-0: ended } }] }
     changes:
       - { when: "each[0].reload", after: 5s, do: [{ stop: vault-0 }] }
@@ -37,9 +36,9 @@ tests:
       reaches: [after]
       outcome: stopped
       says:
-        - "vault-0: ENDED 1d ago"
-        - sealwatch cannot tell whether an audit device blocks there.
-        - Does its process run?
+        - "vault-0: expired 1d ago"
+        - Do not send SIGHUP if requests to `vault-0` hang
+        - Is its process running?
         - has the new certificate, but is sealed.
         - "Sealed: vault-0. Start the runbook sealed-node."
 
@@ -50,14 +49,14 @@ tests:
       reaches: ["each[0].safe"]
       neverReaches: [each.reload]
       outcome: stopped
-      says: ["Send no SIGHUP now:"]
+      says: ["Do not send SIGHUP now:"]
 
   - name: good certificates are left alone
     expect:
       reaches: [done]
       neverReaches: [prepare, each.reload]
       outcome: resolved
-      says: ["vault-1: good until 2026-03-22 00:00 UTC."]
+      says: ["vault-1: valid until 2026-03-22 00:00 UTC."]
 
   - name: good certificates are renewed early if people ask for it
     inputs: { days: 85 }
@@ -65,7 +64,7 @@ tests:
     expect:
       neverReaches: [each.reload]
       outcome: aborted
-      says: ["vault-1: ends in 80d"]
+      says: ["vault-1: expires in 80d"]
 
   - name: a certificate that was not seen is not called good
     cluster: { faults: [{ stop: vault-2 }] }

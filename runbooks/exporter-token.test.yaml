@@ -2,7 +2,7 @@
 runbook: exporter-token
 inputs: { cluster: prod }
 tests:
-  - name: a token that ends is replaced, at first with the wrong policy, and the old one is revoked
+  - name: a token that expires is replaced, at first with the wrong policy, and the old one is revoked
     cluster: &ending { faults: [{ ownToken: { state: ending } }] }
     changes:
       - { when: replace, after: 3s, do: [{ ownToken: { state: too-small, replaced: true } }] }
@@ -12,12 +12,12 @@ tests:
       - &for_runbooks { at: use, answer: runbooks too }
       - &new_token { at: how, answer: a new token }
     expect:
-      path: [look, own, use, how, replace, again, old, revoke, still, done]
+      reaches: [replace, revoke, still]
       outcome: resolved
       says:
-        - ENDS in 1d, and nothing renews it
-        - Or try to renew the old one.
-        - its POLICY IS TOO SMALL. It lacks sys/metrics.
+        - expires in 1d, and nothing renews it
+        - Or try to renew the old token
+        - its policy lacks sys/metrics.
         - The old token is gone
       commands: ["sealwatch policy all | bao policy write -address=https://vault-0.prod.example:8200 sealwatch-all -"]
 
@@ -29,7 +29,7 @@ tests:
       reaches: [replace, done]
       neverReaches: [old, revoke, still, login]
       outcome: resolved
-      says: [The token is REFUSED, "*restart sealwatch*"]
+      says: [token is refused, "*restart sealwatch*"]
       saysNot: [old token]
 
   - name: a root token gives way to AppRole, and sealwatch may not look the old one up
@@ -44,7 +44,7 @@ tests:
       neverReaches: [replace, revoke, role]
       failures: [{ step: old, reason: denied }]
       outcome: resolved
-      says: [first make sure that an administrator can log in, cannot see whether the old token is revoked]
+      says: [make sure that an administrator can log in, cannot see whether the old token is revoked]
 
   - name: the old token is kept for another program
     cluster: *ending
@@ -53,7 +53,7 @@ tests:
     expect:
       reaches: [replace, done]
       outcome: resolved
-      says: [The old token was NOT revoked.]
+      says: [The old token is still valid.]
 
   - name: the new token ends with the old one
     cluster: { faults: [{ deny: reading }, { ownToken: { state: ending } }] }
@@ -64,7 +64,7 @@ tests:
       neverReaches: [revoke]
       failures: [{ step: old, reason: denied }]
       outcome: stopped
-      says: [It may have been a child of the old one.]
+      says: [may have been a child of the old one.]
 
   - name: an agent writes the missing file again
     cluster: { faults: [{ ownToken: { state: unreadable } }] }
@@ -74,7 +74,7 @@ tests:
       reaches: [agent, done]
       neverReaches: [replace]
       outcome: resolved
-      says: [The secret is MISSING, did not see the agent renew the token]
+      says: [secret is missing, did not see the agent renew the token]
 
   - name: a policy that is out of date is written again
     cluster: &outdated { faults: [{ ownToken: { state: too-small, policy: sealwatch-exporter } }] }
@@ -86,12 +86,7 @@ tests:
     cluster: { faults: [{ ownToken: { from: approle, state: refused } }] }
     changes: [{ when: login, after: 3s, do: [*mended] }]
     expect:
-      {
-        reaches: [login, done],
-        neverReaches: [use, rewrite],
-        outcome: resolved,
-        says: [The LOGIN FAILS, lifts the lock],
-      }
+      { reaches: [login, done], neverReaches: [use, rewrite], outcome: resolved, says: [login fails, lifts the lock] }
 
   - name: a login's role lacks the policy
     cluster: &small_role { faults: [{ ownToken: { from: kubernetes, state: too-small } }] }
@@ -102,7 +97,7 @@ tests:
   - name: the new token is skipped
     cluster: *ending
     people: [*for_metrics, *new_token, { at: replace, skip: tomorrow }]
-    expect: { reaches: [again], neverReaches: [revoke], outcome: stopped, says: [That is not good yet.] }
+    expect: { reaches: [again], neverReaches: [revoke], outcome: stopped, says: [not fixed yet] }
 
   - name: the agent is skipped
     cluster: *ending
@@ -140,9 +135,9 @@ tests:
     expect: { neverReaches: [replace], outcome: aborted }
 
   - name: a good token is not the trouble
-    expect: { reaches: [own], neverReaches: [replace], outcome: stopped, says: [So this token is not the trouble.] }
+    expect: { reaches: [fine], neverReaches: [replace], outcome: stopped, says: [sealwatch doctor] }
 
   - name: a sealed cluster refuses every token
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
     expect:
-      { reaches: [leaderless], neverReaches: [replace], outcome: stopped, says: [Leave sealwatch's token as it is.] }
+      { reaches: [leaderless], neverReaches: [replace], outcome: stopped, says: [Do not replace sealwatch's token.] }

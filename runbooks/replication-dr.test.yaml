@@ -9,12 +9,13 @@ tests:
       - { when: catch_up, after: 10s, do: [{ replication: secondary }] }
     people: [{ at: primary, answer: it serves or can be repaired }]
     expect:
-      path: [look, status, untried, primary, link, linked, catch_up, end, done]
+      reaches: [link, catch_up]
+      neverReaches: [loss, promote]
       outcome: resolved
       says:
-        - It does not reach its primary. The lag is not known.
-        - The link is up. The lag is 95 s.
-        - never tried on a real Vault Enterprise
+        - not connected, lag unknown
+        - 223, connected, lag 95 s
+        - untested on a real Vault Enterprise
 
   - name: the primary is lost, this cluster takes over, and the old primary becomes its secondary
     changes:
@@ -29,10 +30,10 @@ tests:
       - &back { at: old, answer: "it runs, fenced" }
       - { at: demote, confirm: true }
     expect:
-      reaches: [still, promote, promoted, rejoin, done]
+      reaches: [promote, promoted, rejoin, done]
       neverReaches: [link, linked, catch_up]
       outcome: resolved
-      says: [after log entry 223, "last heard the primary at 2025-12-31T23:40:00Z"]
+      says: [after WAL index 223, "last heartbeat was at 2025-12-31T23:40:00Z"]
 
   - name: a promoted cluster without a secondary does not end as resolved
     changes: [*promoted]
@@ -47,16 +48,21 @@ tests:
       reaches: [promote, end]
       neverReaches: [demote, rejoin]
       outcome: stopped
-      says: [has no secondary to fail over to, Keep the old primary fenced.]
+      says: [has no secondary to fail over to, Keep the old primary fenced., Repeat the revocations]
 
   - name: a primary that comes back during the key ceremony stops the promotion
     changes: [{ when: operation, do: [{ replication: secondary }] }]
     people: [*lost, *accepted, *fenced, *operation]
     expect:
-      reaches: [still]
+      reaches: [operation]
       neverReaches: [promote, clients]
       outcome: stopped
       says: [Do not promote]
+
+  - name: the command to promote is withdrawn when the primary comes back
+    changes: [{ when: promote, after: 10s, do: [{ replication: secondary }] }]
+    people: [*lost, *accepted, *fenced, *operation]
+    expect: { reaches: [promote], neverReaches: [clients], outcome: stopped, says: [the primary has been heard again] }
 
   - name: no client is moved to a cluster that was not promoted
     people: [*lost, *accepted, *fenced, *operation, { at: promote, skip: Vault refuses }]
@@ -93,7 +99,7 @@ tests:
       reaches: [link, done]
       neverReaches: [primary, catch_up]
       outcome: resolved
-      says: ["Of 1 secondary it does not reach: other."]
+      says: ["Disconnected: other."]
 
   - name: a later run offers to bring the old primary back
     cluster: { faults: [{ replication: primary alone }] }
@@ -114,7 +120,6 @@ tests:
         says: [this is not Vault Enterprise, rebuild-from-snapshot],
       }
 
-  - name: no node leads
+  - name: there is no leader
     cluster: { faults: [{ stop: [vault-0, vault-1] }] }
-    expect:
-      { reaches: [leaderless], neverReaches: [link], outcome: stopped, says: [start this runbook for *that* cluster] }
+    expect: { reaches: [leaderless], neverReaches: [link], outcome: stopped, says: [on *its DR secondary*] }

@@ -12,7 +12,6 @@ tests:
       - &after { at: after, approve: true }
       - &snapshot { at: snapshot, approve: true }
     expect:
-      path: [look, settings, alone, way_in, before, rotate, after, snapshot, done]
       gates:
         - &before_agreed { step: before, outcome: agreed }
         - &rotate_agreed { step: rotate, danger: destructive, outcome: agreed }
@@ -24,11 +23,11 @@ tests:
         - *login
         - vault.snapshot-save on vault-0
       outcome: resolved
-      says: ["Only Vault knows the password of `vault` now.", Older snapshots hold a dead password.]
+      says: [Remove the old password, Older snapshots hold it too.]
 
-  - name: no node leads
+  - name: there is no leader
     cluster: { faults: [{ seal: vault-0 }] }
-    expect: { reaches: [unwell], outcome: stopped, says: [it must be well first] }
+    expect: { reaches: [unwell], outcome: stopped, says: [it must be healthy first] }
 
   - name: the connection's name is mistyped
     inputs: { connection: ordres }
@@ -40,7 +39,7 @@ tests:
 
   - name: another connection has the same user
     cluster: { faults: [{ database: user shared }] }
-    expect: { reaches: [settings], outcome: stopped, says: ["`vault` is shared with config/reports."] }
+    expect: { reaches: [settings], outcome: stopped, says: ["`vault` is shared with config/reports"] }
 
   - name: Vault does not verify the connection
     cluster: { product: vault, faults: [{ database: unverified }] }

@@ -95,7 +95,7 @@ function toShown({ node, listener, health, state }: SeenNode, judging: Judging):
       chain_ends_first: certificate.chainNotAfter < certificate.notAfter,
       names: [...certificate.names],
       issuer: certificate.issuer,
-      words: `${node.name}${leads ? " (leads)" : ""}: ${toWords(certificate, verdict, judging.now)}.`,
+      words: `${node.name}${leads ? " (active)" : ""}: ${toWords(certificate, verdict, judging.now)}.`,
     },
   ];
 }
@@ -108,12 +108,12 @@ function toWords(certificate: ListenerCertificate, verdict: Shown["verdict"], no
   const end = `${endOf(certificate)} UTC`;
   const left = formatDuration(Math.abs(certificate.chainNotAfter - now));
   const words: Record<Shown["verdict"], string> = {
-    good: `good until ${end}`,
-    "ends-soon": `ends in ${left}, on ${end}`,
-    ended: `ENDED ${left} ago, on ${end}`,
+    good: `valid until ${end}`,
+    "ends-soon": `expires in ${left}, on ${end}`,
+    ended: `expired ${left} ago, on ${end}`,
     "not-begun": `not valid for another ${formatDuration(certificate.notBefore - now)}`,
-    "other-name": `not for the name by which sealwatch knows the node; ends on ${end}`,
-    "unknown-authority": `from an authority that sealwatch does not know, or without its chain; ends on ${end}`,
+    "other-name": `not for the name by which sealwatch knows the node; expires on ${end}`,
+    "unknown-authority": `from a CA that sealwatch does not trust, or without its chain; expires on ${end}`,
   };
   return words[verdict];
 }

@@ -32,9 +32,9 @@ export const replication = defineCheck({
   }),
   sentence: (result) => {
     if (!result.enterprise) return "Replication does not apply: this is not Vault Enterprise.";
-    return result.mode === "disabled"
-      ? "Replication is disabled."
-      : `Replication ${result.mode}: ${result.healthy ? "healthy" : "not healthy"}.${naming("Disconnected", result.missing_names)}`;
+    if (result.mode === "disabled") return "Replication is disabled.";
+    const link = `${result.connected ? "connected" : "not connected"}, lag ${result.lag_known ? `${result.lag_seconds} s` : "unknown"}`;
+    return `Replication ${result.mode}: ${result.healthy ? "healthy" : "not healthy"} (${result.state}, WAL index ${result.wal}, ${link}).${naming("Disconnected", result.missing_names)}${result.corrupted ? " Its Merkle tree is corrupt." : ""}`;
   },
   policy: [],
   read: async (context, { kind }) => {

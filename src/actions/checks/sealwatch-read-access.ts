@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { formatDuration } from "../../lib/duration.ts";
 import { defineCheck } from "../action.ts";
-import { ended, naming } from "../sentence.ts";
+import { ended } from "../sentence.ts";
 import { requiredService, type ReadAccess } from "../services.ts";
 import { nodeRead } from "../shared/calls.ts";
 
@@ -36,9 +36,26 @@ export const readAccess = defineCheck({
     left: z.string().describe("How long it lives, like `2d3h`; empty if that is unknown or it never expires."),
     renewable: z.boolean().describe("The token can be renewed."),
   }),
+  sentence: ({ state, kind, why, lacks, left }) => {
+    const lifetime = left === "" ? "never expires" : `expires in ${left}`;
+    return {
+      good:
+        kind === "token"
+          ? `sealwatch's token works, and ${lifetime}.`
+          : `sealwatch logs in by ${kind}, and renews its own token.`,
+      unconfigured: "The cluster has neither `token` nor `auth` in sealwatch's configuration.",
+      unreadable: `sealwatch's secret is missing or unusable: ${ended(why)}`,
+      refused:
+        kind === "token"
+          ? "sealwatch's token is refused: it has expired, was revoked, or belongs to another cluster."
+          : `sealwatch's login fails: ${ended(why)}`,
+      "too-small": `sealwatch's token is valid, but its policy lacks ${lacks.join(", ")}.`,
+      root: "sealwatch has a root token, and must not keep it.",
+      ending: `sealwatch's token ${lifetime}, and nothing renews it.`,
+      "short-lived": `sealwatch's token ${lifetime} unless an agent renews it.`,
+    }[state];
+  },
   // It asks only what the `default` policy allows, and reports a token that lacks even that.
-  sentence: (result) =>
-    `sealwatch's read token is ${result.state}${result.why === "" ? "." : `: ${ended(result.why)}`}${naming("Its policy lacks", result.lacks)}`,
   policy: [],
   read: async (context) => {
     const { cluster, services } = context;

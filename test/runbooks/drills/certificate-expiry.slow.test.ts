@@ -33,7 +33,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
     )();
     const shell = await openShell(world);
     const reloads = cluster.nodes.map((node): Scene => async (moment) => {
-      await seeProgress(moment, `\`${node.name}\` still shows the old certificate.`);
+      await seeProgress(moment, `\`${node.name}\` still serves the old certificate.`);
       await sighup(shell, moment, node);
     });
 
@@ -52,7 +52,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(textOf(carried.ended, "shown").match(/ENDED/gu)).toHaveLength(3);
+    expect(textOf(carried.ended, "shown").match(/: expired /gu)).toHaveLength(3);
     await expectRenewed(cluster, before);
     await endDrill(world, carried, {
       name: "certificate-expiry-ended",
@@ -87,7 +87,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
           "the refusal",
           async () => (await standby.log()).includes("does not match public key") || undefined,
         );
-        await seeProgress(moment, "still shows the old certificate");
+        await seeProgress(moment, "still serves the old certificate");
         await install(moment, wrong.name);
         await seeProgress(moment, "not for the name by which sealwatch knows the node");
         await install(moment, wrong.authority);
@@ -115,7 +115,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
       );
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-      expect(textOf(carried.ended, "shown")).toContain(`${leader.name} (leads): ends in`);
+      expect(textOf(carried.ended, "shown")).toContain(`${leader.name} (active): expires in`);
       await expectRenewed(cluster, before);
       await endDrill(world, carried, {
         name: "certificate-expiry-wrong-turns",
@@ -164,7 +164,7 @@ async function checkFiles(shell: OperatorShell, moment: Moment, { certFile, keyF
 
 /** The run must stand at this very node. */
 async function sighup(shell: OperatorShell, moment: Moment, { pid, address }: OpenBaoNode): Promise<void> {
-  const [, kill = "", show = ""] = commandsOf(moment);
+  const [kill = "", show = ""] = commandsOf(moment);
   expect(show).toContain(new URL(address).host);
   expect((await shell(show)).printed).toContain("notAfter=");
   expect(await shell(kill.replace("SERVER_PID", String(pid)))).toMatchObject({ code: 0 });

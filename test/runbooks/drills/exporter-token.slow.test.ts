@@ -36,7 +36,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
           const [policy = "", create = ""] = commandsOf(moment);
           await run(create.replace("-policy=sealwatch-all", "-policy=default"));
           await keep(file);
-          await seeWords(moment, "POLICY IS TOO SMALL");
+          await seeWords(moment, "its policy lacks");
           await run(`${policy} && ${create}`);
         },
         revoke: drill.runsAll,
@@ -71,7 +71,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
       expect((await stat(file)).mode & 0o777).toBe(0o600);
       expect(
         await mendedAfter(async () => await drill.give({ policies: ["none"], no_default_policy: true })),
-      ).toContain("POLICY IS TOO SMALL. It lacks auth/token/lookup-self");
+      ).toContain("its policy lacks auth/token/lookup-self");
       const policy = `path "sys/audit" { capabilities = ["read"] }`;
       expect(
         await mendedAfter(async () => await write(world.cluster, "sys/policies/acl/sealwatch-exporter", { policy })),
@@ -84,14 +84,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
         script,
       );
 
-      expect(textOf(carried.ended, "own")).toContain("The token is REFUSED");
+      expect(textOf(carried.ended, "own")).toContain("token is refused");
       await drill.keep(file);
       await drill.end(carried, {
         name: "expired",
         fault: "the token has expired",
         begun: "alert SealwatchCollectorFailing",
       });
-      expect(pathOf((await carryOut(world, COMMAND, {})).ended).at(-1)).toBe("own");
+      expect(pathOf((await carryOut(world, COMMAND, {})).ended).at(-1)).toBe("fine");
       await (await world.cluster.activeNode()).seal();
       expect(pathOf((await carryOut(world, COMMAND, {})).ended).at(-1)).toBe("leaderless");
     });
@@ -182,7 +182,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
           void (await run(commandsOf(moment).join(" && ").replace("ROLE_ID", roleId).replaceAll("ROLE", "sealwatch"))),
       });
 
-      expect(textOf(carried.ended, "own")).toContain("The LOGIN FAILS");
+      expect(textOf(carried.ended, "own")).toContain("login fails");
       await drill.keep(secretId);
       await drill.end(carried, { name: "login", fault: "AppRole's secret id is destroyed, and the role is locked" });
     });

@@ -131,7 +131,7 @@ describeWith(["vault", "openssl"], "replication-dr with the documented answers o
 
         expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
         expect(textOf(carried.ended, "status")).toBe(
-          "It is a dr *secondary* in the state `merkle-sync`, at log entry 223. The link is up. The lag is 95 s.",
+          "Replication secondary: not healthy (merkle-sync, WAL index 223, connected, lag 95 s).",
         );
         await endDrill(world, carried, {
           ...UNTRIED,
