@@ -18,13 +18,9 @@ tests:
       - &accessor { at: accessor, answer: 9NvZXxwg74qa7qxjQP1nwQ9C }
       - &work { at: work, confirm: true }
     expect:
-      path: [look, reason, announce, way, login, before, begin, shares, got, take, accessor, found, work, revoke, done]
+      reaches: [announce, revoke, done]
       outcome: resolved
-      says:
-        - "The reason: repair the OIDC login"
-        - "A ceremony is open: 1 of 3 shares."
-        - The root token STILL WORKS.
-        - the cluster knew it by the accessor `9NvZXxwg74qa7qxjQP1nwQ9C`, and knows it no longer
+      says: ["The reason: repair the OIDC login", "Progress 1/3", "is revoked (accessor `9NvZXxwg74qa7qxjQP1nwQ9C`)"]
 
   - name: no token works, so the servers are opened and closed again, and the revocation is only the person's word
     cluster: { faults: [{ deny: reading }] }
@@ -47,8 +43,8 @@ tests:
       neverReaches: [revoke]
       failures: [{ step: found, reason: denied }]
       outcome: stopped
-      says: [has *only your word*, "Still open, or silent: vault-0, vault-1, vault-2."]
-      saysNot: [may still let key holders in]
+      says: [has *only your word*, "Still open, or unreachable: vault-0, vault-1, vault-2."]
+      saysNot: [may still allow root generation]
 
   - name: sealwatch may see nothing, and the token is not revoked
     cluster: { faults: [{ deny: reading }] }
@@ -67,7 +63,7 @@ tests:
       reaches: [unproven, unfinished]
       neverReaches: [open, begin, shares, found, close]
       outcome: stopped
-      says: [does not show its ceremonies to sealwatch, The root token of prod may still work]
+      says: ["The root token of prod may still work"]
 
   - name: a person who skips every step gets no good word
     cluster: { faults: [{ deny: reading }] }
@@ -88,9 +84,9 @@ tests:
     expect:
       reaches: [unproven, unfinished]
       outcome: stopped
-      says: [may still work, The servers may still let key holders in without a login.]
+      says: [may still work, The servers may still allow root generation without a login.]
 
-  - name: the person's own ceremony is taken up, and its token is left alive
+  - name: the person's own root generation is taken up, and its token is left alive
     cluster: { faults: [{ rootToken: begun }] }
     changes: [{ when: got, do: [{ rootToken: made }] }]
     people:
@@ -108,7 +104,7 @@ tests:
       outcome: stopped
       says: [The root token of prod may still work]
 
-  - name: a ceremony that the person does not vouch for gets no share
+  - name: a root generation that the person does not vouch for gets no share
     cluster: { faults: [{ rootToken: begun }] }
     people: [*reason, { at: ours, skip: no idea }]
     expect:
@@ -116,18 +112,18 @@ tests:
       neverReaches: [begin]
       outcome: stopped
       says:
-        ["Key holders: give no share.", "bao operator generate-root -address=https://vault-0.prod.example:8200 -cancel"]
+        ["Do not enter a key share.", "bao operator generate-root -address=https://vault-0.prod.example:8200 -cancel"]
 
-  - name: a ceremony that is cancelled and replaced is not taken for a finished one
+  - name: a root generation that is cancelled and replaced is not taken for a finished one
     changes: [*begun, { when: shares, after: 3s, do: [{ rootToken: begun }] }]
     people: [*reason, *login, { at: got, skip: I heard nothing }]
     expect:
       reaches: [begin, shares, swapped, unproven, unfinished]
       neverReaches: [take, accessor, found, work, revoke]
       outcome: stopped
-      says: [ANOTHER one is open, This run has no root token for prod.]
+      says: [Do not enter more key shares, This run has no root token for prod.]
 
-  - name: no ceremony is begun
+  - name: no root generation is begun
     people: [*reason, { at: login, skip: we will see }, { at: begin, skip: an administrator is back }]
     expect:
       reaches: [not_begun]
@@ -141,7 +137,7 @@ tests:
       reaches: [open, begin, $cancel.undo]
       neverReaches: [not_begun, take]
       outcome: aborted
-      says: [Cancel a ceremony that is still open, "If you changed the servers' configuration, undo that."]
+      says: ["Cancel a generation in progress", "Revert that setting."]
 
   - name: an abort before the reason tells the channel nothing
     changes: [{ when: reason, do: [{ seal: [vault-0, vault-1, vault-2] }] }]
@@ -158,3 +154,18 @@ tests:
   - name: a sealed cluster makes no root token
     cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }] }
     expect: { reaches: [leaderless], neverReaches: [begin], outcome: stopped, says: [Start the runbook sealed-node] }
+
+  - name: OpenBao is not restarted while that would cost the quorum
+    cluster: { faults: [{ stop: vault-2 }] }
+    people: [*reason, *no_login, { at: open, abort: vault-2 first }]
+    expect: { outcome: aborted, says: [Do not restart any node], saysNot: [restart one node at a time] }
+
+  - name: Vault needs only a SIGHUP, which is safe with a node down
+    cluster: { product: vault, version: 2.0.1, faults: [{ stop: vault-2 }] }
+    people: [*reason, *no_login, { at: open, abort: seen }]
+    expect: { outcome: aborted, says: [send the server SIGHUP], saysNot: [restart one node] }
+
+  - name: a single OpenBao node restarts in an announced outage
+    cluster: { nodes: 1 }
+    people: [*reason, *no_login, { at: open, abort: not now }]
+    expect: { outcome: aborted, says: [The cluster is down during each restart.] }

@@ -1,31 +1,29 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: break-glass-root
 aliases: [root token, generate root, break glass, lost root token, locked out]
-title: Make a root token in an emergency
+title: Generate a root token in an emergency
 meaning: >-
-  Work must be done that no login is allowed to do, or no administrator can log in. Enough key holders together can make
-  a root token. sealwatch only watches them: no share, one-time password (OTP) or token passes through it.
-impact: >-
-  A root token may do everything and never expires, until it is revoked. Making one disturbs no client, unless OpenBao's
-  nodes must be restarted for it.
-verify: >-
-  The cluster knew a root token by the accessor that you gave, and knows it no longer. Without that the run ends as
-  stopped, and says that it has only your word.
-escalate: Tell security before you begin. Wake them at once for a ceremony that no key holder knows.
+  No login may do the work, or no administrator can log in. The key holders generate a root token. sealwatch only watches:
+  no share, one-time password (OTP) or token passes through it.
+impact: A root token may do everything, and never expires. Clients notice nothing, unless OpenBao must restart for it.
+verify: The root token's accessor was valid, and no longer is. If sealwatch cannot see that, the run ends as stopped.
+escalate: Tell security before you begin. Wake them at once for a root generation that no key holder knows of.
 departs: >-
-  The usual advice is an OTP, which `-decode` takes only as an argument. Here the token is encrypted for a PGP key that
-  is made for this run. The shares alone are no longer enough: Vault 2 and OpenBao 2.7 also want a login, unless their
-  configuration says otherwise. Vault takes that setting with SIGHUP, OpenBao only with a restart.
+  The usual advice is an OTP, which `-decode` takes only as an argument. This runbook uses a throwaway PGP key. By
+  default, Vault 2 and OpenBao 2.7 require a login as well as the shares. Vault reloads that setting on SIGHUP; OpenBao
+  needs a restart.
 owner: the maintainers of sealwatch
-reviewed: 2026-12-26
+reviewed: 2026-12-30
 drillEvery: 180d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
 names:
   before: steps.before
   address: steps.before.address
   locked_out: has(steps.login) && !steps.login.answer
-  # OpenBao's `operator generate-root` knows only the path that wants a login.
+  needs_outage: steps.look.nodes.quorum >= steps.look.nodes.expected
+  # OpenBao's `operator generate-root` knows only the path that requires a login.
   by_api: product == "openbao" && !before.needs_login
   attempt: "has(steps.begin) ? steps.begin.attempt : before.attempt"
   looked_up: has(steps.found) && steps.found.root
@@ -33,355 +31,295 @@ names:
   replaced: has(steps.shares) && steps.shares.started
   variable: 'product == "openbao" ? "BAO_TOKEN" : "VAULT_TOKEN"'
   has_token: has(steps.got) && steps.got.answer
-  not_ours: before.started && !(has(steps.ours) && steps.ours.answer)
-  in_doubt: "!has(steps.revoke) || still_open || replaced"
 goal:
   - check: vault.token
-    with: { accessor: "${steps.accessor.answer}" }
+    with: &token { accessor: "${steps.accessor.answer}" }
     expect: "!result.exists"
-    shows:
-      yes: The root token is revoked.
-      no: the root token is still valid.
+    shows: { yes: The root token is revoked., no: the root token is still valid. }
 steps:
-  - id: look
-    title: Take a first look
-    include: first-look
+  - { id: look, phase: Prepare, title: Take a first look, include: first-look }
   - id: leaderless
-    title: No node leads
+    title: No leader
     when: "!steps.look.leader.known"
     say:
-      - No node leads, and only a leader makes a root token. A root token would not unseal a node either.
-      - when: steps.look.nodes.sealed > 0
-        say: Start the runbook sealed-node for ${steps.look.nodes.sealed_nodes}.
+      - Only an active node can generate a root token, and a root token cannot unseal.
+      - {
+          when: steps.look.nodes.sealed > 0,
+          say: "Start the runbook sealed-node for ${steps.look.nodes.sealed_nodes}.",
+        }
       - else: Start the runbook no-leader.
     finish: stopped
   - id: reason
-    title: Why?
+    title: Why root?
     ask: Which work needs root, and why can no login do it? The whole channel will read your answer.
     answer: { type: string }
-  - id: no_reason
-    title: No reason was given
-    when: "!has(steps.reason)"
-    say: This runbook does not go on without a reason. Nothing was changed.
-    finish: stopped
+  - { id: no_reason, title: No reason, when: "!has(steps.reason)", say: A reason is required., finish: stopped }
   - id: announce
     title: Tell the channel
-    say: "*A root token is about to be made for ${inputs.cluster}.* The reason: ${steps.reason.answer}"
+    say: "*A root token is about to be generated for ${inputs.cluster}.* The reason: ${steps.reason.answer}"
     loud: true
-
-  # Can the key holders reach the ceremony?
-  - id: way
-    title: Do the key holders need a login?
-    check: vault.root-generation
-    shows:
-      - when: result.needs_login
-        say: "`${result.node}` wants a login as well as the shares."
-      - else: "`${result.node}` wants only the shares."
+  - { id: way, title: Do the key holders need a login?, check: vault.root-generation }
   - id: login
-    title: Can they log in?
+    title: Can the key holders log in?
     when: steps.way.needs_login && !steps.way.started
     ask:
-      - Can you and each key holder log in with a policy that has `read`, `update` and `delete` on
-      - when: product == "vault"
-        say: "`sys/generate-root/*`?"
+      - Can you and each key holder log in with `read`, `update` and `delete` on
+      - { when: product == "vault", say: "`sys/generate-root/*`?" }
       - else: "`sys/generate-root-token/*`?"
-      - If not, the next step changes the servers' configuration.
     answer: { type: bool }
+    labels: { "yes": We can log in, "no": "No: reconfigure the servers" }
   - id: open
-    title: Let the key holders in without a login
+    title: Allow root generation without a login
     when: locked_out
+    # No name stands for any voter: the task is withdrawn whenever one more restart would cost the quorum.
+    remedy: &rolling { kind: restart, when: product != "vault", node: '${""}', outage: needs_outage }
     manual:
       - when: product == "vault"
-        say: >
-          On `${steps.way.node}`, put `enable_unauthenticated_access = ["generate-root"]` at the top level of the
-          server's configuration, and send the server SIGHUP. It needs no restart.
-      - else: >
-          On every node, put `disable_unauthed_generate_root_endpoints = false` into the `listener` stanza. SIGHUP does
-          not apply it: restart one node at a time, `${steps.way.node}` last. Unseal each, and wait until it is back.
-      - when: product != "vault" && steps.look.nodes.margin < 1
-        say: "*The cluster can lose no node now: it serves nothing while one restarts.*"
-      - Until this is undone, any client that reaches the port can begin or cancel a ceremony.
+        say: >-
+          On `${steps.way.node}`, add `enable_unauthenticated_access = ["generate-root"]` at the top level of the
+          configuration, and send the server SIGHUP.
+      - else: >-
+          Add `disable_unauthed_generate_root_endpoints = false` to every node's `listener` stanza. SIGHUP does not apply
+          it: restart one node at a time, `${steps.way.node}` last.
+      - &one_by_one { when: product != "vault", say: Each must be unsealed and back before the next. }
+      - &outage { when: product != "vault" && needs_outage, say: "*The cluster is down during each restart.*" }
+      - Until you undo this, any client can start or cancel a root generation.
     watch:
       check: vault.root-generation
       until: "!result.needs_login"
       progress:
-        - when: result.needs_login
-          say: "`${result.node}` still wants a login."
-        - else: "`${result.node}` wants only the shares."
+        [{ when: result.needs_login, say: "`${result.node}` still requires a login." }, else: No login is required.]
       every: 2s
-
-  # Is another ceremony in the way?
   - id: before
-    title: Is a ceremony open already?
+    phase: Generate
+    title: Is a root generation in progress?
     check: vault.root-generation
-    shows: &status
-      - when: "!result.seen"
-        say: "Unknown: `${result.node}` does not show its ceremonies to sealwatch."
-      - elseWhen: result.started
-        say: "A ceremony is open: ${result.progress} of ${result.required} shares."
-      - else: No ceremony is open.
-      - when: result.pgp_key != ""
-        say: Its token will be encrypted for the PGP key that ends in `${result.pgp_key}`.
   - id: ours
-    title: Is it yours?
+    title: A root generation is in progress
     when: before.started
-    ask: >-
-      Did you begin this ceremony yourself, and do you still have its PGP key or OTP? The person who began it gets the
-      root token.
+    ask:
+      - Did you start it, and do you still have its PGP key or OTP? Whoever started it gets the root token.
+      - { when: before.pgp_key != "", say: "Its PGP key ends in `${before.pgp_key}`." }
     answer: { type: bool }
-  - id: foreign
-    title: The ceremony is not yours
-    when: not_ours
-    say:
-      - >
-        *Key holders: give no share.* A ceremony for a root token is open on ${inputs.cluster}, with ${before.progress}
-        of ${before.required} shares, and it is not this run's. If no key holder knows it, tell security. This cancels it:
-      - when: by_api
-        say: |
-          ```
-          bao delete -address=${address} sys/generate-root/attempt
-          ```
-      - else: |
-          ```
-          ${program} operator generate-root -address=${address} -cancel
-          ```
-      - &left_open
-        when: locked_out
-        say: If you changed the servers' configuration, undo that when you stop for good.
-    loud: true
-  - id: refused
-    title: Cancel it first
-    when: not_ours
-    say: A ceremony that is not this run's is open. Cancel it with the command above, and start this runbook again.
-    finish: stopped
-
-  # The ceremony. If sealwatch may not see it, people confirm the same two steps.
+    labels: { "yes": It is mine, "no": It is not mine }
+  - id: not_ours
+    when: before.started && !(has(steps.ours) && steps.ours.answer)
+    steps:
+      - id: foreign
+        title: Someone else started it
+        say:
+          - >-
+            *Do not enter a key share.* An unknown root generation on ${inputs.cluster} has
+            ${before.progress}/${before.required} shares. If no key holder knows of it, tell security. To cancel it:
+          - { when: by_api, say: "```\nbao delete -address=${address} sys/generate-root/attempt\n```" }
+          - else: "```\n${program} operator generate-root -address=${address} -cancel\n```"
+          - &left_open { when: locked_out, say: "If you give up, revert the servers' configuration." }
+        loud: true
+      - { id: refused, title: Cancel it first, say: "Cancel it, then start this runbook again.", finish: stopped }
+  # Each `_unseen` step is the same task, confirmed by people where sealwatch may not watch it.
   - id: begin
-    title: Begin the ceremony
+    title: Start the root generation
     when: before.seen && !before.started
-    manual: &begin
-      - >
-        Use one terminal on a machine that you trust, and keep it open to the end. The first two commands make a PGP key
-        for this run; the third prints a *nonce*. Tell the key holders that nonce yourself, by voice.
-      - >
-        If it says that a root generation is already in progress, that ceremony is not yours: abort this run.
-      - when: "!by_api"
-        say: >-
-          Without gpg, run only the third, without `-pgp-key`. It then prints an OTP too: keep that on your screen, and
-          send it nowhere.
+    manual: &begin >-
+      Use one terminal on a trusted machine, and keep it open. The last command prints a *nonce*: tell it to the key
+      holders by voice. If it says "already in progress", someone else started one: abort this run.
     commands: &begin_commands
       - mkdir -m 700 break-glass && gpg --homedir break-glass --batch --passphrase '' --quick-generate-key break-glass
       - gpg --homedir break-glass --export | base64 > break-glass/public
-      - when: by_api
-        run: bao write -address=${address} sys/generate-root/attempt pgp_key=@break-glass/public
+      - { when: by_api, run: "bao write -address=${address} sys/generate-root/attempt pgp_key=@break-glass/public" }
       - else: ${program} operator generate-root -address=${address} -init -pgp-key=break-glass/public
-    watch: { check: vault.root-generation, until: result.started, progress: *status, every: 1s }
+    help: &no_gpg
+      - when: "!by_api"
+        say: "No gpg: run only the last command, without `-pgp-key`. Keep the OTP that it prints. Do not send it anywhere."
+    watch: { check: vault.root-generation, until: result.started, every: 1s }
   - id: begin_unseen
-    title: Begin the ceremony (sealwatch cannot watch)
+    title: Start the root generation
     when: "!before.seen"
     manual: *begin
     commands: *begin_commands
+    help: *no_gpg
   - id: not_begun
-    title: No ceremony was begun
+    title: Not started
     when: before.seen && !before.started && !has(steps.begin)
-    say:
-      - The step that begins the ceremony was skipped, so this run has none to follow.
-      - *left_open
+    say: [No root generation was started., *left_open]
     finish: stopped
   - id: shares
-    title: The key holders enter their shares
+    title: Enter the key shares
     when: before.seen
     manual: &shares
-      - >
-        Each key holder runs this in their own terminal, and types the share at its prompt: *never in Slack*. With
-        auto-unseal, the shares are the recovery keys.
-      - when: by_api
-        say: "- For NONCE, put the nonce that you were told by voice."
-      - else: "- It shows a nonce first. If that is not the one that you were told by voice, press Ctrl-C."
-      - >-
-        - A wrong share shows only with the last one: `root generation aborted`, and the count is 0 again. Then all
-        enter theirs again, with another holder in place of the doubtful one.
-      - "- The last holder gets an *encoded token*, and sends it to the person who began, but not in this channel."
-      - "- Restart nothing: a new leader knows no ceremony."
+      - Each key holder runs this, and enters their unseal key or, with auto-unseal, recovery key at the prompt.
+      - { when: by_api, say: For NONCE use the one that you were told by voice. }
+      - else: Press Ctrl-C if it shows another nonce than you were told by voice.
+      - The last holder sends the *encoded token* to the starter, outside this channel.
     commands: &share_commands
       - when: by_api
         run: >-
           bash -c 'read -rsp "Share (will be hidden): " share; printf %s "$share"' | bao write -address=${address}
           sys/generate-root/update nonce=NONCE key=-
       - else: ${program} operator generate-root -address=${address}
+    help: &wrong_share
+      - "- `root generation aborted` after the last share: one was wrong. Enter all again, replacing the doubtful holder."
+      - "- Do not restart any node: a leader change discards the progress."
     watch:
       check: vault.root-generation
       until: result.seen && result.attempt != attempt
-      progress: *status
+      progress:
+        - { when: result.started, say: "Progress ${result.progress}/${result.required}." }
+        - { elseWhen: result.seen, say: It has ended. }
+        - else: sealwatch may not read the progress.
+        - { when: result.pgp_key != "", say: "The PGP key ends in `${result.pgp_key}`." }
       every: 1s
   - id: shares_unseen
-    title: The key holders enter their shares (sealwatch cannot watch)
+    title: Enter the key shares
     when: "!before.seen"
     manual: *shares
     commands: *share_commands
+    help: *wrong_share
   - id: swapped
-    title: Another ceremony is open now
+    title: Another root generation has started
     when: replaced
-    say: >-
-      *Key holders: give no more shares.* The ceremony of this run on ${inputs.cluster} is over, and ANOTHER one is
-      open. If none of you began it, tell security.
+    say: "*Do not enter more key shares.* Another root generation has started on ${inputs.cluster}. If it is not yours, tell security."
     loud: true
   - id: got
-    title: Was it finished?
-    ask: >-
-      Did the last key holder get an encoded token? A finished ceremony and a cancelled one look the same from outside.
+    title: Did it finish?
+    ask: Did the last key holder get an encoded token? sealwatch cannot tell finished from cancelled.
     answer: { type: bool }
-  - id: take
-    title: Decode the token
+    labels: { "yes": We have it, "no": We got none }
+  - id: with_token
+    phase: Use
     when: has_token
-    manual:
-      - >
-        In the terminal in which you began, run the first command, paste the encoded token, and press Enter and Ctrl-D.
-        The root token is then in this shell alone. The second command prints its *accessor*, which is no secret.
-      - when: "!by_api"
-        say: |
-          With an OTP, run this in place of the first. Paste the OTP and press Enter before you paste the encoded token.
-          The OTP stays out of the history, but other users of the machine can see it for a moment.
-          ```
-          export ${variable}="$(read -r otp; ${program} operator generate-root -address=${address} -otp="$otp" -decode=-)"
-          ```
-    commands:
-      - export ${variable}="$(base64 -d | gpg --homedir break-glass --quiet --decrypt)"
-      - ${program} read -address=${address} -field=accessor auth/token/lookup-self
-  - id: accessor
-    title: Which accessor?
-    when: has_token
-    ask: >-
-      Which accessor did the second command print? It has 24 letters and digits, and no dot. With it sealwatch can see
-      the revocation.
-    answer: { type: string, pattern: "[A-Za-z0-9]{24}" }
-  - id: found
-    title: Is it a root token?
-    when: has(steps.accessor)
-    check: vault.token
-    with: { accessor: "${steps.accessor.answer}" }
-    onFailure: continue
-    shows:
-      - when: result.root
-        say: The cluster knows a root token by this accessor.
-      - elseWhen: result.exists
-        say: >-
-          This is NO root token, but that of `${result.display_name}`. The decoding has failed, and the shell uses your
-          own login: decode again before you go on.
-      - else: The cluster knows NO token by this accessor, so sealwatch will not see the revocation.
-
-  - id: work
-    title: Do the work
-    when: has_token
-    manual:
-      - "Do this, and nothing else: ${steps.reason.answer}"
-      - "- If no administrator can log in, repair that now, and try the login in another terminal."
-      - "- Tokens and leases that you make end with the root token. Make a token that must stay with `-orphan`."
-      - "- Do not run `${program} login` with it: that writes it to a file."
-  - id: revoke
-    title: Revoke the root token
-    when: looked_up
-    manual: &revoke
-      - >-
-        Run these in the same terminal. The second must answer `permission denied`. If that terminal is gone, decode the
-        token again first.
-    commands: &revoke_commands
-      - ${program} token revoke -address=${address} -self
-      - ${program} read -address=${address} -field=accessor auth/token/lookup-self
-      - unset ${variable}; rm -rf break-glass
-    watch:
-      check: vault.token
-      with: { accessor: "${steps.accessor.answer}" }
-      until: "!result.exists"
-      progress:
-        - when: result.exists
-          say: The root token STILL WORKS.
-        - else: The cluster no longer knows the root token.
-      every: 2s
-  - id: revoke_unseen
-    title: Revoke the root token (sealwatch cannot watch)
-    when: has_token && !looked_up
-    manual: *revoke
-    commands: *revoke_commands
-  - id: word
-    title: Is it revoked?
-    when: has_token && !looked_up
-    ask: Did the second command answer `permission denied`? sealwatch cannot check that.
-    answer: { type: bool }
+    steps:
+      - id: take
+        title: Decode the token
+        manual: >-
+          In the same terminal, run the `export`, paste the encoded token, and press Enter and Ctrl-D. Only this shell then
+          has the root token. The second command prints its *accessor*, which is not secret.
+        commands:
+          - export ${variable}="$(base64 -d | gpg --homedir break-glass --quiet --decrypt)"
+          - ${program} read -address=${address} -field=accessor auth/token/lookup-self
+        help:
+          - when: "!by_api"
+            say: |
+              With an OTP, use this `export`. Paste the OTP and press Enter, then paste the encoded token.
+              The OTP stays out of the history, but other users of the machine can see it for a moment.
+              ```
+              export ${variable}="$(read -r otp; ${program} operator generate-root -address=${address} -otp="$otp" -decode=-)"
+              ```
+      - id: accessor
+        title: Which accessor?
+        ask: Which accessor did it print? It has 24 letters and digits, and no dot. sealwatch verifies the revocation with it.
+        answer: { type: string, pattern: "[A-Za-z0-9]{24}" }
+      - id: found
+        title: Is it a root token?
+        when: has(steps.accessor)
+        check: vault.token
+        with: *token
+        onFailure: continue
+        shows:
+          - { when: result.root, say: It is a root token. }
+          - elseWhen: result.exists
+            say: "*This is not a root token*: the shell uses the login of `${result.display_name}`. Decode again first."
+          - else: "*No token has this accessor*, so sealwatch cannot verify the revocation."
+      - id: work
+        title: Do the work
+        manual:
+          - "Do only this: ${steps.reason.answer}"
+          - "- If administrators cannot log in, fix that now, and test it in another terminal."
+          - "- Tokens and leases that you create are revoked with the root token. Use `-orphan` for a token that must stay."
+          - "- Do not run `${program} login` with it: that writes it to a file."
+      - id: revoke
+        phase: Revoke
+        title: Revoke the root token
+        when: looked_up
+        manual: &revoke >-
+          Run these in the same terminal; a new one needs the token decoded again. The second must answer `permission denied`.
+        commands: &revoke_commands
+          - ${program} token revoke -address=${address} -self
+          - ${program} read -address=${address} -field=accessor auth/token/lookup-self
+          - unset ${variable}; rm -rf break-glass
+        watch: { check: vault.token, with: *token, until: "!result.exists", every: 2s }
+      - {
+          id: revoke_unseen,
+          title: Revoke the root token,
+          when: "!looked_up",
+          manual: *revoke,
+          commands: *revoke_commands,
+        }
+      - id: word
+        title: Is it revoked?
+        when: "!looked_up"
+        ask: What did the second command answer? sealwatch cannot check that.
+        answer: { type: bool }
+        labels: { "yes": Permission denied, "no": Something else }
   - id: close
-    title: Ask for a login again
+    title: Require a login again
     when: locked_out
+    remedy: *rolling
     manual:
-      - when: product == "vault"
-        say: Take `enable_unauthenticated_access` out of the configuration again, and send the server SIGHUP.
-      - else: >-
-          Take `disable_unauthed_generate_root_endpoints` out of every node's configuration again. Restart one node at a
-          time, the leader last. Unseal each, and wait until it is back.
+      - { when: product == "vault", say: "Remove `enable_unauthenticated_access` again, and send the server SIGHUP." }
+      - else: Remove `disable_unauthed_generate_root_endpoints` on every node. Restart one at a time, the active node last.
+      - *one_by_one
+      - *outage
     watch:
       check: vault.root-generation
       until: result.closed
       progress:
-        - when: result.closed
-          say: Every node wants a login again.
-        - else: "Still open, or silent: ${result.unclosed_names}."
+        - { when: result.closed, say: Every node requires a login again. }
+        - else: "Still open, or unreachable: ${result.unclosed_names}."
       every: 2s
-
-  - id: unproven
-    title: What sealwatch did not see
-    when: in_doubt
-    say:
-      - &revoked
-        when: has(steps.revoke)
-        say: >-
-          The root token of ${inputs.cluster} is revoked: the cluster knew it by the accessor
-          `${steps.accessor.answer}`, and knows it no longer.
-      - elseWhen: has(steps.word) && steps.word.answer
-        say: >-
-          The root token of ${inputs.cluster} is said to be revoked. sealwatch could not look it up, and has *only your
-          word*. Let a second person find the revocation in the audit log.
-      - elseWhen: has_token
-        say: "*The root token of ${inputs.cluster} may still work*, and it never expires: revoke it."
-      - else: >-
-          This run has no root token for ${inputs.cluster}. The ceremony may have been cancelled, or lost with its
-          leader. If the log of `${before.node}` says `root generation finished` for its nonce, a root token exists all
-          the same: find its holder. If not, remove the folder `break-glass`, and start this runbook again.
-      - when: replaced
-        say: Another ceremony was opened meanwhile. Start this runbook again to see it, and to cancel it.
-      - when: still_open
-        say: "*The servers may still let key holders in without a login.* Undo that change of their configuration."
-    loud: true
-  - id: unfinished
-    title: People must finish this
-    when: in_doubt
-    say: sealwatch did not see this through to its end. The message above says what is left to check or to do.
-    finish: stopped
+  - id: in_doubt
+    when: "!has(steps.revoke) || still_open || replaced"
+    steps:
+      - id: unproven
+        title: What is left to do
+        say:
+          - when: has(steps.revoke)
+            say: &revoked The root token of ${inputs.cluster} is revoked (accessor `${steps.accessor.answer}`).
+          - elseWhen: has(steps.word) && steps.word.answer
+            say: >-
+              sealwatch has *only your word* that the root token of ${inputs.cluster} is revoked. Have a second person find
+              the revocation in the audit log.
+          - {
+              elseWhen: has_token,
+              say: "*The root token of ${inputs.cluster} may still work*, and never expires: revoke it.",
+            }
+          - else: >-
+              This run has no root token for ${inputs.cluster}. Search the log of `${before.node}` for your nonce:
+              `root generation finished` means that a token exists, so find its holder. After a cancellation or a leader
+              change, start this runbook again in an empty directory.
+          - { when: replaced, say: Another root generation has started. Start this runbook again to see and cancel it. }
+          - &revert {
+              when: still_open,
+              say: "*The servers may still allow root generation without a login.* Revert that setting.",
+            }
+        loud: true
+      - { id: unfinished, title: Not verified, say: sealwatch could not verify a clean end., finish: stopped }
   - id: done
-    title: The root token is gone
+    title: Follow up
     say:
-      - *revoked
-      - when: locked_out
-        say: Every node wants a login for a ceremony again.
-      - Orphan tokens, logins and policies that were made with it stay. Let a second person read them in the audit log.
+      [*revoked, "Orphan tokens, logins and policies created with it stay. Have a second person review the audit log."]
     loud: true
 onCancel:
   steps:
-    - id: left
-      title: Is a ceremony still open?
-      check: vault.root-generation
-      onFailure: continue
-      shows: *status
+    - {
+        id: left,
+        title: Is a root generation in progress?,
+        check: vault.root-generation,
+        onFailure: continue,
+        fold: false,
+      }
     - id: undo
       title: What may be left
       when: has(steps.reason)
       say:
         - The run for a root token on ${inputs.cluster} was aborted.
-        - when: has(steps.revoke)
-          say: Its token is revoked.
+        - { when: has(steps.revoke), say: Its token is revoked. }
         - else: >-
-            If a token was made, it works until you revoke it: `${program} token revoke -self`. Cancel a ceremony that
-            is still open: `${program} operator generate-root -cancel`.
-        - when: locked_out && product == "openbao"
-          say: Without a login, that is `bao delete sys/generate-root/attempt`.
-        - when: still_open
-          say: If you changed the servers' configuration, undo that.
+            A generated token works until you revoke it: `${program} token revoke -self`. Cancel a generation in progress:
+            `${program} operator generate-root -cancel`.
+        - {
+            when: locked_out && product == "openbao",
+            say: "Without a login, cancel with `bao delete sys/generate-root/attempt`.",
+          }
+        - *revert
       loud: true

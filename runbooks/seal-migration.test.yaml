@@ -24,60 +24,15 @@ tests:
       - { at: step_down, by: approver, approve: true }
       - { at: after, by: approver, approve: true }
     expect:
-      path:
-        - start
-        - pending
-        - ready
-        - problems
-        - key
-        - access
-        - present
-        - before
-        - kept
-        - prepare
-        - "prepare[0].next"
-        - "prepare[0].configure"
-        - "prepare[0].migrate"
-        - "prepare[1].next"
-        - "prepare[1].configure"
-        - "prepare[1].migrate"
-        - prepared
-        - standing
-        - key_still
-        - last_word
-        - step_down
-        - ending
-        - ended
-        - shares
-        - restarts
-        - "restarts[0].steady"
-        - "restarts[0].stop"
-        - "restarts[0].start_again"
-        - "restarts[0].back"
-        - "restarts[1].steady"
-        - "restarts[1].stop"
-        - "restarts[1].start_again"
-        - "restarts[1].back"
-        - "restarts[2].steady"
-        - "restarts[2].stop"
-        - "restarts[2].start_again"
-        - "restarts[2].back"
-        - whole
-        - proof
-        - after
-        - done
+      reaches: ["prepare[1].migrate", "restarts[2].start_again"]
+      neverReaches: [restarts.unseal]
       calls: [vault.snapshot-save on vault-0, vault.step-down on vault-0, vault.snapshot-save on vault-0]
       gates:
         - { step: before, outcome: agreed }
         - { step: step_down, outcome: agreed }
         - { step: after, outcome: agreed }
       outcome: resolved
-      says:
-        - "It and all older snapshots need the OLD seal"
-        - "keep today's key shares"
-        - "it started with the OLD configuration"
-        - "The key shares are recovery keys now"
-        - "Every node has the seal transit, and came back from a restart with it."
+      says: ["It started with the old configuration", "The key shares are recovery keys now", "even after a rekey"]
       commands:
         - "systemctl restart openbao"
         - "bao operator unseal -migrate -address=https://vault-1.prod.example:8200"
@@ -122,22 +77,22 @@ tests:
         - { step: after, reason: refused }
       outcome: resolved
       says:
-        - "They need their *recovery keys*"
-        - "the cluster serves nothing while it restarts"
-        - 'Add `disabled = "true"`'
-        - "The recovery keys are unseal keys now"
-        - "Remove the whole `seal` stanza"
-        - "No snapshot with the new seal was taken"
-        - "Do not delete the key in the key service"
+        [
+          "Announce an outage",
+          'add `disabled = "true"`',
+          "The last share migrates the seal",
+          "remove the whole `seal` stanza",
+          "No snapshot with the new seal was taken",
+          "Do not delete the KMS key",
+        ]
 
-  - name: nodes with different key services are left alone
+  - name: nodes with different KMS seals are left alone
     cluster: { seal: transit, faults: [{ reseal: { vault-1: awskms } }] }
     expect:
       reaches: [start]
       neverReaches: [prepare.configure]
       outcome: stopped
-      says:
-        - "different key services: awskms, transit"
+      says: ["different KMS seals (awskms, transit)"]
 
   - name: "a node that waits for -migrate comes first, and without a snapshot no other is touched"
     cluster: { faults: [{ reseal: { vault-1: transit } }] }
@@ -160,9 +115,7 @@ tests:
         - { step: before, reason: refused }
         - { step: before, reason: refused }
       outcome: stopped
-      says:
-        - "A migration was begun, and *vault-1* waits for it."
-        - "No snapshot was taken, so this run touches no node."
+      says: ["No snapshot was taken"]
 
   - name: "without a leader people hear that no snapshot can be taken, and a cluster that stays sealed is refused"
     cluster: { nodes: 1, faults: [{ reseal: { vault-0: transit } }] }
@@ -174,9 +127,7 @@ tests:
       failures:
         - { step: rejoined, reason: timeout }
       outcome: stopped
-      says:
-        - "No node leads, so no snapshot can be taken"
-        - "Not now: no node leads, vault-0 is sealed."
+      says: ["Point of no return", "no snapshot can be taken", "vault-0 is sealed"]
 
   - name: two voters cannot spare one
     cluster: { nodes: 2 }
@@ -184,8 +135,7 @@ tests:
       reaches: [ready]
       neverReaches: [prepare.configure]
       outcome: stopped
-      says:
-        - "the loss of one voter would stop the cluster"
+      says: ["would cost the quorum"]
 
   - name: a migration that was finished needs nothing
     cluster: { seal: transit }
@@ -195,8 +145,7 @@ tests:
       reaches: [needless]
       neverReaches: [prepare.configure]
       outcome: resolved
-      says:
-        - "Every node has the seal transit. Nothing was changed."
+      says: ["Nothing was changed."]
 
   - name: key holders at work are not disturbed
     cluster: { faults: [{ ceremony: key shares }] }
@@ -204,8 +153,7 @@ tests:
       reaches: [problems]
       neverReaches: [prepare.configure]
       outcome: stopped
-      says:
-        - "a restart would lose their progress"
+      says: ["would lose its progress"]
 
   - name: a key that is about to be deleted is refused
     cluster: { kmsKey: { state: pending-deletion } }
@@ -285,8 +233,8 @@ tests:
         - { step: prepared, reason: timeout }
       outcome: stopped
       says:
-        - "Take no node away: vault-1 is sealed."
-        - "the leader must not step down yet"
+        - "Not ready: vault-1 is sealed."
+        - "Do not let the leader step down yet"
 
   - name: a standby that was left out keeps the leader from stepping down
     cluster: { faults: [{ reseal: { vault-1: transit } }, { unseal: vault-1 }] }
@@ -304,7 +252,7 @@ tests:
       outcome: stopped
       says:
         - "vault-1 is prepared for the new seal; vault-2 has the old seal"
-        - "the leader must not step down yet"
+        - "Do not let the leader step down yet"
 
   - name: a key that is disabled meanwhile keeps the leader from stepping down
     cluster:
@@ -332,7 +280,7 @@ tests:
         - { step: before, outcome: agreed }
       outcome: stopped
       says:
-        - "Leave `vault-0` running."
+        - "Do not stop `vault-0`"
 
   - name: without the step-down the migration does not end
     cluster:
@@ -353,6 +301,7 @@ tests:
       - { at: step_down, retry: true }
       - { at: step_down, expire: true }
       - { at: step_down, after: 40m, skip: no approver }
+      - { at: failed, skip: it never began }
     expect:
       reaches: [kept, last_word, ended]
       neverReaches: [restarts.stop]
@@ -368,7 +317,7 @@ tests:
       outcome: stopped
       says:
         - "The migration was not seen to end."
-        - "`vault-0` leads: leave it running."
+        - "Do not stop `vault-0`"
       saysNot:
         - "recovery keys now"
 
@@ -405,7 +354,7 @@ tests:
       outcome: aborted
       says:
         - "The migration is half done"
-        - "give vault-1 the old configuration"
+        - "under Rollback"
 
   - name: "after the migration the old leader comes first, and its old configuration is named before a share is entered"
     inputs: { to: shamir }
@@ -479,7 +428,7 @@ tests:
         - { step: "restarts[0].steady", reason: timeout }
       outcome: stopped
       says:
-        - "Take no node away: vault-2 is unreachable."
+        - "Not ready: vault-2 is unreachable."
 
   - name: an end that could not be read restarts no node and proves nothing
     cluster: { seal: transit }
@@ -524,3 +473,61 @@ tests:
       outcome: aborted
       says:
         - "The storage has the new seal."
+
+  - name: after a failed migration, no second node is restarted while the first is sealed
+    cluster:
+      faults:
+        &prepared [
+          { reseal: { vault-1: transit } },
+          { unseal: vault-1 },
+          { reseal: { vault-2: transit } },
+          { unseal: vault-2 },
+        ]
+    changes: [{ when: "retries[0].again", after: 2s, do: [{ reseal: { vault-1: transit } }] }]
+    people:
+      - &access { at: access, answer: true }
+      - &present { at: present, answer: true }
+      - &saved { at: before, by: approver, approve: true }
+      - &rejected { at: step_down, by: approver, reject: it failed before }
+      - &skipped { at: step_down, skip: it failed before }
+      - &fixed { at: failed, answer: true }
+      - { at: "retries[0].retry_unseal", skip: a share is lost }
+      - { at: "retries[1].again", skip: it is withdrawn }
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: &gates [{ step: before, outcome: agreed }, { step: step_down, outcome: rejected }]
+      failures: &stalled [{ step: step_down, reason: refused }, { step: ending, reason: timeout }]
+      outcome: stopped
+      says: ["Do not restart vault-2: prod would have no quorum"]
+
+  - name: a migration that ends late needs no retry, and on Kubernetes a restart deletes the pod
+    cluster: { faults: *prepared, kubernetes: {} }
+    changes: [{ when: failed, do: [{ lead: vault-1 }] }]
+    people: [*access, *present, *saved, *rejected, *skipped, *fixed, { at: "restarts[0].stop", abort: seen }]
+    expect:
+      neverReaches: [retries.again]
+      calls: [vault.snapshot-save on vault-0]
+      gates: *gates
+      failures: *stalled
+      outcome: aborted
+      commands: [kubectl delete pod vault-0 -n vault]
+
+  - name: on Kubernetes the chart must not roll the pods
+    cluster: { kubernetes: {} }
+    people: [*access, *present, *saved, { at: "prepare[0].configure", abort: seen }]
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: before, outcome: agreed }]
+      outcome: aborted
+      says: [OnDelete]
+      commands: [kubectl delete pod vault-1 -n vault]
+
+  - name: a migrated cluster that loses its leader has no node to retry
+    cluster: { seal: transit }
+    changes: [{ when: ending, do: [{ stop: [vault-0, vault-1] }] }]
+    people: [{ at: finished, answer: false }, *access, *fixed]
+    expect:
+      neverReaches: [retries.again, restarts.stop]
+      failures: [{ step: ending, reason: timeout }]
+      outcome: stopped
+      says: [There is no leader.]

@@ -20,7 +20,8 @@ export function renderRemedy(remedy: CompiledRemedy, values: ExpressionValues): 
   if (when !== undefined && !evaluateCondition(when, values)) return undefined;
   const named: readonly unknown[] = node === undefined ? [] : [renderValue(node, values)].flat();
   const nodes = named.map(String).filter((name) => name !== "");
-  const loss = irreversible === undefined ? usualLoss(kind, nodes) : irreversible && renderText(irreversible, values);
+  const written = irreversible === undefined ? "" : irreversible && renderText(irreversible, values);
+  const loss = written === "" ? usualLoss(kind, nodes) : written;
   return {
     kind,
     nodes,

@@ -19,7 +19,7 @@ const STAGE_WORDS: Readonly<Record<Stage, string>> = {
   new: "has the new seal",
   "sealed-old": "is sealed, with the old configuration",
   "sealed-new": "is sealed, with the new seal",
-  away: "does not tell its seal",
+  away: "does not report its seal",
 };
 
 const Names = z.array(z.string());
@@ -73,7 +73,7 @@ export const sealMigration = defineCheck({
     const readings = raft?.readings ?? (await readNodeStates(context));
     const told = await Promise.all(readings.map(async (reading) => await readSeal(context, reading)));
     const hindrances =
-      raft === undefined ? ["no node leads", ...told.flatMap(absence)] : await readHindrances(context, raft, told);
+      raft === undefined ? ["there is no leader", ...told.flatMap(absence)] : await readHindrances(context, raft, told);
     const isNew = (seal: SysSealStatus): boolean => unsealsItself(seal) === (to === "auto-unseal");
     const seals = told.flatMap(({ seal }) => seal ?? []);
     const migrated = seals.some((seal) => isNew(seal) && !seal.migration);
@@ -185,7 +185,7 @@ async function readMemberHindrance(
   committed: number,
 ): Promise<readonly string[]> {
   const member = members.find(({ name }) => name === node.name);
-  if (member === undefined) return [`${node.name} is no member of raft`];
+  if (member === undefined) return [`${node.name} is not a raft member`];
   if (!member.healthy) return [`${node.name} is not a healthy member of raft`];
   const applied = (await unlessFailed(context, async () => await node.leader(nodeRead(context))))?.raftAppliedIndex;
   if (applied === undefined) return [`${node.name} does not report its raft index`];

@@ -62,7 +62,7 @@ describe("vault.seal-migration", () => {
     {
       name: "guesses no stage when the seal status times out",
       told: [SHAMIR, "timeout"],
-      gives: { stage: "away", settled: false, waits_for: "vault-1 does not tell its seal" },
+      gives: { stage: "away", settled: false, waits_for: "vault-1 does not report its seal" },
     },
     {
       name: "does not take an empty node's seal for that of the storage",

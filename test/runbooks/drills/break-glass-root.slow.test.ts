@@ -1,9 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { describe, expect, it, jest } from "@jest/globals";
 import { z } from "zod";
+import { briefingOf } from "../../../src/runs/engine/briefing.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith, describeOnBoth } from "../../support/real.ts";
+import { waitUntilSettled } from "../../support/settled.ts";
 import { editConfig, reload, rollOut, write } from "../../troubles/operator.ts";
 import { answeredBy, carryOut, doneBy, seeRun, type Moment, type Script } from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
@@ -33,9 +35,10 @@ describeOnBoth(["vault", "openbao", "openssl", "gpg"], "break-glass-root on a re
     expect(refused.ended.run).toMatchObject({ result: "stopped" });
     expect(carried.ended.run).toMatchObject({ result: "resolved" });
     expect(pathOf(carried.ended).includes("login")).toBe(product === "openbao");
-    expect(textOf(carried.ended, "done")).toContain("and knows it no longer");
+    expect(textOf(carried.ended, "done")).toContain("is revoked (accessor");
     const loud = world.slack.messages().filter(({ broadcast }) => broadcast);
-    for (const words of [REASON, "give no share", "is revoked"]) expect(JSON.stringify(loud)).toContain(words);
+    for (const words of [REASON, "Do not enter a key share", "is revoked"])
+      expect(JSON.stringify(loud)).toContain(words);
     await people.expectRevoked();
     await endDrill(people.world, carried, {
       name: "break-glass-root-wrong-share",
@@ -85,6 +88,8 @@ describeOnBoth(["vault", "openbao", "openssl", "gpg"], "break-glass-root on a re
         ...people.script,
         open: async () => await editAll((text) => text.replace(`listener "tcp" {\n`, `$&${setting}`)),
         close: async () => await editAll((text) => text.replace(setting, "")),
+        "open withdrawn": async () => await waitUntilSettled(cluster),
+        "close withdrawn": async () => await waitUntilSettled(cluster),
       });
 
       expectOnlyTheirWord(carried.ended);
@@ -173,10 +178,10 @@ async function gather(drill: DrillWorld, { hasLogin, otp = false, wrongShare = f
       const line = (commandsOf(moment)[0] ?? "").replace("NONCE", seen.nonce);
       const [first, second] = cluster.unsealKeys;
       await run(line, first);
-      await seeProgress(moment, "1 of 2 shares");
+      await seeProgress(moment, "Progress 1/2");
       if (wrongShare) {
         expect((await attempt(line, randomBytes(33).toString("base64"))).printed).toContain("root generation aborted");
-        await seeProgress(moment, "0 of 2 shares");
+        await seeProgress(moment, "Progress 0/2");
         await run(line, first);
       }
       seen.encoded = field(await run(line, second), "encoded.token");
@@ -184,7 +189,7 @@ async function gather(drill: DrillWorld, { hasLogin, otp = false, wrongShare = f
     got: answeredBy("alice", "yes"),
     take: async (moment) => {
       const [decrypt = "", accessor = ""] = commandsOf(moment);
-      const decode = otp ? blockIn(phaseText(moment)) : decrypt;
+      const decode = otp ? blockIn(briefingOf(moment.loaded.run, "take").help ?? "") : decrypt;
       const pasted = [seen.otp, seen.encoded].join("\n").trim();
       seen.token = await run(`printf '%s\\n' '${pasted}' | { ${decode}; printf %s "$${variable}"; }`);
       seen.accessor = (await run(accessor)).trim();
@@ -228,10 +233,6 @@ function field(printed: string, name: string): string {
 
 function blockIn(text: string): string {
   return z.string(`no block of code in: ${text}`).parse(/```\n(.+)\n```/u.exec(text)?.[1]);
-}
-
-function phaseText({ loaded: { run } }: Moment): string {
-  return run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
 }
 
 async function seeProgress({ world, loaded }: Moment, words: string): Promise<void> {

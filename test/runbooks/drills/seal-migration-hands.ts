@@ -1,6 +1,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "@jest/globals";
+import { currentTitle } from "../../../src/runs/screen/request.ts";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
 import { prepareSeal } from "../../../src/sandbox/openbao/seals.ts";
 import { configFile } from "../../../src/sandbox/openbao/server-node.ts";
@@ -61,10 +62,10 @@ export async function handsFor(world: DrillWorld, kms: OpenBaoCluster): Promise<
   return { shell, stanzas, enterShares, script };
 }
 
-/** The node that the manual step names in bold. */
+/** The node that the manual step names in its title. */
 export function nodeOf({ world, loaded: { run } }: Moment): OpenBaoNode {
-  const text = run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
-  return world.cluster.node(/\*(vault-\d)\*/u.exec(text)?.[1] ?? text);
+  const text = run.status === "open" ? currentTitle(run) : "";
+  return world.cluster.node(/vault-\d/u.exec(text)?.[0] ?? text);
 }
 
 async function stopWith(node: OpenBaoNode, stanza: string): Promise<void> {

@@ -1,11 +1,19 @@
 import { readdir } from "node:fs/promises";
 import { describe, expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { AUTO_UNSEALED, startKms } from "./auto-unsealed.ts";
-import { abortedBy, answeredBy, approvedBy, carryOut, type Scene, type Script } from "./carry-out.ts";
+import {
+  abortedBy,
+  answeredBy,
+  approvedBy,
+  carryOut,
+  inTurn,
+  markedDoneBy,
+  type Scene,
+  type Script,
+} from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
@@ -82,7 +90,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
   });
 
   describe("from transit to Shamir", () => {
-    it("migrates, and the recovery key then unseals every node while the key service is stopped", async () => {
+    it("migrates, and the recovery key then unseals every node while the KMS is stopped", async () => {
       await using kms = await startKms(product);
       await using world = await startBefore("shamir", kms);
       const script = (await handsFor(world, kms)).script("shamir");
@@ -100,13 +108,13 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
         fault: "none: the cluster goes from a transit key to Shamir",
         cluster: AUTO_UNSEALED,
         begun: "/vault runbook seal-migration",
-        verified: `${VERIFIED}; each node was restarted and unsealed while the key service was stopped`,
+        verified: `${VERIFIED}; each node was restarted and unsealed while the KMS was stopped`,
       });
     });
   });
 
   describe("with wrong turns", () => {
-    it("names an old configuration and a missing key service, refuses a share without -migrate, and goes on after an abort", async () => {
+    it("names an old configuration and a missing KMS, refuses a share without -migrate, and goes on after an abort", async () => {
       await using kms = await startKms(product);
       await using world = await startBefore("auto-unseal", kms);
       const hands = await handsFor(world, kms);
@@ -117,10 +125,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
         ...script,
         "prepare[0].configure": async (moment) => {
           await restartWith(nodeOf(moment), old);
-          await seeProgress(moment, "it started with the OLD configuration");
+          await seeProgress(moment, "It started with the old configuration");
           await kms.stop();
           await expect(restartWith(nodeOf(moment), migrating)).rejects.toThrow("the process ended");
-          await seeProgress(moment, "it does not answer");
+          await seeProgress(moment, "It does not answer");
           await bringBack(kms);
           await nodeOf(moment).start();
         },
@@ -128,7 +136,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
           const [command = ""] = commandsOf(moment);
           const { printed } = await hands.shell(command.replace(" -migrate", ""), world.cluster.unsealKeys[0]);
           expect(printed.includes("migrate option not provided")).toBe(true);
-          await seeProgress(moment, "0 of 2 shares entered");
+          await seeProgress(moment, "Unseal progress 0/2");
           await hands.enterShares(moment);
         },
         "prepare[1].migrate": aborted("the second key holder has left"),
@@ -149,14 +157,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
       await endDrill(world, carried, {
         name: "seal-migration-wrong-turns",
         fault:
-          "a first run met an old configuration, a stopped key service and a share without -migrate, and was aborted while a node waited; in this one the old leader is started with the old configuration",
+          "a first run met an old configuration, a stopped KMS and a share without -migrate, and was aborted while a node waited; in this one the old leader is started with the old configuration",
         cluster: SHAMIR,
         begun: "/vault runbook seal-migration",
         verified: VERIFIED,
       });
     });
 
-    it("stops when the key service is away at the step-down, and ends after the repair that it names", async () => {
+    it("restarts the prepared nodes after a KMS failure at the step-down, whichever node wins the election", async () => {
       await using kms = await startKms(product);
       await using world = await startBefore("shamir", kms);
       const { cluster } = world;
@@ -165,31 +173,11 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
       const script = hands.script("shamir");
       const standbys = await standbysOf(cluster);
 
-      const stopped = await migrate(world, "shamir", {
-        ...script,
-        step_down: async (moment) => {
-          await kms.stop();
-          await approvedBy("bob")(moment);
-        },
-      });
-      expect(stopped.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-      expect(wordsOf(stopped.ended)).toContain("The migration was not seen to end");
-      expect((await Promise.all(standbys.map(async (node) => await node.log()))).join("")).toContain(
-        "seal migration error",
-      );
-      await bringBack(kms);
-      for (const node of standbys) {
-        await restartWith(node, migrating);
-        await cluster.call(node, "PUT", "sys/unseal", { key: cluster.unsealKeys[0], migrate: true });
-        await waitUntilSettled(cluster);
-      }
-      // Vault tries a key service that has failed only once a minute, and until then a run refuses to restart a node.
-      await waitFor(
-        "the key service seen again",
-        async () => !/^sealwatch_problem\{.*"key-service-away".*\} 1$/mu.test(await world.scrape()) || undefined,
-        { timeoutMs: 180_000, everyMs: 1000 },
-      );
-      const carried = await migrate(world, "shamir", {
+      const stepDownWithoutKms: Scene = async (moment) => {
+        await kms.stop();
+        await approvedBy("bob")(moment);
+      };
+      const finishing: Script = {
         ...script,
         finished: answeredBy("alice", "no"),
         "restarts[0].start_again": async (moment) => {
@@ -197,14 +185,36 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
           await seeProgress(moment, "with `-migrate` it would migrate the seal back");
           await restartWith(nodeOf(moment), final);
         },
+      };
+
+      // A node whose migration failed can still win raft's election, and then no node is active until it restarts.
+      let carried = await migrate(world, "shamir", {
+        ...finishing,
+        step_down: inTurn(stepDownWithoutKms, markedDoneBy("bob", "it is no longer active")),
+        failed: async (moment) => {
+          const logs = await Promise.all(standbys.map(async (node) => await node.log()));
+          expect(logs.join("")).toContain("seal migration error");
+          await bringBack(kms);
+          await answeredBy("alice", "yes")(moment);
+        },
+        // Vault retests a failed KMS only once a minute, and until then no restart is allowed.
+        "retries.again withdrawn": async () => await Promise.resolve(),
+        "retries.again": async (moment) => await restartWith(nodeOf(moment), migrating),
+        "retries.retry_unseal": hands.enterShares,
       });
+      expect(stepsOf(carried.ended)).toMatchObject({ ending: "failed", "retries[0].retry_unseal": "done" });
+      // If the old leader won the election, it has to step down once more.
+      if (wordsOf(carried.ended).includes("The migration was not seen to end")) {
+        await waitUntilSettled(cluster);
+        carried = await migrate(world, "shamir", finishing);
+      }
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       await expectMigrated(world, "shamir");
       await endDrill(world, carried, {
         name: "seal-migration-key-service-away",
         fault:
-          "the key service was stopped when the leader stepped down, which stopped a first run; in this one the old leader is started with the old configuration",
+          "the KMS was stopped when the leader stepped down, so the migration failed; later the old leader is started with the old configuration",
         cluster: AUTO_UNSEALED,
         begun: "/vault runbook seal-migration",
         verified: VERIFIED,
