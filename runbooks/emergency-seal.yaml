@@ -310,6 +310,7 @@ steps:
       - when: has(seal) && !shamir
         say: "- Recovery keys do not unseal, but a new root token needs ${seal.threshold} of them."
     meanwhile: &checklist
+      - "Before the last approval, make sure that you can reopen it:"
       - &phone_holders
         when: shamir
         say: "- Phone ${seal.threshold} of the ${seal.shares} key holders: can they get their shares without this cluster?"
@@ -419,6 +420,9 @@ steps:
       - &scale_down { elseWhen: k8s.configured, say: "Scale to 0. Delete a pod that stays, or end its process." }
       - { elseWhen: restart_seals, say: "Restart it on its host: it comes back sealed." }
       - else: Stop it on its host.
+      - &no_claim
+        when: may_lose_data && set.replicas_with_data == 0
+        say: "There is no data claim: *raft or file storage in a pod is deleted with it*, so copy that first."
       - Send SIGKILL if it hangs.
     commands:
       - { when: "!k8s.configured && restart_seals", run: "${restartCommand(not_sealed)}" }
@@ -574,6 +578,7 @@ steps:
           - { when: "!k8s.configured", say: "Stop it on its host, and keep it from starting at boot." }
           - *keep_claims
           - *scale_down
+          - *no_claim
           - Switch off what brought it back.
           - { when: "!shamir", say: "With auto-unseal, disable the KMS key. Do not delete the key." }
         commands:
