@@ -127,6 +127,7 @@ steps:
       - elseWhen: provider == "transit"
         say: "```\n${program} write -address=KMS_ADDRESS transit/encrypt/KEY plaintext=dGVzdA==\n```"
       - else: encrypt something with the key that its `seal` stanza names.
+      - { when: provider == "transit", say: Use the token of the `seal` stanza. }
       - What is the result?
     answer: { type: enum, options: [disabled, deletion-pending, denied, unreachable, destroyed, works, unknown] }
     labels:
@@ -168,7 +169,7 @@ steps:
       - id: freeze
         title: Pause automatic restarts
         manual:
-          - Do not let an unsealed node restart, and tell your team.
+          - "Tell your team: a node that restarts now stays sealed."
           - { when: on_kubernetes, say: "Pause rollouts, drains, node upgrades and the autoscaler." }
           - else: Pause deployments, autoscaling, unattended upgrades and configuration management.
           - when: has(steps.restarters) && steps.restarters.managers.size() > 0
@@ -446,8 +447,8 @@ steps:
         timeout: 3m
         onFailure: continue
   - id: done
-    title: After the KMS outage
+    title: If the KMS was down
     say:
       - { when: has(steps.freeze), say: Resume what you paused. }
-      - Do not trust snapshots from a KMS outage. Take a new one, and check that it ends with `SHA256SUMS.sealed`.
+      - Do not trust snapshots from that time. Take a new one, and check that it ends with `SHA256SUMS.sealed`.
       - { when: "!key_works", say: "Find out what changed, and give the key deletion protection and an audit alert." }

@@ -175,7 +175,7 @@ steps:
           - when: product == "openbao" && !steps.ready.single
             say: >-
               Disable liveness probes: OpenBao 2.7 fails `bao status` and `sys/health` on prepared nodes, and later on the
-              old leader. They still vote.
+              old leader. Load balancers and alerts see them down, but they still vote.
       - id: prepare
         title: Prepare the standbys
         forEach: steps.ready.old_names.filter(name, steps.ready.single || name != steps.ready.leader)
