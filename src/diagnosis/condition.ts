@@ -28,6 +28,9 @@ export const ADVISORIES: ReadonlySet<string> = new Set([
   "unfixed-version",
 ]);
 
+/** These say nothing about how the cluster serves now. */
+export const MAINTENANCE: ReadonlySet<string> = new Set([...ADVISORIES, "broken-backup", "stale-backup"]);
+
 type Signs = {
   /** Every node is unsealed, one leads, and no problem is critical. */
   readonly serves: boolean;

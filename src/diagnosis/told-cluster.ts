@@ -1,7 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { beyondEntry, isBeyondEntry } from "./beyond-entry.ts";
-import { conditionOf, type Condition } from "./condition.ts";
+import { conditionOf, MAINTENANCE, type Condition } from "./condition.ts";
 import { alertsBeyond, isBehind, type Firing } from "./firing.ts";
 import type { FoundProblem, Judgement, UnknownProblem } from "./judge.ts";
 import { isLed } from "./lead.ts";
@@ -50,6 +50,7 @@ export type ToldAlert = Firing & {
 export type ToldProblem = Pick<FoundProblem, "severity" | "node" | "says" | "detail" | "helps" | "runbook"> & {
   /** Set if its own sentences say more, such as a person or the address of a key. For readers who are not signed in. */
   readonly general?: Pick<FoundProblem, "says" | "helps">;
+  readonly isMaintenance?: true;
   /** Such as "for 1m 22s". */
   readonly age: string;
   /** `helps` plus the runbook's name, for places that cannot link to it. */
@@ -177,7 +178,10 @@ function fewOf(names: readonly string[]): string {
 function tellProblem(problem: FoundProblem, at: Timestamp): ToldProblem {
   const { severity, node, says, detail, helps, runbook } = problem;
   const told = { severity, node, says, detail, helps, ...(runbook === undefined ? {} : { runbook }) };
-  const marked = problem.general && { general: problem.general };
+  const marked = {
+    ...(problem.general && { general: problem.general }),
+    ...(MAINTENANCE.has(problem.name) && { isMaintenance: true as const }),
+  };
   return { ...told, ...marked, age: problemAge(problem, at), advice: problemAdvice(problem) };
 }
 

@@ -1,5 +1,5 @@
 import type { Condition } from "../../diagnosis/condition.ts";
-import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
+import type { ToldCluster, ToldProblem } from "../../diagnosis/told-cluster.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { OpenRun, StepRecord } from "../engine/run.ts";
@@ -16,14 +16,29 @@ export function situationOf(run: OpenRun, told: ToldCluster | undefined, now: Ti
   if (isOutdated(run, told, now)) return { condition: "Unknown", sentences: [`Reading ${run.cluster} again.`] };
   const { condition, problems, doNot, gaps, firingNames = [] } = told;
   if (condition === "Healthy") return { condition, sentences: [] };
-  const gravest = problems.filter(({ severity }) => severity === problems[0]?.severity);
-  const own = gravest.filter(({ runbook }) => runbook === run.runbook.id);
-  const worst = own.find(({ node }) => node === run.inputs["node"]) ?? own[0] ?? gravest[0];
+  const worst = leadingProblem(run, problems);
   const firing = firingNames.length === 0 ? undefined : `Firing: ${firingNames.join(", ")}.`;
   const more = problems.length <= 1 ? "" : ` (+${problems.length - 1} more)`;
-  const wrong = worst === undefined ? (firing ?? gaps) : `${worst.says.replace(/\.$/u, "")}${more}.`;
+  const wrong =
+    worst === undefined ? (firing ?? maintenanceLine(told) ?? gaps) : `${worst.says.replace(/\.$/u, "")}${more}.`;
   const prohibition = wrong?.includes("Do not ") === true ? undefined : doNot[0];
   return { condition, sentences: [wrong, prohibition].filter((sentence) => sentence !== undefined) };
+}
+
+/** The gravest, and among those the run's own. An overdue backup must not read as the cause of an incident. */
+function leadingProblem(run: OpenRun, problems: readonly ToldProblem[]): ToldProblem | undefined {
+  const isOwn = ({ runbook }: ToldProblem): boolean => runbook === run.runbook.id;
+  const relevant = problems.filter(
+    (each) => each.isMaintenance !== true || each.severity === "critical" || isOwn(each),
+  );
+  const gravest = relevant.filter(({ severity }) => severity === relevant[0]?.severity);
+  const own = gravest.filter(isOwn);
+  return own.find(({ node }) => node === run.inputs["node"]) ?? own[0] ?? gravest[0];
+}
+
+function maintenanceLine({ condition, problems: { length } }: ToldCluster): string | undefined {
+  if (condition !== "Degraded" || length === 0) return undefined;
+  return `up, with ${length} maintenance ${length === 1 ? "warning" : "warnings"}.`;
 }
 
 /** Whether the reading is old, or from before the run's last call or task ended. */

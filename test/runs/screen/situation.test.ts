@@ -21,3 +21,9 @@ it.each([
 it("a card has one prohibition at most", () => {
   expect(sentences(toldProblem("Sealed on purpose. Do not unseal."))).toHaveLength(1);
 });
+
+it("a card only counts the maintenance that its run is not about", () => {
+  const backup = toldProblem("No backup.", { severity: "warning", runbook: "stale-backup", isMaintenance: true });
+  expect(sentences(backup)?.[0]).toBe("up, with 1 maintenance warning.");
+  expect(sentences({ ...backup, runbook: run.runbook.id })?.[0]).toBe("No backup.");
+});
