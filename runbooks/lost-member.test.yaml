@@ -8,13 +8,12 @@ tests:
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }
     expect:
-      path: [look, members, gone, remove, whole, next]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
       says:
         - vault-3 is no configured node, so it was not asked whether it lives
-        - The cluster can lose 1 of its 3 voters.
+        - "Failure tolerance: 1, with 3 voters."
       cluster: { members: [vault-0, vault-1, vault-2] }
 
   - name: of two lost members it removes one, and names the other

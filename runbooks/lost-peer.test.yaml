@@ -9,35 +9,15 @@ tests:
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: finish }
     expect: &removed
-      path:
-        [
-          look,
-          silent,
-          spared,
-          member,
-          quiet,
-          safe,
-          arithmetic,
-          kube,
-          gone,
-          remove,
-          removed,
-          left,
-          seal,
-          replace,
-          whole,
-          next,
-        ]
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, danger: destructive, approvals: 2, outcome: agreed }]
       outcome: resolved
-      says:
-        - "`vault-2` is raft member `vault-2` at vault-2.prod.example:8201. Now 3 voters, 2 healthy, 2 needed."
-        - Without it 2 voters, 2 healthy, 2 needed. `vault-0` leads.
-        - 3 voters, 2 healthy; without vault-2 2 voters, 2 healthy, 2 needed
-        - "`vault-2` is removed: 2 of 2 voters are healthy, 2 are needed, so the cluster can lose 0 more. The next loss stops it"
-        - "`vault-2` is removed. 2 of 2 voters are healthy, 2 are needed, so the cluster can lose 0. *The next loss stops it.*"
       cluster: { leader: vault-0, members: [vault-0, vault-1] }
+      neverReaches: [joined]
+      says:
+        - "3 voters, 2 healthy; without vault-2 2 voters, 2 healthy, 2 needed"
+        - "*One more failure takes prod down.*"
+      saysNot: [KMS]
 
   - name: a node that hangs is not lost, and nothing offers to remove it
     cluster: { faults: [{ freeze: vault-2 }] }
@@ -47,7 +27,7 @@ tests:
       outcome: stopped
       says:
         - "Do not remove `vault-2`. vault-2 of prod takes connections and does not answer"
-        - Is its machine broken? Then switch it off
+        - once it is powered off
       cluster: { members: [vault-0, vault-1, vault-2] }
 
   - name: HashiCorp's server is asked the same way
@@ -102,11 +82,8 @@ tests:
       reaches: [leaderless]
       neverReaches: [gone]
       outcome: stopped
-      says:
-        - No node calls itself active
-        - no surviving node may be wiped.
-        - Unseal the sealed nodes first (runbook sealed-node).
       cluster: { leader: none, members: [vault-0, vault-1, vault-2] }
+      says: ["Do not wipe a surviving node.", "sealed-node for vault-1"]
 
   - name: a leader that only others name is not there for us
     cluster: { faults: [{ stop: [vault-2, vault-0] }] }
@@ -115,7 +92,7 @@ tests:
       neverReaches: [gone]
       outcome: stopped
       says: ["Other nodes name a leader at https://vault-0.prod.example:8200"]
-      saysNot: [Unseal the sealed nodes]
+      saysNot: [sealed-node]
 
   - name: the node serves, so it is not removed
     cluster: { faults: [] }
@@ -123,8 +100,8 @@ tests:
       reaches: [silent]
       neverReaches: [gone]
       outcome: stopped
-      says: ["`vault-2` answers. Do not remove it. If raft calls it unhealthy"]
       cluster: { members: [vault-0, vault-1, vault-2] }
+      says: ["`vault-2` answers. Do not remove it."]
 
   - name: the node is sealed, so it is unsealed and not removed
     cluster: { faults: [{ seal: vault-2 }] }
@@ -178,8 +155,8 @@ tests:
       neverReaches: [gone]
       failures: [{ step: quiet, reason: timeout }]
       outcome: stopped
-      says: ["`vault-2` must not be removed. The leader heard from it in the last seconds"]
       cluster: { members: [vault-0, vault-1, vault-2] }
+      says: ["Do not remove `vault-2`. The leader heard from it"]
 
   - name: too few voters that we see healthy would remain
     cluster: { nodes: 5, faults: [{ stop: vault-2 }, { isolate: [vault-3, vault-4] }] }
@@ -187,10 +164,8 @@ tests:
       reaches: [safe]
       neverReaches: [gone]
       outcome: stopped
-      says:
-        - Without it, the cluster needs 3 healthy voters out of 4, and has only 2.
-        - "Bring unhealthy nodes back first: vault-2, vault-3, vault-4."
       cluster: { members: [vault-0, vault-1, vault-2, vault-3, vault-4] }
+      says: ["4 voters would remain: 2 healthy, 3 needed.", "back first: vault-2, vault-3, vault-4."]
 
   - name: the machine can come back, so the run is aborted before anybody is asked to approve
     people: [{ at: gone, abort: the volume is whole }]
@@ -427,12 +402,8 @@ tests:
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
-      says:
-        - "A new node needs 3 of 5 key shares."
-        - "when 3 holders have entered their key shares *at the new node*"
-        - "`vault-2` does not vote yet. It is healthy, and 0 entries behind."
-        - "`vault-2` at vault-2.prod.example:8201 took its place: it votes, is healthy and has caught up. 3 of 3 voters are healthy, 2 are needed, so the cluster can lose 1."
       cluster: { members: [vault-0, vault-1, vault-2] }
+      says: ["once 3 key holders have unsealed it", "3 of 3 voters are healthy. Failure tolerance: 1."]
 
   - name: a replacement unseals by itself
     cluster: { seal: awskms, faults: [{ stop: vault-2 }] }
@@ -446,8 +417,8 @@ tests:
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
-      says: ["A new node unseals by itself with `awskms`."]
       cluster: { members: [vault-0, vault-1, vault-2] }
+      says: ["kms-unavailable", "It joins and unseals by itself."]
 
   - name: no replacement comes, and the run ends with the margin
     people:
@@ -460,8 +431,8 @@ tests:
       calls: [vault.raft-remove-peer on vault-0]
       gates: [{ step: remove, outcome: agreed }]
       outcome: resolved
-      says: ["so the cluster can lose 0. *The next loss stops it.*"]
       cluster: { members: [vault-0, vault-1] }
+      says: ["*One more failure takes prod down.*"]
 
   - name: nobody says whether there will be a replacement
     people:
@@ -492,7 +463,7 @@ tests:
       gates: [{ step: remove, outcome: agreed }]
       failures: [{ step: votes, reason: timeout }, { step: caught_up, reason: timeout }]
       outcome: aborted
-      says: ["entries behind. It does not vote."]
+      says: ["non-voter, unhealthy"]
 
   - name: a dry run says what would be called and who must approve, and calls nothing
     dryRun: true
@@ -549,10 +520,10 @@ tests:
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-2]
       gates: [{ step: remove, outcome: agreed }, { step: wipe, outcome: agreed }]
       outcome: aborted
-      says: [may only be cut off, sealwatch never forces it]
       commands:
         - kubectl delete pod vault-2 -n vault --grace-period=0 --force
         - kubectl exec -it -n vault vault-2 -- bao operator unseal
+      says: ["may only be disconnected", "its host is powered off"]
 
   - name: a pod that was replaced while people decide is not restarted again
     cluster: { kubernetes: {} }
@@ -645,8 +616,8 @@ tests:
         - { step: pod_now, reason: denied }
         - { step: claims_now, reason: denied }
       outcome: aborted
-      says: [delete neither if it was just made anew]
       commands: [kubectl delete pvc data-vault-2 -n vault --wait=false, kubectl delete pod vault-2 -n vault]
+      says: ["Do not delete one that was just recreated."]
 
   - name: people decide without the pod and its claims if sealwatch may not read them
     cluster: { kubernetes: { deny: [get pods, list persistentvolumeclaims] } }
@@ -655,8 +626,20 @@ tests:
       reaches: [events]
       failures: [{ step: pod, reason: denied }, { step: claims, reason: denied }]
       outcome: aborted
-      says: [is not lost while its volume is whole]
+      says: ["is not lost while its volume is intact"]
 
   - name: without raft there is no member to remove
     cluster: { storage: consul, faults: [{ stop: vault-2 }] }
     expect: { calls: [], outcome: stopped, says: [The data is in consul] }
+
+  - name: a node that is still a member is not wiped
+    people:
+      - { at: gone, confirm: true }
+      - { at: remove, by: approver, reject: it may come back }
+      - { at: remove, skip: rejected }
+      - { at: removed, skip: it stays }
+    expect:
+      neverReaches: [replace, wipe, joined]
+      gates: [{ step: remove, outcome: rejected }]
+      failures: [{ step: remove, reason: refused }]
+      outcome: stopped

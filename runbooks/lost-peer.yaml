@@ -3,35 +3,28 @@ id: lost-peer
 aliases: [node down, dead node, lost node, node crashed, node unreachable, remove peer, replace node]
 title: A node is lost for good
 alerts: [VaultQuorumAtRisk, VaultNodeUnreachable]
-meaning: >-
-  A voter does not take part. Raft still counts it, so the cluster needs the same majority from fewer nodes. It is
-  closer to an outage than the number of running nodes suggests.
-impact: >-
-  Nothing fails yet. If the majority of the voters is lost, the cluster stops: no reads, no writes, no leases. Then no
-  node can be removed either, because only a leader removes nodes.
-verify: >-
-  Raft's configuration, read from the active node, does not list the removed node any more. Once the replacement votes,
-  the cluster can lose as many nodes as before.
+meaning: A voter is down. Raft still counts it, so the cluster needs the same quorum from fewer nodes.
+impact: Nothing fails yet. If quorum is lost, all requests fail, and no node can be removed any more.
+verify: Raft no longer lists the lost node. Once its replacement is a voter, the failure tolerance is as before.
 byHand:
   - "Ask it from another machine: `vault status -address=<address>`"
   - Check the process, log, disk and network of <node>. Bring it back with its data.
   - Do not remove it from raft before its machine is gone for good and the other voters are healthy.
 escalate: >-
-  Wake the owner of the cluster if no node leads, or if the removal would leave too few healthy voters. Do not wipe,
-  remove or reinitialise a surviving node: its data directory may be the only copy.
+  Wake the cluster's owner if there is no leader, or if too few healthy voters would remain. Do not wipe, remove or
+  initialize a surviving node: it may hold the only copy of the data.
 departs: >-
-  The usual advice calls remove-peer as soon as a node is down. The server checks nothing: it removes healthy voters and
-  even the leader, and gives the same answer for a node that it never knew. This runbook removes a node only if it is
-  silent and unhealthy, enough healthy voters remain, and a person confirms that the machine is gone. If a node can come
-  back with its data, you bring it back instead.
+  The usual advice is remove-peer as soon as a node is down. The server checks nothing: it removes healthy voters and
+  even the leader, and reports success for an unknown node. This runbook removes only an unhealthy node whose data is
+  gone, and only if enough healthy voters remain.
 rollback: >-
-  A removed peer cannot be put back with the data it had. Wipe its raft data: it joins again as a new node and copies
-  everything from the leader. Replace a voter that was removed by mistake in the same way, one node at a time, while a
-  majority stands. If the removal leaves no majority, you need a backup or a surviving data directory. On Kubernetes, a
-  deleted volume claim takes its data with it, unless the volume's reclaim policy is Retain.
+  A removed peer cannot rejoin with its old data. It joins with an empty data directory, one node at a time, while
+  there is quorum. Without quorum you need a backup or a surviving data directory. A deleted volume claim takes its data
+  with it, unless the volume's reclaim policy is Retain.
 owner: the maintainers of sealwatch
-reviewed: 2026-12-26
+reviewed: 2026-12-30
 drillEvery: 180d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   node:
@@ -42,12 +35,10 @@ inputs:
       is not listed because its pod never got an address, start lost-member.
 names:
   problems: steps.look.problems
-  nodes: steps.look.nodes
   leader: steps.look.leader
-  raft: steps.safe
   remaining_members: steps.left.ids.join(",")
   replacing: has(steps.replace) && steps.replace.answer == "replace"
-  replaced: has(steps.caught_up)
+  vacant: "!(inputs.node in steps.whole.voter_names) && !has(steps.caught_up)"
   on_kubernetes: steps.kube.configured
   in_namespace: steps.kube.namespace
   pod_name: steps.?pod.?name.orValue(inputs.node)
@@ -74,92 +65,67 @@ goal:
       yes: It is unsealed.
       no: ${inputs.node} is a voter, but sealed or down.
 steps:
-  - id: look
-    title: Take a first look
-    include: first-look
+  - { id: look, phase: Check, title: Take a first look, include: first-look }
   - id: leaderless
-    title: No node leads
+    title: No leader
     when: has(leader) && !leader.known
     say:
-      - >-
-        No node calls itself active: ${nodes.unsealed} of ${nodes.expected} nodes are unsealed, ${nodes.sealed} sealed,
-        ${nodes.unreachable} unreachable.
-      - Nothing can be removed now, and no surviving node may be wiped.
+      - Without a leader no node can be removed. Do not wipe a surviving node.
       - when: leader.address != ""
         say: >-
-          Other nodes name a leader at ${leader.address}, which does not answer sealwatch. Wait for an election, or
-          check whether only sealwatch cannot reach it.
-      - when: nodes.sealed > 0
-        say: Unseal the sealed nodes first (runbook sealed-node).
-      - "Bring lost nodes back with the same address and the same data: that alone restores a majority."
-      - If you cannot, first copy the data directory of every survivor, and wake the owner of the cluster.
+          Other nodes name a leader at ${leader.address}, which does not answer sealwatch. An election may be under way,
+          or only sealwatch cannot reach it.
+      - when: steps.look.nodes.sealed > 0
+        say: Start the runbook sealed-node for ${steps.look.nodes.sealed_nodes}.
+      - else: Start the runbook no-leader.
     finish: stopped
   - id: silent
-    title: Is the node silent?
+    title: Is `${inputs.node}` down?
     check: vault.health
     with: { node: "${inputs.node}" }
     expect: "!result.reachable || !result.initialized || result.removed"
-    shows:
-      yes:
-        - when: "!result.reachable"
-          say: It does not answer.
-        - elseWhen: "!result.initialized"
-          say: It answers, and has no data.
-        - else: It answers, and says that it was removed.
-      no: It answers.
     otherwise:
       finish: stopped
       say:
         - "`${inputs.node}` answers. Do not remove it."
-        - when: result.sealed
-          say: "It is sealed: start the runbook sealed-node."
-        - elseWhen: problems.count > 0
-          say: ${problems.says} ${problems.helps}
-        - else: If raft calls it unhealthy, look at its network, disk and clock.
+        - { when: result.sealed, say: "It is sealed: start the runbook sealed-node." }
+        - { elseWhen: problems.count > 0, say: "${problems.says} ${problems.helps}" }
+        - else: If it is reported as unhealthy, check its network, disk and clock.
   - id: spared
-    title: Does anything speak against removing it?
+    title: Does a known problem forbid its removal?
     check: cluster.problems
     with: { node: "${inputs.node}" }
     expect: result.forbids.remove == ""
-    shows:
-      yes: No known problem does.
-      no: ${result.forbids.remove}
+    fold: true
     otherwise:
       finish: stopped
       say: >-
-        Do not remove `${inputs.node}`. ${result.forbids.remove} Look at its log, its disk and its processor. Is its
-        machine broken? Then switch it off, so that it cannot come back with old data, and start this runbook again.
+        Do not remove `${inputs.node}`. ${result.forbids.remove} Check its log, disk and CPU. If its machine is broken,
+        start this runbook again once it is powered off and cannot return with old data.
   - id: no_raft
     title: There is nothing to remove
     when: steps.look.nodes.ha != "raft"
     say: >-
-      The data is in ${steps.look.nodes.storage}, and `${inputs.node}` holds none. Start it again, or another machine
-      with its configuration, and unseal it.
+      The data is in ${steps.look.nodes.storage}, not on `${inputs.node}`. Start it again, or another machine with its
+      configuration. If it returns sealed, start the runbook sealed-node.
     finish: stopped
   - id: member
     title: Does raft list it?
     check: vault.raft-peers
     with: { node: "${inputs.node}" }
     expect: result.peer_known
-    shows:
-      yes: Raft lists it as `${result.peer_id}` at ${result.peer_address}.
-      no: Raft does not list it.
     otherwise:
       finish: resolved
-      say: >-
-        `${inputs.node}` is not a member of raft, so there is nothing to remove: every member is another configured
-        node. The voters are ${result.voter_names}.
+      say: "`${inputs.node}` is not a member of raft, so there is nothing to remove. The voters are ${result.voter_names}."
   - id: quiet
-    title: Has the leader given it up?
+    title: Has the leader lost contact with it?
     wait: vault.raft-peers
     with: { node: "${inputs.node}" }
     until: "!result.peer_heard && !result.peer_healthy"
     progress:
-      - when: result.peer_heard
-        say: The leader heard from it in the last seconds, or has led for only a few seconds.
-      - elseWhen: result.peer_healthy
-        say: Autopilot still calls it healthy.
-      - else: Autopilot calls it unhealthy, and the leader hears nothing from it.
+      - { when: result.peer_heard, say: "The leader heard from it seconds ago, or has only just become active." }
+      - { elseWhen: result.peer_healthy, say: Autopilot still reports it as healthy. }
+      - else: Autopilot reports it as unhealthy, and the leader has no contact.
     timeout: 2m
   - id: safe
     title: May it be removed?
@@ -175,106 +141,76 @@ steps:
     otherwise:
       finish: stopped
       say:
-        - "`${inputs.node}` must not be removed."
-        - when: result.peer_is_leader
-          say: Raft calls it the leader.
+        - Do not remove `${inputs.node}`.
+        - { when: result.peer_is_leader, say: Raft lists it as the leader. }
         - elseWhen: result.peer_healthy || result.peer_heard
-          say: >-
-            The leader heard from it in the last seconds, or has led for only a few seconds. Wait half a minute and
-            start again.
-        - else: >-
-            Without it, the cluster needs ${count(result.quorum_after_removal, "healthy voter")} out of
-            ${result.voters_after_removal}, and has only ${result.healthy_after_removal}. Bring unhealthy nodes back
-            first: ${result.unhealthy_names}.
-  - id: arithmetic
-    title: The arithmetic
-    say:
-      - "`${inputs.node}` is raft member `${raft.peer_id}` at ${raft.peer_address}."
-      - Now ${count(raft.voters, "voter")}, ${raft.healthy_voters} healthy, ${raft.quorum} needed.
-      - >-
-        Without it ${count(raft.voters_after_removal, "voter")}, ${raft.healthy_after_removal} healthy,
-        ${raft.quorum_after_removal} needed.
-      - "`${raft.leader}` leads."
-  - id: kube
-    title: Is the cluster on Kubernetes?
-    check: kubernetes.access
-    shows: ${result.summary}.
-  - id: pod
-    title: How is its pod?
+          say: The leader heard from it seconds ago, or has only just become active. In 30 s, start this runbook again.
+        - else: "Too few healthy voters would remain. Bring unhealthy nodes back first: ${result.unhealthy_names}."
+  - { id: kube, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - id: evidence
     when: steps.kube.reads
-    check: kubernetes.pod
-    with: { node: "${inputs.node}" }
-    onFailure: continue
-    shows: ${result.summary}.
-  - id: claims
-    title: How are its volume claims?
-    when: steps.kube.reads
-    check: kubernetes.volumes
-    with: { node: "${inputs.node}" }
-    onFailure: continue
-    shows:
-      - when: result.words.size() > 0
-        say: ${result.words.join("; ")}.
-      - when: result.data_uid == ""
-        say: There is no claim ${result.data_name}.
-  - id: host
-    title: How is the pod's host?
-    when: has(steps.pod) && steps.pod.host != ""
-    check: kubernetes.host
-    with: { node: "${inputs.node}" }
-    onFailure: continue
-    shows: ${result.summary}.
-  - id: events
-    title: What has Kubernetes warned of?
-    when: steps.kube.reads
-    check: kubernetes.events
-    with: { node: "${inputs.node}" }
-    onFailure: continue
-    shows:
-      - when: result.count > 0
-        say: |
-          ```
-          ${result.lines.join("\n")}
-          ```
-      - else: No warning in the last hour.
-  - id: log
-    title: Does its log name an error?
-    when: has(steps.pod) && steps.pod.found && !host_away
-    check: kubernetes.logs
-    with: { node: "${inputs.node}", since: 1h, pattern: "error|fatal|panic", lines: 5 }
-    onFailure: continue
-    shows:
-      - when: result.count > 0
-        say: |
-          ```
-          ${result.lines.join("\n")}
-          ```
-      - elseWhen: "!result.found"
-        say: There is no log, because the server has not run in this pod.
-      - else: It has no error from the last hour.
+    steps:
+      - id: pod
+        title: Its pod
+        check: kubernetes.pod
+        with: { node: "${inputs.node}" }
+        onFailure: continue
+        fold: false
+      - id: claims
+        title: Its volume claims
+        check: kubernetes.volumes
+        with: { node: "${inputs.node}" }
+        onFailure: continue
+        fold: false
+      - id: host
+        title: Its host
+        when: has(steps.pod) && steps.pod.host != ""
+        check: kubernetes.host
+        with: { node: "${inputs.node}" }
+        onFailure: continue
+        fold: false
+      - id: events
+        title: Warnings from Kubernetes
+        check: kubernetes.events
+        with: { node: "${inputs.node}" }
+        onFailure: continue
+        fold: false
+        shows:
+          - &lines { when: result.count > 0, say: "```\n${result.lines.join('\\n')}\n```" }
+          - else: None in the last hour.
+      - id: log
+        title: Errors in its log
+        when: has(steps.pod) && steps.pod.found && !host_away
+        check: kubernetes.logs
+        with: { node: "${inputs.node}", since: 1h, pattern: "error|fatal|panic", lines: 5 }
+        onFailure: continue
+        fold: false
+        shows:
+          - *lines
+          - { elseWhen: "!result.found", say: The server has not run in this pod. }
+          - else: None in the last hour.
+  - id: seal
+    title: Read the seal type
+    check: vault.seal-status
+    with: { node: "${steps.safe.leader}" }
   - id: gone
-    title: Is the machine gone for good?
+    phase: Remove
+    title: Is `${inputs.node}` gone for good?
     manual:
-      - >
-        Can `${inputs.node}` come back with the data it had: a restart, a repaired network, the same volume on another
-        machine? Then abort this run and bring it back. That is always better.
-      - when: on_kubernetes
-        say: >
-          On Kubernetes the data is in the volume claim, so a pod that crashes or waits is not lost while its volume is
-          whole.
+      - Can `${inputs.node}` come back with its data, even on another machine? Then abort this run and bring it back.
       - when: host_away
-        say: >
-          Its host does not report, and may only be cut off. A volume on network storage outlives its host: once the
-          host is switched off and deleted from Kubernetes, the pod starts elsewhere with its data.
-      - when: has(steps.log) && steps.log.count > 0
-        say: With auto-unseal, see whether the errors above name the seal.
-      - else: With auto-unseal, read its log first.
-      - >
-        A server whose key service is away exits while it starts, and only looks lost. In that case remove nothing, and
-        start the runbook kms-unavailable.
-      - Confirm only if the machine or its volume is destroyed, and cannot start again with its old data by mistake.
+        say: >-
+          Its host may only be disconnected. With network storage, the pod starts elsewhere with its data once the host
+          is powered off and deleted from Kubernetes.
+      - { elseWhen: on_kubernetes, say: A crashing or pending pod is not lost while its volume is intact. }
+      - when: steps.seal.auto_unseal
+        say: >-
+          Read its log first: a server that cannot reach its KMS exits at startup, and only looks lost. In that case
+          start the runbook kms-unavailable.
+      - Confirm only if the machine or its volume is destroyed, and cannot start again with its old data.
+    labels: { done: It is gone for good }
   - id: remove
-    title: Remove it from raft
+    title: Remove `${inputs.node}` from raft
     do: vault.raft-remove-peer
     with: { node: "${inputs.node}" }
   - id: removed
@@ -282,185 +218,115 @@ steps:
     wait: vault.raft-peers
     with: { node: "${inputs.node}" }
     until: "!result.peer_known"
-    progress:
-      - when: result.peer_known
-        say: Raft still lists it; ${count(result.voters, "voter")}.
-      - else: Raft does not list it; ${count(result.voters, "voter")}.
     timeout: 1m
-  - id: left
-    title: Who is left?
-    check: vault.raft-configuration
-    shows: "Members: ${result.ids}."
-  - id: seal
-    title: Read the seal
-    check: vault.seal-status
-    with: { node: "${raft.leader}" }
-    shows:
-      - when: result.auto_unseal
-        say: A new node unseals by itself with `${result.type}`.
-      - else: A new node needs ${result.threshold} of ${count(result.shares, "key share")}.
+  - { id: left, title: Which members are left?, check: vault.raft-configuration }
   - id: replace
+    phase: Replace
     title: Will a replacement join now?
+    when: has(steps.remove) || has(steps.removed)
     ask:
-      - >-
-        `${inputs.node}` is removed: ${steps.removed.healthy_voters} of ${steps.removed.voters} voters are healthy,
-        ${steps.removed.quorum} are needed, so the cluster can lose ${steps.removed.margin} more.
-      - when: steps.removed.margin < 1
-        say: "The next loss stops it: replace the node tonight."
-      - Choose "replace" to add a new node and follow it until it votes and has caught up.
+      - "`${inputs.node}` is removed."
+      - when: has(steps.removed) && steps.removed.margin < 1
+        say: One more failure takes ${inputs.cluster} down, so replace it now if you can.
+      - { elseWhen: has(steps.removed), say: "Failure tolerance: ${steps.removed.margin}." }
       - when: steps.kube.acts && claim_seen
-        say: sealwatch then asks for approval to delete the claim ${steps.claims.data_name} and to restart the pod.
-      - Choose "finish" to end here and leave the cluster as it is.
+        say: To replace it, sealwatch asks for approval to delete the claim ${steps.claims.data_name} and restart the pod.
     answer: { type: enum, options: [replace, finish] }
-  # The claim goes first: Kubernetes keeps it until its pod ends, and the next pod then gets an empty one.
-  - id: wipe
-    title: Delete its data volume
-    when: replacing && steps.kube.acts && claim_seen
-    do: kubernetes.delete-volume
-    with: { node: "${inputs.node}", uid: "${steps.claims.data_uid}" }
-  - id: evict
-    title: Restart its pod with an empty volume
-    when: has(steps.wipe) && has(steps.pod) && steps.pod.found && !steps.pod.terminating && !host_away
-    do: kubernetes.restart-pod
-    with: { node: "${inputs.node}", uid: "${steps.pod.uid}", unsealed: false }
-  - id: pod_now
-    title: How is its pod now?
-    when: replacing && steps.kube.reads && !has(steps.evict)
-    check: kubernetes.pod
-    with: { node: "${inputs.node}" }
-    onFailure: continue
-    shows: ${result.summary}.
-  - id: claims_now
-    title: Is the old claim still there?
-    when: replacing && claim_seen && !has(steps.evict)
-    check: kubernetes.volumes
-    with: { node: "${inputs.node}" }
-    onFailure: continue
-    shows:
-      - when: result.data_uid == steps.claims.data_uid
-        say: Yes. ${result.words.join("; ")}.
-      - else: No, it is gone.
-  - id: joined
-    title: Let the replacement join
+    labels: { replace: Replace it now, finish: Finish without it }
+  - id: replacement
     when: replacing
-    remedy: { kind: wipe, node: "${inputs.node}", irreversible: false }
-    manual:
-      - when: "!on_kubernetes"
-        say: >-
-          1. Give the new node the same configuration and an *empty* data directory. If the old raft data is still
-          there, wipe it first, on this node only.
-      - elseWhen: pod_renewed
-        say: 1. The old pod is gone, and the StatefulSet makes a new one with an empty volume. Do not restart it again.
-      - elseWhen: claim_by_hand
-        say: 1. Delete the data volume claim of `${inputs.node}`, this one only, and then its pod.
-      - else: 1. The old claim is deleted. Now delete the pod, so that a new one starts with an empty volume.
-      - when: on_kubernetes && !pod_renewed && !(has(steps.pod_now) && has(steps.claims_now))
-        say: sealwatch cannot see both now. Look at their age first, and delete neither if it was just made anew.
-      - when: pod_stranded && !pod_renewed
-        say: >-
-          While its host is away, a deleted pod stays Terminating and no new one starts. Force the deletion *only if it
-          stays so, and the host is switched off*: otherwise two servers may run as `${inputs.node}`. sealwatch never
-          forces it.
-      - >-
-        2. `retry_join` must name a node that runs, for instance `${raft.leader}`. You may use the same node id and
-        address again, now that the old member is removed.
-      - when: on_kubernetes
-        say: Without `retry_join`, run `${program} operator raft join LEADER_ADDRESS` in the new pod.
-      - when: on_kubernetes && steps.seal.auto_unseal
-        say: 3. The new pod unseals by itself and joins.
-      - elseWhen: on_kubernetes
-        say: >-
-          3. The new pod asks to join, and becomes a member when
-          ${count(steps.seal.threshold, "holder has", "holders have")} entered their key shares *in that pod*: never
-          into Slack, never on the command line.
-      - elseWhen: steps.seal.auto_unseal
-        say: 3. Start it. It unseals by itself and joins.
-      - else: >-
-          3. Start it. It asks to join, and becomes a member when
-          ${count(steps.seal.threshold, "holder has", "holders have")} entered their key shares *at the new node*: never
-          into Slack, never on the command line.
-      - Add one node at a time. This step ends by itself when raft lists a new member.
-    commands:
-      - when: claim_by_hand
-        run: kubectl delete pvc ${steps.?claims.?data_name.orValue("DATA_CLAIM")} -n ${in_namespace} --wait=false
-      - when: "!on_kubernetes"
-        run: ${startCommand("")}
-      - elseWhen: pod_renewed
-        run: kubectl get pod ${pod_name} -n ${in_namespace}
-      - elseWhen: pod_stranded
-        run: kubectl delete pod ${pod_name} -n ${in_namespace} --grace-period=0 --force
-      - else: kubectl delete pod ${pod_name} -n ${in_namespace}
-      - when: "!on_kubernetes"
-        run: ${program} operator unseal -address=NEW_NODE
-      - elseWhen: "!steps.seal.auto_unseal"
-        run: kubectl exec -it -n ${in_namespace} ${pod_name} -- ${program} operator unseal
-    watch:
-      check: vault.new-member
-      with: { known: "${remaining_members}" }
-      until: result.joined
-      progress:
-        - when: result.joined
-          say: "`${result.id}` at ${result.address} is a member"
-        - else: no new member yet
-  - id: votes
-    title: Does it vote?
-    when: has(steps.joined)
-    wait: vault.new-member
-    with: { known: "${remaining_members}" }
-    until: result.voter
-    progress:
-      - when: "!result.joined"
-        say: No new member.
-      - elseWhen: result.voter
-        say: "`${result.id}` votes."
-      - else: "`${result.id}` does not vote yet."
-      - when: result.joined && result.healthy
-        say: It is healthy, and ${count(result.lag, "entry", "entries")} behind.
-      - elseWhen: result.joined
-        say: It is not healthy, and ${count(result.lag, "entry", "entries")} behind.
-    timeout: 10m
-  - id: caught_up
-    title: Is it healthy, and has it caught up?
-    when: has(steps.joined)
-    wait: vault.new-member
-    with: { known: "${remaining_members}" }
-    until: result.ready
-    progress:
-      - when: result.healthy
-        say: Healthy, ${count(result.lag, "entry", "entries")} behind.
-      - else: Not healthy, ${count(result.lag, "entry", "entries")} behind.
-      - when: "!result.voter"
-        say: It does not vote.
-    timeout: 10m
-  - id: whole
-    title: What the cluster can lose now
-    check: vault.raft-peers
-    shows: >-
-      ${count(result.voters, "voter")}, ${result.healthy_voters} healthy, ${result.quorum} needed: it can lose
-      ${result.margin}.
+    steps:
+      # The claim goes first: Kubernetes keeps it until its pod ends, and the next pod then gets an empty one.
+      - id: wipe
+        title: Delete the data volume of `${inputs.node}`
+        when: steps.kube.acts && claim_seen
+        do: kubernetes.delete-volume
+        with: { node: "${inputs.node}", uid: "${steps.claims.data_uid}" }
+      - id: evict
+        title: Restart its pod with an empty volume
+        when: has(steps.wipe) && has(steps.pod) && steps.pod.found && !steps.pod.terminating && !host_away
+        do: kubernetes.restart-pod
+        with: { node: "${inputs.node}", uid: "${steps.pod.uid}", unsealed: false }
+      - id: pod_now
+        title: Is the old pod still there?
+        when: steps.kube.reads && !has(steps.evict)
+        check: kubernetes.pod
+        with: { node: "${inputs.node}" }
+        onFailure: continue
+      - id: claims_now
+        title: Is the old claim still there?
+        when: claim_seen && !has(steps.evict)
+        check: kubernetes.volumes
+        with: { node: "${inputs.node}" }
+        onFailure: continue
+      - id: joined
+        title: Start the replacement for `${inputs.node}`
+        remedy: { kind: wipe, node: "${inputs.node}", irreversible: false }
+        manual:
+          - when: "!on_kubernetes"
+            say: >-
+              First give the new node the same configuration and an *empty* data directory: wipe any old raft data, on
+              this node only. Then start it.
+          - { elseWhen: pod_renewed, say: A new pod starts with an empty volume. Do not restart it again. }
+          - { elseWhen: claim_by_hand, say: "Delete this one data volume claim, and then the pod." }
+          - else: The old claim is deleted. Delete the pod, so that a new one starts with an empty volume.
+          - when: on_kubernetes && !pod_renewed && !(has(steps.pod_now) && has(steps.claims_now))
+            say: First check the age of both, which sealwatch cannot see. Do not delete one that was just recreated.
+          - when: pod_stranded && !pod_renewed
+            say: >-
+              Force the deletion *only if the pod stays Terminating and its host is powered off*. Otherwise two servers
+              may run as `${inputs.node}`.
+          - { when: steps.seal.auto_unseal, say: It joins and unseals by itself. }
+          - else: It joins once ${count(steps.seal.threshold, "key holder has", "key holders have")} unsealed it.
+        commands:
+          - when: claim_by_hand
+            run: kubectl delete pvc ${steps.?claims.?data_name.orValue("DATA_CLAIM")} -n ${in_namespace} --wait=false
+          - when: "!on_kubernetes"
+            run: ${startCommand("")}
+          - elseWhen: pod_renewed
+            run: kubectl get pod ${pod_name} -n ${in_namespace}
+          - elseWhen: pod_stranded
+            run: kubectl delete pod ${pod_name} -n ${in_namespace} --grace-period=0 --force
+          - else: kubectl delete pod ${pod_name} -n ${in_namespace}
+          - when: "!steps.seal.auto_unseal && !on_kubernetes"
+            run: ${program} operator unseal -address=NEW_NODE
+          - elseWhen: "!steps.seal.auto_unseal"
+            run: kubectl exec -it -n ${in_namespace} ${pod_name} -- ${program} operator unseal
+        labels: { skip: Replace it later }
+        help: |
+          - `retry_join` must name a running node, such as `${steps.safe.leader}`. Without it, run `${program} operator raft join LEADER_ADDRESS` on the new node.
+          - The old node ID and address can be used again. Add one node at a time.
+          - Do not put a key share on the command line.
+        watch:
+          check: vault.new-member
+          with: { known: "${remaining_members}" }
+          until: result.joined
+      - id: votes
+        phase: Verify
+        title: Wait until it is a voter
+        when: has(steps.joined)
+        wait: vault.new-member
+        with: { known: "${remaining_members}" }
+        until: result.voter
+        help: Autopilot promotes a node after it has been healthy for a while, 10 s by default.
+      - id: caught_up
+        title: Wait until it is healthy and has caught up
+        when: has(steps.joined)
+        wait: vault.new-member
+        with: { known: "${remaining_members}" }
+        until: result.ready
+  - { id: whole, title: Read the failure tolerance, check: vault.raft-peers }
   - id: next
     title: What comes next
     say:
-      - "`${inputs.node}` is removed."
-      - when: replaced
-        say: >-
-          `${steps.caught_up.id}` at ${steps.caught_up.address} took its place: it votes, is healthy and has caught up.
-      - >-
-        ${steps.whole.healthy_voters} of ${steps.whole.voters} voters are healthy, ${steps.whole.quorum} are needed, so
-        the cluster can lose ${steps.whole.margin}.
-      - when: "!replaced && steps.whole.margin < 1"
-        say: "*The next loss stops it.*"
-      - when: replaced && on_kubernetes
-        say: If sealwatch's configuration lists the node by an address that has changed, correct it.
-      - elseWhen: replaced
-        say: If the new node has a new address, put it into sealwatch's configuration.
-      - elseWhen: on_kubernetes && !replacing
-        say: >-
-          Replace the node: delete its data volume claim and then its pod. The new pod starts empty, joins through
-          `retry_join`, and votes when autopilot has seen it healthy for a while (10 s by default).
-      - else: >-
-          Replace the node: start a new one with the same configuration and an *empty* data directory. It joins through
-          `retry_join`, and votes when autopilot has seen it healthy for a while (10 s by default).
-      - when: "!replaced && !steps.seal.auto_unseal"
-        say: The holders of key shares must unseal it first.
-      - If the old machine ever comes back, wipe its raft data before it starts.
+      - "${steps.whole.healthy_voters} of ${steps.whole.voters} voters are healthy. Failure tolerance: ${steps.whole.margin}."
+      - { when: steps.whole.margin < 1, say: "*One more failure takes ${inputs.cluster} down.*" }
+      - when: has(steps.caught_up)
+        say: "`${steps.caught_up.id}` is the replacement. If its address is new, update sealwatch's configuration."
+      - elseWhen: vacant && on_kubernetes
+        say: A replacement needs a new, empty volume claim and then a new pod. It joins through `retry_join`.
+      - elseWhen: vacant
+        say: A replacement needs the same configuration and an *empty* data directory. It joins through `retry_join`.
+      - when: vacant && !steps.seal.auto_unseal
+        say: It also needs the key holders.
+      - { when: has(steps.removed), say: Do not let the old machine start with its raft data. }

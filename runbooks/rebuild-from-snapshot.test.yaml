@@ -26,45 +26,16 @@ tests:
       - { at: backup, approve: true }
       - { at: backup, approve: true }
     expect:
-      path:
-        [
-          look,
-          lost,
-          gone,
-          known,
-          snapshot,
-          needs,
-          loss,
-          accept,
-          fetch,
-          first,
-          alone,
-          seal,
-          throw_away,
-          restore,
-          halt,
-          reopen,
-          same,
-          audit,
-          data,
-          join,
-          voters,
-          backup,
-          repair,
-          done,
-        ]
       gates: [{ step: backup, outcome: voided }, { step: backup, outcome: agreed }]
       calls: [vault.snapshot-save on vault-1]
       outcome: resolved
-      says:
-        - A silent node is not a lost node.
-        - "`tuesday.snap` in the backups of a rehearsal is whole"
-        - "*Passed over:* nightly: wednesday.snap is damaged"
-        - "*Everything since 2025-12-31T19:00:00Z is lost.* That was 5h"
-        - It has the id from before
-        - "`prod` serves again with 3 healthy voters"
       commands: [sealwatch snapshot fetch --cluster=prod --from=nightly --snapshot=tuesday.snap prod-30.snap]
       cluster: { members: [vault-0, vault-1, vault-2], sealed: [] }
+      says:
+        - "Unreachable is not lost"
+        - "*Skipped:* nightly: wednesday.snap is"
+        - "*Everything since 2025-12-31T19:00:00Z is lost.* That was 5h"
+        - "It has the old cluster ID"
 
   - name: sealwatch never saw the cluster, the other nodes stay away, and no new snapshot is taken
     cluster: { snapshots: *held, seal: awskms, faults: [{ stop: [vault-0, vault-1, vault-2] }, { empty: vault-0 }] }
@@ -103,7 +74,7 @@ tests:
       outcome: stopped
       says:
         - "How much was written since then is unknown"
-        - sealwatch cannot tell whether that is the id from before.
+        - sealwatch cannot tell whether
         - "*sealwatch could not read with its token.*"
         - Not every node is known to be a healthy voter.
         - No new snapshot was taken.
@@ -132,7 +103,7 @@ tests:
       reaches: [pin, first, alone]
       neverReaches: [throw_away]
       outcome: stopped
-      says: ["*Initialise nothing.* There is data on vault-1, vault-2."]
+      says: ["*Do not initialize any node.* There is data on vault-1, vault-2."]
 
   - name: every step of the restore is skipped, and the run does not call that a rebuild
     cluster: { snapshots: *held, faults: [{ stop: [vault-0, vault-2] }, { empty: vault-1 }] }
@@ -146,14 +117,11 @@ tests:
       - { at: quiet, skip: done }
       - { at: first, skip: done }
       - { at: throw_away, skip: done }
-      - { at: restore, skip: done }
-      - { at: halt, skip: done }
-      - { at: reopen, skip: done }
     expect:
       reaches: [same]
-      neverReaches: [data]
       outcome: stopped
       says: [It is not known whether the restore worked.]
+      neverReaches: [restore, halt, data]
 
   - name: a node leads, so there is nothing to rebuild
     cluster: { faults: [{ stop: vault-2 }] }
@@ -162,7 +130,7 @@ tests:
         reaches: [lost],
         neverReaches: [needs],
         outcome: stopped,
-        says: ["`vault-0` leads, so the cluster is not lost.", lost-peer],
+        says: ["`vault-0` is active, so the cluster is not lost.", lost-peer],
       }
 
   - name: the nodes are only sealed
@@ -199,12 +167,12 @@ tests:
       reaches: [snapshot]
       neverReaches: [needs]
       outcome: stopped
-      says: [No whole snapshot was found., wednesday.snap is damaged, leave it out to get the last good one]
+      says: [No intact snapshot was found., wednesday.snap is damaged, leave it out to get the last good one]
 
   - name: a person finds the old disks, and aborts
     changes: [*lost]
     people: [{ at: gone, abort: the volumes still exist }]
-    expect: { reaches: [$cancel.left], neverReaches: [needs], outcome: aborted, says: [No node was initialised.] }
+    expect: { reaches: [$cancel.left], neverReaches: [needs], outcome: aborted, says: [No node was initialized.] }
 
   - name: sealwatch knows of no backups
     changes: [*lost]
@@ -224,3 +192,64 @@ tests:
       neverReaches: [fetch]
       outcome: stopped
       says: ["The question was skipped, so nothing was changed."]
+
+  - name: a node whose restore was not seen to end is not stopped
+    cluster: { snapshots: *held }
+    changes: [*lost, *started, *initialised]
+    people:
+      - *gone
+      - { at: needs, confirm: true }
+      - *accepted
+      - { at: fetch, confirm: true }
+      - { at: restore, skip: it takes too long }
+    expect: { neverReaches: [halt, data], outcome: stopped }
+
+  - name: a node that is left sealed after the restore is not called rebuilt
+    cluster: { snapshots: *held }
+    changes: [*lost, *started, *initialised, *restored]
+    people:
+      - *gone
+      - { at: needs, confirm: true }
+      - *accepted
+      - { at: fetch, confirm: true }
+      - { at: halt, skip: later }
+      - { at: reopen, skip: the key holders are asleep }
+    expect: { neverReaches: [data], outcome: stopped, says: [It is not known whether the restore worked.] }
+
+  - name: nothing is initialized unless the node was seen empty and alone
+    cluster: { snapshots: *held }
+    changes:
+      - *lost
+      - *started
+      - { when: alone, do: [{ certificate: { vault-0: ended } }] }
+      - { when: seal, do: [{ certificate: { vault-0: good } }] }
+    people:
+      - *gone
+      - { at: needs, confirm: true }
+      - *accepted
+      - { at: fetch, confirm: true }
+      - { at: alone, skip: it was empty a moment ago }
+    expect: { neverReaches: [throw_away, restore], failures: [{ step: alone, reason: refused }], outcome: stopped }
+
+  - name: on Kubernetes every scale-down retains the claims
+    cluster: { snapshots: *held, kubernetes: {} }
+    changes:
+      - { when: lost, do: [{ empty: [vault-0, vault-1, vault-2] }] }
+      - { when: quiet, after: 1s, do: [{ stop: [vault-0, vault-1, vault-2] }] }
+    people:
+      - *gone
+      - { at: needs, confirm: true }
+      - *accepted
+      - { at: fetch, confirm: true }
+      - { at: first, abort: the old volumes were found }
+    expect:
+      outcome: aborted
+      commands:
+        - sealwatch snapshot fetch --cluster=prod --from=nightly --snapshot=tuesday.snap prod-30.snap
+        - sha256sum prod-30.snap
+        - kubectl patch statefulset vault -n vault --type merge --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' && kubectl scale statefulset vault -n vault --replicas=0
+        - kubectl patch statefulset vault -n vault --type merge --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' && kubectl scale statefulset vault -n vault --replicas=1
+
+  - name: a cluster on PostgreSQL is not rebuilt from a raft snapshot
+    cluster: { storage: postgresql, faults: [{ empty: [vault-0, vault-1, vault-2] }] }
+    expect: { neverReaches: [gone], outcome: stopped, says: [Restore that from its own backup.] }

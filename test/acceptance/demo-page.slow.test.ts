@@ -45,7 +45,7 @@ describeWith(["chromium"], "the demo's page", () => {
     flaws.push(...(await flawsOf(phone.page)));
     await phone.page.getByLabel("Type the cluster's name").fill("prod");
     await phone.page.getByRole("button", { name: "Approve" }).click();
-    await phone.page.getByRole("button", { name: "finish" }).click();
+    await phone.page.getByRole("button", { name: "Finish without it" }).click();
     await page.getByText("That was the tour").waitFor();
 
     const run = new URL(phone.page.url()).pathname.slice("/web".length);

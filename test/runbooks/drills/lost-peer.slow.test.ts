@@ -7,18 +7,7 @@ import { FIRST_LOOK, pathOf, textOf } from "./path-of.ts";
 import { othersThan, readPeers, waitForNoLeader } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
 
-const BEFORE_GATE = [
-  ...FIRST_LOOK,
-  "silent",
-  "spared",
-  "member",
-  "quiet",
-  "safe",
-  "arithmetic",
-  "kube",
-  "gone",
-  "remove",
-];
+const BEFORE_GATE = [...FIRST_LOOK, "silent", "spared", "member", "quiet", "safe", "kube", "seal", "gone", "remove"];
 
 jest.setTimeout(300_000);
 
@@ -53,7 +42,6 @@ describeOnBoth(["vault", "openbao", "openssl"], "lost-peer on a real cluster", (
       ...BEFORE_GATE,
       "removed",
       "left",
-      "seal",
       "replace",
       "joined",
       "votes",
@@ -61,9 +49,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lost-peer on a real cluster", (
       "whole",
       "next",
     ]);
-    expect(textOf(carried.ended, "next")).toContain(
-      "3 of 3 voters are healthy, 2 are needed, so the cluster can lose 1.",
-    );
+    expect(textOf(carried.ended, "next")).toContain("3 of 3 voters are healthy. Failure tolerance: 1.");
     expect(await readPeers(cluster)).toEqual(
       ["vault-0", "vault-1", "vault-2"].map((id) => ({ id, voter: true, healthy: true })),
     );

@@ -75,9 +75,9 @@ async function rebuildWithShares(product: ServerProduct): Promise<void> {
 
   expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
   const said = await saidIn(world, carried);
-  expect(said).toMatch(/`monday.snap` in \S+ is whole.*Passed over:\* local: tuesday.snap is damaged/u);
+  expect(said).toMatch(/`monday.snap` in \S+ is intact.*Skipped:\* local: tuesday.snap is damaged/u);
   expect(said).toContain("*2 of the 3 key shares*");
-  expect(said).toMatch(/last saw the cluster serve at \S+, at raft index \d+. So at least \d+ raft entries are gone/u);
+  expect(said).toMatch(/last seen up at \S+, so at least \d+ raft entries are gone/u);
   expect(said).toContain("The snapshot brought back 3 leases.");
   await expectRebuilt(cluster, past);
   await endDrill({ ...world, secrets: () => [...world.secrets(), ...hands.throwAway()] }, carried, {
@@ -105,9 +105,9 @@ async function rebuildWithKey(product: ServerProduct): Promise<void> {
   expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
   const said = await saidIn(world, carried);
   expect(said).toContain("*The key of the `transit` seal*");
-  expect(said).toContain(`The program \`${product}\`, best in version ${past.version}`);
+  expect(said).toContain(`The \`${product}\` binary, ideally ${past.version}`);
   expect(said).toContain("How much was written since then is unknown");
-  expect(said).toContain(`It has the id from before, ${past.clusterId}.`);
+  expect(said).toContain(`It has the old cluster ID, ${past.clusterId}.`);
   await expectRebuilt(cluster, past);
   await endDrill({ ...world, secrets: () => [...world.secrets(), ...hands.throwAway()] }, carried, {
     name: "rebuild-from-snapshot-with-a-transit-key",

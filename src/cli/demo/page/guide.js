@@ -41,7 +41,7 @@ const STEPS = [
     isOver: (state) => runOf(state, "lost-peer")?.approvals >= 2,
   },
   {
-    text: "sealwatch checked the facts again, made the call and saw its effect. Answer its last question with finish.",
+    text: "sealwatch checked the facts again, made the call and saw its effect. Press Finish without it.",
     isOver: (state) => runOf(state, "lost-peer")?.state === "resolved",
   },
 ];
