@@ -12,174 +12,42 @@ tests:
       - { when: "rolling[1].swap_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
       - { when: "rolling[1].unseal", after: 4s, do: [{ unseal: vault-0 }] }
     people:
-      - { at: between, answer: 2 }
-      - { at: "notes[0].read", answer: 2.7.0 }
-      - { at: "notes[1].read", answer: 2.7.1 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
     expect:
-      path:
-        - look
-        - versions
-        - unfinished
-        - removed
-        - ready
-        - ceremonies
-        - kubernetes
-        - between
-        - notes
-        - "notes[0].read"
-        - "notes[1].read"
-        - notes_of_target
-        - rehearsed
-        - snapshot
-        - plan
-        - kept
-        - rolling
-        - "rolling[0].steady"
-        - "rolling[0].order"
-        - "rolling[0].seal"
-        - "rolling[0].swap"
-        - "rolling[0].others"
-        - "rolling[0].unseal"
-        - "rolling[0].back"
-        - "rolling[0].calm"
-        - "rolling[0].whole"
-        - "rolling[1].steady"
-        - "rolling[1].order"
-        - "rolling[1].seal"
-        - "rolling[1].can_lead"
-        - "rolling[1].stop_leader"
-        - "rolling[1].elected"
-        - "rolling[1].took_over"
-        - "rolling[1].new_leads"
-        - "rolling[1].swap_leader"
-        - "rolling[1].others"
-        - "rolling[1].unseal"
-        - "rolling[1].back"
-        - "rolling[1].calm"
-        - "rolling[1].whole"
-        - proof
-        - mounts
-        - done
+      reaches: [mounts]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, danger: reversible, outcome: agreed }]
       outcome: resolved
       says:
-        - "Already at 2.7.2: vault-1. An upgrade was begun and not finished."
-        - "The cluster comes from 2.6.2 and goes to 2.7.2."
-        - "The order: vault-2, vault-0."
-        - "The way back is `before-2.7.2.snap`"
-        - "On *vault-2* only, a standby."
-        - "The node comes back sealed: have 3 key holders ready."
-        - Have 3 of the 5 key holders each run this command
-        - "Then shut down *vault-0*, which leads, with SIGTERM."
-        - "`vault-1` leads with 2.7.2."
-        - "All 3 nodes are at 2.7.2, healthy and caught up; `vault-1` leads."
+        - "Already at 2.7.2: vault-1."
+        - "*every* release after 2.6.2, up to 2.7.2"
+        - Have 3 key holders ready
+        - Point of no return
+        - Do not use `step-down`
+        - Keep `before-2.7.2.snap`
       commands: [systemctl stop openbao]
       cluster: { leader: vault-1, sealed: [] }
 
-  - name: a node is sealed already, so none is taken away
-    cluster: { faults: [{ seal: vault-2 }] }
-    expect:
-      reaches: [situation]
-      neverReaches: [notes_of_target]
-      outcome: stopped
-      says: ["Only 2 of 3 nodes unsealed, 2 needed.", "Sealed: vault-2 (runbook sealed-node)."]
-
-  - name: a node does not answer, so none is taken away
-    cluster: { faults: [{ stop: vault-2 }] }
-    expect: { reaches: [situation], neverReaches: [notes_of_target], outcome: stopped, says: ["Unreachable: vault-2."] }
-
-  - name: no audit device can write, and every node that restarts would have to
-    cluster: { faults: [{ audit: fails }] }
-    expect:
-      reaches: [problems]
-      neverReaches: [situation, notes_of_target]
-      outcome: stopped
-      says: ["Not now: an upgrade restarts every node and changes the leader."]
-
-  - name: the target is older than what runs, which is no upgrade
-    inputs: { version: 2.6.1 }
-    expect:
-      reaches: [versions]
-      neverReaches: [situation, notes_of_target]
-      outcome: stopped
-      says: ["2.6.1 must not be installed. A node runs 2.6.2, which is newer"]
-
-  - name: an Enterprise build is not put on other nodes
-    inputs: { version: 2.7.2+ent }
-    expect:
-      {
-        reaches: [versions],
-        neverReaches: [notes_of_target],
-        outcome: stopped,
-        says: [That would mix Vault Enterprise with another edition],
-      }
-
-  - name: a version that nobody tells cannot be compared
-    cluster: { version: hidden }
-    expect:
-      reaches: [versions]
-      neverReaches: [notes_of_target]
-      outcome: stopped
-      says: ["No version is reported by vault-0, vault-1, vault-2,"]
-
   - name: all are upgraded already
     inputs: { version: 2.6.2 }
-    expect:
-      { reaches: [needed], neverReaches: [notes_of_target], outcome: resolved, says: [Every node is at 2.6.2 already.] }
-
-  - name: a cluster of one is upgraded in an announced outage, not here
-    cluster: { nodes: 1 }
-    expect:
-      reaches: [ready]
-      neverReaches: [unfinished, notes_of_target]
-      outcome: stopped
-      says: ["the loss of one voter stops the cluster (1 voter, 1 healthy, 1 needed)"]
-
-  - name: an earlier upgrade to another version was never finished
-    cluster: { seal: awskms, faults: [{ upgrade: { vault-1: 2.7.0 } }] }
-    expect:
-      reaches: [ready]
-      neverReaches: [notes_of_target]
-      outcome: stopped
-      says: ["the nodes that are left have different versions (2.6.2, 2.7.0)"]
-
-  - name: a node is behind, so none is taken away
-    cluster: { faults: [{ lag: vault-2 }] }
-    expect:
-      reaches: [ready]
-      neverReaches: [notes_of_target]
-      outcome: stopped
-      says: ["No node may be taken away now: vault-2 is 1000 entries behind the leader"]
-
-  - name: key holders are making a root token, which a restart would end half done
-    cluster: { faults: [{ ceremony: root token }] }
-    expect:
-      reaches: [ceremonies]
-      neverReaches: [notes_of_target]
-      outcome: stopped
-      says: ["Not now: key holders are making a root token now"]
+    expect: { reaches: [needed], neverReaches: [rehearsed], outcome: resolved, says: [Every node is at 2.6.2 already.] }
 
   - name: nodes that unseal themselves need no key holders, and a deleted pod comes back upgraded at once
     cluster: &leaderIsLeft { seal: awskms, faults: [{ upgrade: { vault-1: 2.7.2 } }, { upgrade: { vault-2: 2.7.2 } }] }
     changes:
       - { when: "rolling[0].stop_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
-    people: &nothingBetween
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
+    people: &prepared
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
     expect:
-      reaches: [unfinished, "rolling[0].stop_leader", "rolling[0].swap_leader", done]
+      reaches: ["rolling[0].stop_leader", "rolling[0].swap_leader"]
       neverReaches: [rolling.swap, rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: resolved
-      says: ["All 3 nodes are at 2.7.2"]
-      saysNot: [key holders ready, key holders each run]
+      says: ["Every node runs 2.7.2"]
+      saysNot: [key holders ready, key holders run]
 
   - name: a new node of HashiCorp's leads already, so a snapshot taken now would be no way back, and no leader is shut down
     inputs: { version: 1.21.2 }
@@ -194,11 +62,9 @@ tests:
       - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-0: 1.21.2 } }] }
       - { when: "rolling[1].swap", after: 4s, do: [{ upgrade: { vault-2: 1.21.2 } }] }
     people:
-      - { at: between, skip: everybody knows them }
-      - { at: notes_of_target, skip: everybody knows them }
       - { at: rehearsed, skip: no copy can be had }
     expect:
-      reaches: [unfinished, audit, pitfalls, "rolling[0].swap", "rolling[1].swap", done]
+      reaches: ["rolling[0].swap", "rolling[1].swap"]
       neverReaches:
         [
           snapshot,
@@ -210,37 +76,29 @@ tests:
           rolling.swap_leader,
         ]
       outcome: resolved
-      says:
-        ["*The releases between were left out.*", "No snapshot was taken: `vault-1` leads with the new version already"]
+      says: ["`vault-1` is already active with 1.21.2"]
       commands: [systemctl stop vault]
       cluster: { leader: vault-1 }
 
   - name: nobody wants the snapshot, so it is said that there is no way back, and the run is given up
     people:
-      - { at: between, answer: 1 }
-      - { at: "notes[0].read", skip: it was withdrawn }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, reject: the disk there is small }
       - { at: snapshot, skip: the nightly one must do }
       - { at: "rolling[0].swap", abort: not without a snapshot }
     expect:
-      reaches: [$cancel.undo]
-      neverReaches: [unfinished, audit, pitfalls, rolling.stop_leader]
+      neverReaches: [rolling.stop_leader]
       gates: [{ step: snapshot, outcome: rejected }]
       failures: [{ step: snapshot, reason: refused }]
       outcome: aborted
-      says: ["*No snapshot was taken: there is no way back.*", "No node is known to be at 2.7.2.", Nothing is mixed.]
+      says: [This run took no backup, All nodes run the same version.]
 
   - name: the name of the snapshot is taken, which is said before anybody is asked
     cluster: { snapshots: [before-2.7.2.snap] }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, abort: another name is wanted }
     expect:
-      reaches: [$cancel.undo]
       neverReaches: [rolling.swap]
       failures: [{ step: snapshot, reason: refused }]
       outcome: aborted
@@ -250,15 +108,12 @@ tests:
     cluster: { seal: awskms }
     changes: [{ when: snapshot, is: agreed, do: [{ upgrade: { vault-0: 2.6.2 } }] }]
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, expire: true }
       - { at: snapshot, retry: true }
       - { at: snapshot, approve: true }
       - { at: snapshot, abort: somebody restarts nodes }
     expect:
-      reaches: [$cancel.undo]
       neverReaches: [rolling.swap]
       gates:
         [{ step: snapshot, outcome: expired }, { step: snapshot, outcome: voided }, { step: snapshot, outcome: voided }]
@@ -268,29 +123,29 @@ tests:
   - name: a second node is lost while the first is away, which stops it with the arithmetic
     changes:
       - { when: "rolling[0].swap", after: 4s, do: [{ stop: vault-1 }, { stop: vault-2 }] }
-    people: *nothingBetween
+    people: *prepared
     expect:
-      reaches: ["rolling[0].swap", "rolling[0].others"]
+      reaches: ["rolling[0].swap"]
       neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
       says:
-        - "*Stopped: the cluster lost vault-2 during the upgrade of `vault-1`.* 3 voters, 1 healthy, 2 needed. The cluster serves nothing until 1 more voter is back."
+        - "lost vault-2 during the upgrade of `vault-1`: 3 voters, 1 healthy, 2 needed. It is down until 1 more voter is back."
       cluster: { leader: none }
 
   - name: of five, one more may be lost, and it stops all the same
     cluster: { nodes: 5 }
     changes:
       - { when: "rolling[0].swap", after: 4s, do: [{ stop: vault-1 }, { seal: vault-2 }] }
-    people: *nothingBetween
+    people: *prepared
     expect:
-      reaches: ["rolling[0].swap", "rolling[0].others"]
+      reaches: ["rolling[0].swap"]
       neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
-      says: ["5 voters, 3 healthy, 3 needed. The next loss stops the cluster."]
+      says: ["5 voters, 3 healthy, 3 needed. One more failure takes it down."]
       cluster: { leader: vault-0 }
 
   - name: a node that only we cannot reach is not lost, and is waited for
@@ -299,39 +154,28 @@ tests:
       - { when: "rolling[0].unseal", after: 4s, do: [{ unseal: vault-1 }] }
       - { when: "rolling[0].back", after: 4s, do: [{ reconnect: vault-2 }] }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[1].swap", abort: enough for tonight }
     expect:
-      reaches:
-        [
-          "rolling[0].swap",
-          "rolling[0].others",
-          "rolling[0].unseal",
-          "rolling[0].back",
-          "rolling[0].calm",
-          "rolling[0].whole",
-          $cancel.undo,
-        ]
+      reaches: ["rolling[0].swap", "rolling[0].unseal", "rolling[0].calm"]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: aborted
-      says: ["Not ready: vault-2 is unreachable", "At 2.7.2: vault-1.", "*Versions are mixed, and must not stay so.*"]
+      says: ["Not ready: vault-2 is unreachable", "At 2.7.2: vault-1.", Versions are mixed]
 
   - name: another node is lost while the new one is watched
     cluster: { seal: awskms }
     changes:
       - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-1: 2.7.2 } }] }
       - { when: "rolling[0].calm", after: 5s, do: [{ stop: vault-2 }] }
-    people: *nothingBetween
+    people: *prepared
     expect:
-      reaches: ["rolling[0].swap", "rolling[0].back", "rolling[0].calm", "rolling[0].whole"]
+      reaches: ["rolling[0].swap", "rolling[0].calm"]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
-      says: ["*Stopped: the cluster lost vault-2 during the upgrade of `vault-1`.* 3 voters, 2 healthy, 2 needed."]
+      says: ["lost vault-2 during the upgrade of `vault-1`: 3 voters, 2 healthy, 2 needed."]
 
   - name: a node stays behind, and no other is touched however long it takes
     cluster: { seal: awskms }
@@ -339,85 +183,69 @@ tests:
       - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-1: 2.7.2 } }] }
       - { when: "rolling[0].calm", do: [{ lag: vault-1 }] }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].calm", after: 6m, skip: it will catch up }
     expect:
-      reaches: ["rolling[0].swap", "rolling[1].order"]
+      reaches: ["rolling[0].swap"]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       failures: [{ step: "rolling[0].calm", reason: timeout }, { step: "rolling[1].steady", reason: timeout }]
       outcome: stopped
-      says:
-        [
-          "*Stopped: no other node may be taken away.* Not ready: vault-1 is",
-          "At 2.7.2: vault-1. Not yet: vault-2, vault-0.",
-        ]
+      says: [Do not stop another node, "Not upgraded: vault-2, vault-0."]
 
   - name: an old node takes over from the leader, which is said loudly and waited for
     cluster: *leaderIsLeft
     changes:
       - { when: "rolling[0].stop_leader", after: 4s, do: [{ upgrade: { vault-1: 2.6.2 } }, { stop: vault-0 }] }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].new_leads", after: 6m, skip: it is looked after }
       - { at: "rolling[0].swap_leader", abort: an old node leads }
     expect:
-      reaches: [unfinished, "rolling[0].stop_leader", $cancel.undo]
+      reaches: ["rolling[0].stop_leader"]
       neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       failures: [{ step: "rolling[0].new_leads", reason: timeout }]
       outcome: aborted
-      says: ["*An OLD node took over: `vault-1` leads with 2.6.2.*", sealwatch has not seen an upgraded node lead]
+      says: [An old node took over, Do not stop it now, sealwatch has not seen one]
 
-  - name: steps that people leave out are seen in the end, and it does not call the upgrade done
+  - name: people do not stop the active node, so nothing is installed on it
     cluster: *leaderIsLeft
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].stop_leader", skip: later }
-      - { at: "rolling[0].new_leads", skip: later }
-      - { at: "rolling[0].swap_leader", skip: later }
-      - { at: "rolling[0].back", skip: later }
     expect:
-      reaches: [unfinished, proof]
-      neverReaches: [rolling.calm]
+      neverReaches: [rolling.took_over, rolling.swap_leader]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
-      says: ["The upgrade is not finished. At 2.7.2: vault-1, vault-2. Not yet: vault-0."]
+      says: ["`vault-0` was not upgraded."]
 
   - name: somebody upgrades the leader meanwhile, and the turn that is left over does nothing
     cluster: { seal: awskms, faults: [{ upgrade: { vault-1: 2.7.2 } }] }
     changes:
       - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-2: 2.7.2 } }] }
       - { when: "rolling[0].calm", do: [{ upgrade: { vault-0: 2.7.2 } }] }
-    people: *nothingBetween
+    people: *prepared
     expect:
-      reaches: [unfinished, "rolling[0].swap", done]
-      neverReaches: [audit, pitfalls]
+      reaches: ["rolling[0].swap"]
+      neverReaches: [rolling.stop_leader]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: resolved
-      says: ["No node is left to upgrade. 3 nodes are done."]
 
   - name: somebody finished it while the notes were read
     cluster: { seal: awskms }
     changes:
       - when: rehearsed
         do: [{ upgrade: { vault-1: 2.7.2 } }, { upgrade: { vault-2: 2.7.2 } }, { upgrade: { vault-0: 2.7.2 } }]
-    people: *nothingBetween
+    people: *prepared
     expect:
-      reaches: [done]
-      neverReaches: [rolling.seal, rolling.others, rolling.back, rolling.whole]
+      neverReaches: [rolling.seal, rolling.back]
       calls: [vault.snapshot-save on vault-1]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: resolved
@@ -426,54 +254,33 @@ tests:
     changes:
       - { when: "rolling[0].swap", after: 4s, do: [{ upgrade: { vault-1: 2.7.2 } }] }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].unseal", after: 1m, skip: nobody wakes up }
       - { at: "rolling[0].back", after: 6m, abort: tomorrow }
     expect:
-      reaches: ["rolling[0].swap", $cancel.undo]
+      reaches: ["rolling[0].swap"]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       failures: [{ step: "rolling[0].back", reason: timeout }]
       outcome: aborted
-      says: ["Not ready: vault-1 is sealed", "*Versions are mixed, and must not stay so.*"]
+      says: ["Not ready: vault-1 is sealed", Versions are mixed]
       cluster: { sealed: [vault-1] }
 
   - name: a standby that nobody upgraded is not taken for one
     cluster: { seal: awskms }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].swap", skip: it is done I think }
       - { at: "rolling[0].back", after: 6m, abort: it is not }
     expect:
-      reaches: [$cancel.undo]
       neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       failures: [{ step: "rolling[0].back", reason: timeout }]
       outcome: aborted
-      says: ["No node is known to be at 2.7.2.", Nothing is mixed.]
-
-  - name: OpenBao 2.7 lacks the seal and an auth method, and the plugins are not there
-    cluster: { seal: awskms, namespaces: { team: unsealed }, faults: [{ mount: team/ldap }] }
-    people: [{ at: plugins, answer: no }]
-    expect:
-      outcome: stopped
-      says: [Do not upgrade yet., does not start with the awskms seal, needs an external plugin for team/auth/ldap/]
-
-  - name: OpenBao 2.7 lacks an auth method, and skipping the question is no yes
-    cluster: { faults: [{ mount: radius }] }
-    people: [{ at: plugins, skip: no idea }]
-    expect: { outcome: stopped, says: [Do not upgrade yet.] }
-
-  - name: OpenBao 2.7 lacks file storage, which the owner of a single server is told too
-    cluster: { storage: file }
-    expect: { outcome: stopped, says: [OpenBao 2.7 has no file storage] }
+      says: [All nodes run the same version.]
 
   - name: OpenBao 2.7 does not load a mount whose plugin was said to be there
     cluster: { faults: [{ mount: ldap }] }
@@ -482,8 +289,6 @@ tests:
         do: [{ upgrade: { vault-0: 2.7.2, vault-1: 2.7.2, vault-2: 2.7.2 } }, { unseal: [vault-0, vault-1, vault-2] }]
     people:
       - { at: plugins, answer: yes }
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, after: 1m, confirm: true }
       - { at: snapshot, approve: true }
     expect:
@@ -496,54 +301,32 @@ tests:
     cluster: { version: 2.7.2, faults: [{ mount: ldap }] }
     expect: { outcome: stopped, says: ["Not fixed: auth/ldap/ did not load."] }
 
-  - name: OpenBao 2.7 lacks the seal, which people confirm with the release notes
-    cluster: { seal: gcpckms }
-    people: [{ at: between, answer: 0 }, { at: notes_of_target, abort: no plugin yet }]
-    expect: { outcome: aborted, says: ["Do not continue until every node has the KMS plugin for `gcpckms`"] }
-
-  - name: a single server without raft
-    cluster: { storage: file }
-    expect:
-      reaches: [ready]
-      neverReaches: [notes_of_target]
-      outcome: stopped
-      says: ["No node may be taken away now: no raft here: vault-0 serves alone, so its restart is an outage"]
-
-  - name: an audit file with an executable mode would leave HashiCorp's new version without a leader, so nothing is touched
-    inputs: { version: 1.21.4 }
-    cluster: { product: vault, version: 1.19.5, faults: [{ auditMode: "0755" }] }
-    expect:
-      reaches: [audit]
-      neverReaches: [notes_of_target]
-      outcome: stopped
-      says: ["the `mode` of the audit device file-a/, file-b/ has an execute bit"]
-
   - name: the old leader stays while a problem forbids a change of the leader
     cluster: *leaderIsLeft
     changes: [{ when: "rolling[0].can_lead", do: [{ audit: fails }] }]
-    people: *nothingBetween
+    people: *prepared
     expect:
-      reaches: [unfinished, "rolling[0].can_lead"]
+      reaches: ["rolling[0].can_lead"]
       neverReaches: [rolling.swap]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
-      says: ["*Leave `vault-0` running.*"]
+      says: ["Do not stop `vault-0`."]
 
   - name: no new node leads, and one that was recovered goes on alone
     cluster: *leaderIsLeft
     changes:
       - &noneLeads { when: "rolling[0].stop_leader", after: 4s, do: [{ stop: vault-2 }, { stop: vault-0 }] }
       - { when: "rolling[0].rescue", after: 4s, do: [{ recover: vault-1 }] }
-    people: *nothingBetween
+    people: *prepared
     expect:
-      reaches: [unfinished, "rolling[0].stop_leader", "rolling[0].rescue", "rolling[0].rescued"]
+      reaches: ["rolling[0].stop_leader", "rolling[0].rescue", "rolling[0].rescued"]
       neverReaches: [rolling.swap_leader]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       failures: &late [{ step: "rolling[0].elected", reason: timeout }]
       outcome: stopped
-      says: ["*The cluster serves nothing.*", "`vault-1` serves again, as the only member"]
+      says: [as the only member, Do not start a node on its old data]
 
   - name: a new node leads late, and the upgrade goes on
     cluster: *leaderIsLeft
@@ -551,13 +334,11 @@ tests:
       - *noneLeads
       - { when: "rolling[0].rescue", after: 4s, do: [{ start: vault-2 }] }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].swap_leader", abort: enough for tonight }
     expect:
-      reaches: [unfinished, "rolling[0].stop_leader", "rolling[0].rescue", "rolling[0].rescued", $cancel.undo]
+      reaches: ["rolling[0].stop_leader", "rolling[0].rescue", "rolling[0].rescued"]
       neverReaches: [rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -568,14 +349,13 @@ tests:
     cluster: *leaderIsLeft
     changes: [*noneLeads]
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].rescue", skip: later }
+      - { at: "rolling[0].in_storage", answer: no }
     expect:
-      reaches: [unfinished, "rolling[0].stop_leader", "rolling[0].swap_leader", "rolling[0].others"]
-      neverReaches: [rolling.unseal]
+      neverReaches: [rolling.halt_all, rolling.swap_leader]
+      says: [The cluster lost vault-2]
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       failures: *late
@@ -589,8 +369,6 @@ tests:
       - { when: "rolling[1].unseal", after: 4s, do: [{ unseal: vault-0 }] }
     people:
       - { at: pause, by: approver, approve: true }
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
       - { at: "rolling[0].pause_again", by: approver, approve: true }
@@ -598,26 +376,7 @@ tests:
       - { at: "rolling[1].restart", by: approver, approve: true }
       - { at: resume, by: approver, approve: true }
     expect:
-      reaches:
-        [
-          unfinished,
-          set,
-          image,
-          "rolling[0].template",
-          "rolling[0].budget",
-          "rolling[0].pod",
-          "rolling[0].announce",
-          "rolling[0].started",
-          "rolling[0].unseal",
-          "rolling[1].template",
-          "rolling[1].budget",
-          "rolling[1].pod",
-          "rolling[1].announce",
-          "rolling[1].started",
-          "rolling[1].unseal",
-          rollout,
-          done,
-        ]
+      reaches: ["rolling[0].unseal", "rolling[1].unseal"]
       neverReaches:
         [rolling.stop_leader, rolling.swap_leader, "rolling[1].on_delete", "rolling[0].on_delete", "rolling[0].new_pod"]
       calls:
@@ -631,9 +390,9 @@ tests:
         - { step: resume, outcome: agreed }
       outcome: resolved
       says:
-        - "whichever node leads, and it takes no snapshot first."
-        - "`vault-2` is a standby."
-        - "All 3 nodes are at 2.7.2"
+        - Kubernetes is replacing
+        - a rollback loses every write
+        - "Every node runs 2.7.2"
       saysNot: [systemctl]
 
   - name: on Kubernetes people do by hand what is rejected, not approved in time, or not in the Role
@@ -652,15 +411,9 @@ tests:
       - { when: "rolling[0].stop_leader", after: 4s, do: [{ kubernetes: { recreate: [vault-0] } }] }
       - { when: resume, is: agreed, do: [{ kubernetes: { deny: [patch statefulsets] } }] }
     people:
-      - { at: pause, reject: not yet }
-      - { at: pause, retry: true }
-      - { at: pause, expire: true }
-      - { at: pause, retry: true }
       - { at: pause, by: approver, approve: true }
       - { at: pause, retry: true }
       - { at: pause, skip: we do it by hand }
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
       - { at: "rolling[0].pause_again", reject: not yet }
@@ -670,10 +423,6 @@ tests:
       - { at: "rolling[0].pause_again", by: approver, approve: true }
       - { at: "rolling[0].pause_again", retry: true }
       - { at: "rolling[0].pause_again", skip: we do it by hand }
-      - { at: "rolling[0].restart", reject: not yet }
-      - { at: "rolling[0].restart", retry: true }
-      - { at: "rolling[0].restart", expire: true }
-      - { at: "rolling[0].restart", retry: true }
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].restart", retry: true }
       - { at: "rolling[0].restart", skip: we do it by hand }
@@ -685,29 +434,15 @@ tests:
       - { at: resume, retry: true }
       - { at: resume, skip: we do it by hand }
     expect:
-      reaches:
-        [
-          unfinished,
-          "rolling[0].on_delete",
-          "rolling[0].announce",
-          "rolling[0].same_pod",
-          "rolling[0].same_turn",
-          "rolling[0].stop_leader",
-          "rolling[0].swap_leader",
-          done,
-        ]
+      reaches: ["rolling[0].same_pod", "rolling[0].same_turn", "rolling[0].stop_leader", "rolling[0].swap_leader"]
       neverReaches: [image, rolling.started, rolling.unseal]
       calls: [vault.snapshot-save on vault-0]
       gates:
-        - { step: pause, outcome: rejected }
-        - { step: pause, outcome: expired }
         - { step: pause, outcome: voided }
         - { step: snapshot, outcome: agreed }
         - { step: "rolling[0].pause_again", outcome: rejected }
         - { step: "rolling[0].pause_again", outcome: expired }
         - { step: "rolling[0].pause_again", outcome: voided }
-        - { step: "rolling[0].restart", outcome: rejected }
-        - { step: "rolling[0].restart", outcome: expired }
         - { step: "rolling[0].restart", outcome: voided }
         - { step: resume, outcome: rejected }
         - { step: resume, outcome: expired }
@@ -715,14 +450,10 @@ tests:
       failures:
         - { step: pause, reason: refused }
         - { step: pause, reason: refused }
-        - { step: pause, reason: refused }
-        - { step: pause, reason: refused }
         - { step: "rolling[0].pause_again", reason: refused }
         - { step: "rolling[0].pause_again", reason: refused }
         - { step: "rolling[0].pause_again", reason: refused }
         - { step: "rolling[0].pause_again", reason: refused }
-        - { step: "rolling[0].restart", reason: refused }
-        - { step: "rolling[0].restart", reason: refused }
         - { step: "rolling[0].restart", reason: refused }
         - { step: "rolling[0].restart", reason: refused }
         - { step: resume, reason: refused }
@@ -739,23 +470,12 @@ tests:
     changes:
       - { when: "rolling[0].restart", is: gate, do: [{ kubernetes: { recreate: [vault-2] } }] }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].restart", skip: it is refused }
     expect:
-      reaches:
-        [
-          unfinished,
-          set,
-          "rolling[0].template",
-          "rolling[0].budget",
-          "rolling[0].pod",
-          "rolling[0].announce",
-          "rolling[0].same_pod",
-        ]
+      reaches: ["rolling[0].same_pod"]
       neverReaches: [rolling.can_lead, rolling.swap]
       calls: [vault.snapshot-save on vault-0]
       gates:
@@ -772,12 +492,9 @@ tests:
     changes:
       - { when: "rolling[0].pod", do: [{ kubernetes: { recreate: [vault-2] } }] }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
     expect:
-      reaches: [unfinished, "rolling[0].pod"]
       neverReaches: [rolling.swap]
       calls: [vault.snapshot-save on vault-0]
       gates:
@@ -792,14 +509,12 @@ tests:
     changes:
       - { when: "rolling[0].same_pod", do: [{ kubernetes: { api: down } }, { lead: vault-2 }] }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
       - { at: "rolling[0].budget", after: 3m, skip: the budget is wrong }
       - { at: "rolling[0].restart", skip: we delete it }
     expect:
-      reaches: [unfinished, "rolling[0].announce", "rolling[0].same_turn"]
+      reaches: ["rolling[0].same_turn"]
       neverReaches: [rolling.swap]
       calls: [vault.snapshot-save on vault-0]
       gates:
@@ -811,25 +526,22 @@ tests:
       outcome: stopped
       says:
         - "forbids the eviction"
-        - "*Stopped: `vault-2` must not be restarted now.*"
+        - "Do not restart `vault-2` now."
 
   - name: no pod is restarted while the StatefulSet has the image of another version
     cluster: { seal: awskms, faults: [{ upgrade: { vault-1: 2.7.2 } }], kubernetes: {} }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
       - { at: image, skip: it is applied }
     expect:
-      reaches: [unfinished, set, "rolling[0].template"]
       neverReaches: [rolling.swap]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: snapshot, outcome: agreed }
       outcome: stopped
       says:
-        - "*Stopped: a new pod would run 2.6.2, not 2.7.2.*"
+        - "it would come back with 2.6.2"
 
   - name: an installation that only reads gives people the commands
     cluster:
@@ -839,22 +551,19 @@ tests:
         kubernetes: { version: 2.7.2, strategy: RollingUpdate, readOnly: true },
       }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
       - { at: "rolling[0].on_delete", skip: later }
       - { at: "rolling[0].swap", abort: tomorrow }
     expect:
-      reaches: [unfinished, $cancel.undo]
       neverReaches: [rolling.budget, rolling.stop_leader, "rolling[0].announce", "rolling[0].same_pod"]
       calls: [vault.snapshot-save on vault-0]
       gates:
         - { step: snapshot, outcome: agreed }
       outcome: aborted
       says:
-        - "Delete its pod, once"
-        - "a pod that is made anew for any reason is upgraded"
+        - "bypasses the disruption budget"
+        - "any pod that is recreated is upgraded"
       saysNot: [systemctl]
 
   - name: a new pod that does not start is shown with the end of its log
@@ -865,15 +574,11 @@ tests:
         kubernetes: { version: 2.7.2, broken: [vault-2], log: [unknown setting] },
       }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].back", abort: we go back }
     expect:
-      reaches:
-        [unfinished, "rolling[0].announce", "rolling[0].new_pod", "rolling[0].log", "rolling[0].others", $cancel.undo]
       neverReaches: [rolling.same_pod]
       calls: [vault.snapshot-save on vault-0, evict vault-2]
       gates:
@@ -884,7 +589,7 @@ tests:
       outcome: aborted
       says:
         - "CrashLoopBackOff"
-        - "Its log ends with: unknown setting"
+        - "unknown setting"
 
   - name: its state is shown also if the Role lacks the log
     cluster:
@@ -896,14 +601,11 @@ tests:
     changes:
       - { when: "rolling[0].log", do: [{ kubernetes: { deny: [get pods/log] } }] }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].back", abort: we go back }
     expect:
-      reaches: [unfinished, "rolling[0].announce", $cancel.undo]
       calls: [vault.snapshot-save on vault-0, evict vault-2]
       gates:
         - { step: snapshot, outcome: agreed }
@@ -925,14 +627,11 @@ tests:
     changes:
       - { when: "rolling[0].new_pod", do: [{ kubernetes: { api: down } }] }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, by: approver, approve: true }
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].back", abort: we go back }
     expect:
-      reaches: [unfinished, "rolling[0].announce", $cancel.undo]
       neverReaches: [rolling.log]
       calls: [vault.snapshot-save on vault-0, evict vault-2]
       gates:
@@ -952,24 +651,21 @@ tests:
       - { when: "rolling[1].stop_leader", after: 4s, do: [{ stop: vault-0 }] }
       - { when: "rolling[1].swap_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }, { unseal: vault-0 }] }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: storage_backup, confirm: true }
     expect:
       calls: []
       outcome: resolved
-      says: ["2 nodes on postgresql, 2 healthy, 1 needed.", "The order: vault-1, vault-0."]
+      says: ["last: vault-1, vault-0."]
+      saysNot: [autopilot, took no backup]
 
   - name: on Consul the backup is left out
     cluster: { storage: consul, nodes: 2 }
     changes: *two_nodes
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: storage_backup, skip: its snapshot agent has just run }
-    expect: { outcome: resolved, says: [The only way back is a backup of consul] }
+    expect: { outcome: resolved, says: [A rollback needs a backup of consul] }
 
   - name: the order to stop the leader is withdrawn while a standby is down, and comes back with it
     cluster: *leaderIsLeft
@@ -979,8 +675,6 @@ tests:
       - { when: "rolling[0].stop_leader", after: 2m, do: [{ stop: vault-0 }] }
       - { when: "rolling[0].swap_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
     people:
-      - { at: between, answer: 0 }
-      - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].stop_leader", answer: continue }
@@ -990,4 +684,18 @@ tests:
       outcome: resolved
       commands: [systemctl stop openbao, systemctl stop openbao]
       says: [Point of no return, "Do not stop vault-0: prod would have no quorum, because vault-2 is down."]
-      saysNot: [An OLD node took over]
+      saysNot: [An old node took over]
+
+  - name: the former leader is left stopped, so the upgrade is not finished
+    cluster: *leaderIsLeft
+    changes: [{ when: "rolling[0].stop_leader", after: 4s, do: [{ stop: vault-0 }] }]
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].swap_leader", skip: later }
+      - { at: "rolling[0].back", skip: later }
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: stopped
+      says: [The upgrade is not finished.]

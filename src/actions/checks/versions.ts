@@ -19,6 +19,11 @@ export const versions = defineCheck({
       .refine((text) => parseVersion(text) !== undefined, "a version like 1.21.2 or 1.21.2+ent")
       .optional()
       .describe("The version that is to be installed: `1.21.2`, `1.21.2+ent`."),
+    releases: z
+      .string()
+      .refine((text) => text.split(" ").every((each) => parseVersion(each) !== undefined), "versions like 1.20.0 2.0.0")
+      .optional()
+      .describe("Versions with breaking changes, separated by spaces."),
   }),
   output: z.object({
     nodes: z
@@ -41,11 +46,12 @@ export const versions = defineCheck({
       .boolean()
       .describe("The target is older than some node's version, and must not be installed there."),
     target_names: Names.describe("Nodes that have the target's version already."),
+    crossed: Names.describe("Those of `releases` up to the target that some node is not known to have reached."),
   }),
   sentence: (result) =>
     `Versions: ${listed(result.nodes.map(({ name, version }) => `${name} ${version}`))}.${naming("Unknown", result.unknown_names)}`,
   policy: [],
-  read: async (context, { target: text }) => {
+  read: async (context, { target: text, releases = "" }) => {
     const readings = await readNodeStates(context);
     const told = readings.flatMap(({ node, health }) => toTold(node.name, health?.version ?? ""));
     const unknown = readings.map(({ node }) => node.name).filter((name) => told.every((each) => each.name !== name));
@@ -56,6 +62,7 @@ export const versions = defineCheck({
       ...span(told),
       edition_skew: new Set([...told.map(({ version }) => version.enterprise), ...editionOf(target)]).size > 1,
       ...judge(target, told, unknown.length === 0),
+      crossed: releases.split(" ").filter((release) => isCrossed(release, target, unknown.length === 0 ? told : [])),
     };
   },
 });
@@ -73,6 +80,13 @@ function span(told: readonly Told[]) {
   if (oldest === undefined || newest === undefined) return { oldest: "", newest: "", skew: false };
   const skew = compareVersions(oldest.version, newest.version) !== 0;
   return { oldest: oldest.text, newest: newest.text, skew };
+}
+
+/** A pre-release has the changes of its release. */
+function isCrossed(text: string, target: Version | undefined, from: readonly Told[]): boolean {
+  const [release, to] = [parseVersion(text), parseVersion(target?.numbers.join(".") ?? "")];
+  if (release === undefined || to === undefined || compareVersions(release, to) > 0) return false;
+  return from.length === 0 || from.some(({ version }) => compareVersions(version, release) < 0);
 }
 
 function editionOf(version: Version | undefined): readonly boolean[] {

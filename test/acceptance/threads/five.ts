@@ -85,7 +85,7 @@ export const FIVE: readonly Emergency[] = [
   {
     runbook: "upgrade",
     inputs: ({ target }) => `version=${target} snapshot=before.snap stable=1s`,
-    answers: { between: "0", stop_leader: "continue" },
+    answers: { stop_leader: "continue" },
     work: {
       swap: replace,
       stop_leader: async ({ stop }, node) => await stop(node),
@@ -93,6 +93,6 @@ export const FIVE: readonly Emergency[] = [
       unseal: async ({ unseal }, node) => await unseal(node),
     },
     fix: "swap",
-    limits: { messages: 14, words: 1200, wordsBeforeFix: 395, clicks: 9, cardWords: 65 },
+    limits: { messages: 12, words: 700, wordsBeforeFix: 300, clicks: 8, cardWords: 65 },
   },
 ];

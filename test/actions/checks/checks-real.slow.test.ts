@@ -494,7 +494,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
     }),
   },
   "vault.versions": {
-    with: () => ({ target: "99.0.0" }),
+    with: () => ({ target: "99.0.0", releases: "1.0.0 98.0.0" }),
     gives: () => ({
       nodes: NODES.map((name) => ({ name, version: VERSION })),
       unknown_names: [],
@@ -505,6 +505,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
       target_newer: true,
       target_older: false,
       target_names: [],
+      crossed: ["98.0.0"],
     }),
   },
 };

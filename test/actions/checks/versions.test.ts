@@ -105,3 +105,14 @@ describe("the versions of the nodes", () => {
     expect(fake.calls).toEqual([]);
   });
 });
+
+it.each([
+  { told: ["1.19.5", "1.21.4"], target: "1.21.4", crossed: ["1.20.0", "1.21.0"] },
+  { told: ["1.21.0+ent"], target: "2.0.0+ent", crossed: ["2.0.0"] },
+  { told: ["1.21.0"], target: "2.0.0-rc1", crossed: ["2.0.0"] },
+  { told: ["1.21.1"], target: "1.21.4", crossed: [] },
+  { told: ["1.21.1", undefined], target: "1.21.4", crossed: ["1.20.0", "1.21.0"] },
+])("an upgrade from $told to $target crosses $crossed", async ({ told, target, crossed }) => {
+  const given = { target, releases: "1.20.0 1.21.0 2.0.0" };
+  expect(await versions.read(contextOfVersions(told), given)).toMatchObject({ crossed });
+});

@@ -2,7 +2,7 @@ import { oneLine, textsOf } from "../../../src/rehearsal/judge.ts";
 import type { OpenBaoNode, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import type { PersonName } from "../../support/slack-people.ts";
-import { answeredBy, approvedBy, doneBy, type CarriedOut, type Moment, type Scene, type Script } from "./carry-out.ts";
+import { approvedBy, doneBy, type CarriedOut, type Moment, type Scene, type Script } from "./carry-out.ts";
 import type { DrillWorld } from "./drill-world.ts";
 
 /** The two versions of the drills. */
@@ -13,14 +13,7 @@ export const OFFERED = { runbooks: ["first-look", "upgrade", "rollback-upgrade"]
 
 /** What people say and confirm before the first node is touched. */
 export function preparedBy(person: PersonName): Script {
-  return {
-    between: answeredBy(person, "2"),
-    "notes[0].read": answeredBy(person, "2.7.0"),
-    "notes[1].read": answeredBy(person, "2.7.1"),
-    notes_of_target: doneBy(person),
-    rehearsed: doneBy(person),
-    snapshot: approvedBy("bob"),
-  };
+  return { rehearsed: doneBy(person), snapshot: approvedBy("bob") };
 }
 
 /** The node whose turn the run says it is. */

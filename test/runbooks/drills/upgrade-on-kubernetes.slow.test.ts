@@ -7,7 +7,7 @@ import { serveProcess } from "../../acceptance/served-process.ts";
 import { ROLE, startPostgresql } from "../../support/postgresql.ts";
 import { describeWith, describeOnBoth } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { answeredBy, approvedBy, carryOut, inTurn, mended, seeRun, skippedBy, triedAgainBy } from "./carry-out.ts";
+import { approvedBy, carryOut, inTurn, mended, seeRun, skippedBy, triedAgainBy } from "./carry-out.ts";
 import type { CarriedOut, Moment, Scene, Script } from "./carry-out.ts";
 import type { KubernetesDrillWorld } from "./on-kubernetes.ts";
 import { endDrill } from "./record.ts";
@@ -172,7 +172,6 @@ async function upgrade(world: KubernetesDrillWorld, scenes: Script): Promise<Car
     { command: `runbook upgrade prod version=${NEW} snapshot=before-${NEW}.snap stable=1s` },
     {
       ...preparedBy("alice"),
-      between: answeredBy("alice", "0"),
       image: mended(async () => await world.pods.setImage(newImageOf(product))),
       "rolling.restart": approvedBy("bob"),
       "rolling.unseal": unsealed,

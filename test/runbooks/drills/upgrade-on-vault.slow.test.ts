@@ -5,7 +5,7 @@ import { readVersion, requireBinary, type Tool } from "../../support/binaries.ts
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { joinAnew, restart, write } from "../../troubles/operator.ts";
-import { answeredBy, carryOut, type Scene, type Script } from "./carry-out.ts";
+import { answeredBy, carryOut, skippedBy, type Scene, type Script } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
 import { repairAuditTable } from "./recovery-mode.ts";
@@ -76,22 +76,34 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
       { command: `runbook upgrade prod version=${await readVersion("vault")} snapshot=before.snap stable=2s` },
       {
         ...rollingTo("vault"),
-        "rolling.rescue": async () => {
+        "rolling.rescue": skippedBy("alice", "It cannot be fixed on a node"),
+        "rolling.in_storage": answeredBy("alice", "yes"),
+        "rolling.halt_all": async () => {
           for (const node of cluster.nodes) await node.kill();
+        },
+        "rolling.copy_data": answeredBy("alice", "yes"),
+        "rolling.recover": async () => {
           await repairAuditTable(cluster, survivor, (table) => table.replaceAll('"0755"', '"0600"'));
           await restart(survivor);
         },
+        "rolling.others.join_empty": async (moment) => {
+          const node = cluster.nodes.find((each) => each.pid === undefined) ?? survivor;
+          expect(moment.loaded.run).toMatchObject({
+            phase: { text: expect.stringContaining(`data of \`${node.name}\``) },
+          });
+          node.useBinary(requireBinary("vault"));
+          await joinAnew(node);
+        },
+        // The scene above has unsealed it, which the run may not have seen yet.
+        "rolling.others.key_shares": async () => {},
+        "rolling.others.join_empty withdrawn": async () => {},
       },
     );
 
     expect(carried.ended.run).toMatchObject({
       result: "stopped",
-      text: expect.stringContaining("serves again, as the only member"),
+      text: expect.stringContaining("was recovered as the only member"),
     });
-    for (const node of cluster.nodes.filter((each) => each !== survivor)) {
-      node.useBinary(requireBinary("vault"));
-      await joinAnew(node);
-    }
     await waitUntilSettled(cluster);
     expect((await cluster.call(survivor, "GET", "cubbyhole/kept")).body).toMatchObject({
       data: { word: "still here" },
@@ -143,7 +155,6 @@ function rollingTo(program: Tool): Script {
   };
   return {
     ...preparedBy("alice"),
-    between: answeredBy("alice", "0"),
     "rolling.swap": swapped,
     "rolling.unseal": unsealed,
     "rolling.stop_leader": async (moment) => await turnOf(moment).kill("SIGTERM"),

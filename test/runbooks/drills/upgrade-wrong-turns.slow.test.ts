@@ -5,18 +5,12 @@ import { viewRun } from "../../../src/runs/engine/view.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { seeRun, type Moment, abortedBy, answeredBy, carryOut, doneBy, inTurn, type Script } from "./carry-out.ts";
+import { seeRun, type Moment, abortedBy, carryOut, doneBy, inTurn } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
 import { OFFERED, preparedBy, saidIn, startedNew, turnOf, unsealed, upgraded, VERSIONS } from "./upgrade-hands.ts";
 
 jest.setTimeout(300_000);
-
-const NOTES: Script = {
-  between: answeredBy("alice", "0"),
-  notes_of_target: doneBy("alice"),
-  rehearsed: doneBy("alice"),
-};
 
 describeOnBoth(
   ["vault", "vault-previous", "openbao", "openbao-previous", "openssl"],
@@ -42,7 +36,7 @@ describeOnBoth(
         {},
       );
       expect(older.ended.run).toMatchObject({ result: "stopped" });
-      expect(await saidIn(world, older)).toContain(`1.18.5 must not be installed. A node runs ${OLD}, which is newer`);
+      expect(await saidIn(world, older)).toContain(`Do not install 1.18.5. A node runs ${OLD}, which is newer`);
 
       await writeFile(join(directory, "backups", "taken.snap"), "not a snapshot");
       const taken = await carryOut(
@@ -50,7 +44,6 @@ describeOnBoth(
         { command: `runbook upgrade prod version=${NEW} snapshot=taken.snap stable=1s` },
         {
           ...preparedBy("alice"),
-          ...NOTES,
           snapshot: inTurn(
             preparedBy("alice")["snapshot"] ?? doneBy("alice"),
             abortedBy("alice", "another name is wanted"),
@@ -67,7 +60,6 @@ describeOnBoth(
         { command: `runbook upgrade prod version=${NEW} snapshot=before.snap stable=1s` },
         {
           ...preparedBy("alice"),
-          ...NOTES,
           "rolling.swap": async (moment) => {
             const node = turnOf(moment);
             worked.push(node.name);
@@ -80,7 +72,7 @@ describeOnBoth(
       const lost = cluster.nodes.find(({ name }) => name !== first && name !== leader.name) ?? leader;
       expect(stopped.ended.run).toMatchObject({ result: "stopped" });
       expect(await saidIn(world, stopped)).toContain(
-        `*Stopped: the cluster lost ${lost.name} during the upgrade of \`${first}\`.* 3 voters, 1 healthy, 2 needed. The cluster serves nothing until 1 more voter is back.`,
+        `The cluster lost ${lost.name} during the upgrade of \`${first}\`: 3 voters, 1 healthy, 2 needed. It is down until 1 more voter is back.`,
       );
 
       // What it says to do: the one that was worked on first, then the lost one as it was; and again, to the end.
@@ -95,7 +87,6 @@ describeOnBoth(
         { command: `runbook upgrade prod version=${NEW} snapshot=again.snap stable=1s` },
         {
           ...preparedBy("alice"),
-          ...NOTES,
           "rolling.swap": upgraded(touched),
           "rolling.unseal": unsealed,
           "rolling.stop_leader": async (moment) => {

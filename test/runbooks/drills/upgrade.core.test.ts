@@ -45,7 +45,7 @@ describeOnBoth(
       expect(begun.ended.run).toMatchObject({ status: "finished", result: "aborted" });
       const [first = ""] = touched;
       expect(await saidIn(world, begun)).toContain(`At ${NEW}: ${first}.`);
-      expect(await saidIn(world, begun)).toContain("Versions are mixed, and must not stay so");
+      expect(await saidIn(world, begun)).toContain("Versions are mixed");
 
       const window = { from: 0, to: 0 };
       const finished = await carryOut(
@@ -121,7 +121,7 @@ async function turnsOf(world: DrillWorld, { ended }: CarriedOut): Promise<Turn[]
     if (event.type !== "StepSucceeded") continue;
     if (/^rolling\[\d+\]\.order$/u.test(event.step)) turns.push({ node: event.result["next"], whole: false });
     const last = turns.at(-1);
-    if (/^rolling\[\d+\]\.whole$/u.test(event.step) && last !== undefined) last.whole = true;
+    if (/^rolling\[\d+\]\.calm$/u.test(event.step) && last !== undefined) last.whole = true;
   }
   return turns;
 }

@@ -38,9 +38,6 @@ const ONLY_OPENBAO = [
   "raft is asked as soon as there is a leader",
 ];
 
-/** In `upgrade`, Vault has one more step after each of these. */
-const STEP_AFTER: Readonly<Record<string, string>> = { ceremonies: "audit", notes_of_target: "pitfalls" };
-
 const inVaultWords = (text: string): string => text.replaceAll(/\b(?:open)?bao\b/gu, "vault");
 
 /** A test that names a version keeps it. */
@@ -49,15 +46,9 @@ function onVault(rehearsed: Rehearsed, version: string): readonly Rehearsed[] {
   const setting = { version, ...rehearsed.setting, product: "vault" } as const;
   if (rehearsed.setting.product === "vault") return [{ ...rehearsed, setting }];
   if (WITH_OWN_TESTS.has(entry.runbook.id) || ONLY_OPENBAO.some((name) => test.name.startsWith(name))) return [];
-  const { path, neverReaches, says, commands } = test.expect;
+  const { says, commands } = test.expect;
   const expected = {
     ...test.expect,
-    path: path
-      ?.filter((step) => entry.runbook.id !== "upgrade" || step !== "removed")
-      .flatMap((step) => (step === path.at(-1) ? [step] : [step, STEP_AFTER[step] ?? []].flat())),
-    neverReaches: neverReaches?.filter(
-      (step) => entry.runbook.id !== "upgrade" || !Object.values(STEP_AFTER).includes(step),
-    ),
     says: says.map(inVaultWords),
     commands: commands?.map(inVaultWords),
   };

@@ -1,0 +1,185 @@
+# The last old node is stopped, and an upgraded one takes over: in recovery mode, if none can become active.
+inputs:
+  node: { type: node, description: The active node. }
+  version: { type: string, pattern: "[0-9A-Za-z.+-]+", description: The version to install. }
+  pod: { type: string, pattern: ".*", default: POD, description: Its pod on Kubernetes. }
+  evicted: { type: bool, default: false, description: sealwatch has evicted that pod. }
+  raft: { type: bool, default: true, description: The storage is raft. }
+names:
+  k8s: steps.leader_platform
+steps:
+  - { id: leader_platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - id: stop_leader
+    title: Stop the active node `${inputs.node}`
+    when: "!inputs.evicted"
+    remedy:
+      kind: stop
+      node: ${inputs.node}
+      irreversible: >-
+        Once ${inputs.version} is active, a rollback loses every write since the backup. Check that each standby can
+        take over: audit files writable, audit pipes being read, external plugins installed.
+    manual:
+      - Requests fail for seconds, until a standby takes over.
+      - when: k8s.configured
+        say: "`${inputs.node}` comes back upgraded."
+      - else: Leave `${inputs.node}` stopped for now.
+      - "Do not use `step-down`: it could be elected again."
+    commands:
+      - when: k8s.configured
+        run: kubectl delete pod ${inputs.pod} -n ${k8s.namespace}
+      - else: ${stopCommand(inputs.node)}
+    help: The election takes longer after SIGKILL than after SIGTERM. A pod gets SIGTERM when it is deleted.
+    watch:
+      check: vault.upgrade-order
+      with: &turn { target: "${inputs.version}", node: "${inputs.node}" }
+      until: result.leader != inputs.node
+      every: 1s
+      progress: &who_is_active
+        - when: result.leader != ""
+          say: "`${result.leader}` is active with ${result.leader_version}."
+        - else: There is no leader.
+  - id: declined
+    title: The upgrade is not finished
+    when: "!inputs.evicted && !has(steps.stop_leader)"
+    say: >-
+      `${inputs.node}` was not upgraded. Do not leave the versions mixed: start this runbook again when every node is
+      healthy, or use the runbook rollback-upgrade.
+    finish: stopped
+  - id: elected
+    title: Wait for the next leader
+    wait: vault.upgrade-order
+    with: *turn
+    until: result.leader != ""
+    every: 1s
+    progress: *who_is_active
+    timeout: 45s
+    onFailure: continue
+  - id: rescue
+    title: Find out why no upgraded node takes over
+    when: "!has(steps.elected)"
+    remedy: { kind: stop, outage: true }
+    manual:
+      - "Start and unseal any upgraded node that is down. Then read their logs:"
+      - "- `acquired lock` and no error after it: wait. With many leases, taking over takes minutes."
+      - >-
+        - `post-unseal setup failed`: the line before it says why. Fix a file or plugin on one upgraded node, and
+        restart only that node.
+    labels: { skip: It cannot be fixed on a node }
+    watch: &has_leader { check: vault.stability, until: result.known && result.stable }
+  - id: outage
+    when: "!has(steps.elected) && !has(steps.rescue)"
+    stop:
+      check: vault.stability
+      when: result.known && result.stable
+      say: "Do not stop any node: `${result.leader}` is active now. Start this runbook again when every node is back."
+    steps:
+      - id: in_storage
+        title: Is the cause in the storage?
+        ask: >-
+          Recovery mode can correct a stored entry, such as the `mode` of an audit device. All nodes are down meanwhile.
+          Page the cluster's owner before you choose it.
+        answer: { type: bool }
+        labels: { "yes": Use recovery mode, "no": The cause is elsewhere }
+      - id: halt_all
+        title: Stop every node
+        when: has(steps.in_storage) && steps.in_storage.answer
+        remedy: { kind: stop, outage: true }
+        manual:
+          - when: k8s.configured
+            say: "Do not leave out the patch: with `whenScaled: Delete`, scaling down deletes the data."
+          - else: Run this on every node. Do not delete any data.
+        commands:
+          - when: k8s.configured
+            run: >-
+              kubectl patch statefulset ${k8s.stateful_set} -n ${k8s.namespace} --type merge
+              --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
+              kubectl scale statefulset ${k8s.stateful_set} -n ${k8s.namespace} --replicas=0
+          - else: ${stopCommand("")}
+        watch: { check: vault.cluster-nodes, until: result.unreachable == result.expected, every: 2s }
+  - id: copy_data
+    title: Copy the data
+    when: has(steps.halt_all)
+    ask:
+      - { when: inputs.raft, say: Copy the data directory of every node. }
+      - else: Back up the storage with its own tool.
+      - Only this copy can undo a mistake in recovery mode.
+    answer: { type: bool }
+    labels: { "yes": Copied, "no": No copy is possible }
+  - id: recover
+    title: Correct the entry in recovery mode
+    when: has(steps.copy_data) && steps.copy_data.answer
+    remedy:
+      kind: stop
+      outage: true
+      irreversible: Recovery mode writes directly to the storage. With raft, it also removes every other member.
+    manual:
+      - First choose one upgraded node that had caught up. *Leave the others stopped.*
+      - when: k8s.configured
+        say: Work in a pod of your own that mounts its data claim.
+      - 1. Start it in recovery mode.
+      - 2. Have the key holders generate a recovery token.
+      - 3. With that token, read the entry, correct it and write it back. The example is the audit table.
+      - 4. Restart the node normally, and unseal it.
+    commands:
+      - ${program} server -recovery -config=SERVER_FILE
+      - ${program} operator generate-root -recovery-token -init
+      - ${program} operator generate-root -recovery-token
+      - ${program} operator generate-root -recovery-token -decode=ENCODED -otp=OTP
+      - ${program} read -field=value sys/raw/core/audit > audit.json
+      - ${program} write sys/raw/core/audit value=@audit.json
+    watch: *has_leader
+  - id: unrecovered
+    title: The recovery is not finished
+    when: has(steps.halt_all) && !has(steps.recover)
+    say: >-
+      All nodes were stopped, and no leader was seen since. If one has run in recovery mode, do not start the others on
+      their old raft data. To restore the snapshot instead, start the runbook rollback-upgrade.
+    finish: stopped
+  - id: rescued
+    title: Are the other nodes still members?
+    when: inputs.raft && (has(steps.rescue) || has(steps.recover))
+    check: vault.raft-configuration
+  - id: only_member
+    when: has(steps.rescued) && steps.rescued.members == 1
+    steps:
+      - { id: former, title: Which nodes are stopped?, check: vault.cluster-nodes }
+      - id: others
+        title: Join the other nodes
+        when: has(steps.recover)
+        forEach: steps.former.unreachable_nodes
+        as: other
+        steps:
+          - id: join_empty
+            title: Join `${other}` as an empty node
+            remedy: { kind: wipe, node: "${other}", outage: true, irreversible: false }
+            manual: >-
+              First take a snapshot of `${steps.rescued.leader}`. Move the raft data of `${other}` aside, and start it
+              with ${inputs.version} and an empty directory. *Do not start any node on its old data*: the cluster would
+              lose its leader.
+            watch:
+              {
+                check: vault.health,
+                with: { node: "${other}" },
+                until: result.reachable && result.initialized,
+                every: 1s,
+              }
+          - { use: unseal, when: has(steps.join_empty), with: { node: "${other}" } }
+      - id: recovered
+        title: Verify the recovery
+        say: >-
+          `${steps.rescued.leader}` was recovered as the only member, so failure tolerance is 0 until the others have
+          joined. Take a snapshot. Do not start a node on its old data: it can only join empty, with ${inputs.version}.
+          When all have joined, start this runbook again to verify the upgrade.
+        finish: stopped
+  - id: took_over
+    title: Did an upgraded node take over?
+    check: vault.upgrade-order
+    with: *turn
+    expect: result.leader_done
+    otherwise:
+      say:
+        - when: result.leader == ""
+          say: "No upgraded node took over: ${result.waits_for}. Do not stop another node."
+        - else: >-
+            *An old node took over: `${result.leader}` is active with ${result.leader_version}.* Do not stop it now.
+            Bring every node back, abort, and start this runbook again: it upgrades that node when it is safe.

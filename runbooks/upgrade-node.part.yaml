@@ -1,0 +1,148 @@
+# One node comes back with the new version, and stays healthy. The loss of another node stops the run.
+inputs:
+  node: { type: node, description: The node whose turn it is. }
+  version: { type: string, pattern: "[0-9A-Za-z.+-]+", description: The version to install. }
+  leader: { type: bool, default: false, description: "It was the active node, and has been stopped." }
+  pod: { type: string, pattern: ".*", default: POD, description: Its pod on Kubernetes. }
+  evicted: { type: bool, default: false, description: sealwatch has evicted that pod. }
+  shamir: { type: bool, default: false, description: It needs key shares after a restart. }
+  threshold: { type: int, description: How many key shares unseal it. }
+  address: { type: string, pattern: ".*", description: Its API address. }
+  voters: { type: int, description: How many voters the cluster had before. }
+  stable: { type: duration, description: How long it must stay healthy. }
+names:
+  k8s: steps.node_platform
+  upgraded: inputs.node in result.done_names
+  lost: result.lost_names.size()
+steps:
+  - { id: node_platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - id: replace
+    stop:
+      check: vault.upgrade-order
+      with: &turn { target: "${inputs.version}", node: "${inputs.node}" }
+      # While a standby is untouched, the guard of its task decides.
+      when: lost > 0 && (inputs.leader || inputs.evicted || upgraded || result.healthy_voters + lost < result.voters)
+      say: &another_is_lost
+        - "The cluster lost ${result.lost_names} during the upgrade of `${inputs.node}`: ${result.health}, ${result.quorum} needed."
+        - when: result.margin < 0
+          say: It is down until ${count(-result.margin, "more voter is", "more voters are")} back.
+        - elseWhen: result.margin == 0
+          say: One more failure takes it down.
+        - Do not stop another node, or delete any data.
+        - "- Bring every node back with its own address and data: ${result.waits_for}."
+        - when: inputs.leader && !upgraded
+          say: "- Do not start `${inputs.node}` with the old version if ${inputs.version} has been active."
+        - "- For a sealed node, start the runbook sealed-node. Then start this runbook again."
+    steps:
+      - id: swap
+        title: Upgrade `${inputs.node}` to ${inputs.version}
+        when: "!inputs.leader && !inputs.evicted"
+        remedy: { kind: restart, node: "${inputs.node}" }
+        manual:
+          - when: k8s.configured
+            say: Delete the pod of `${inputs.node}` once. This bypasses the disruption budget.
+          - else: Run these on the standby `${inputs.node}`.
+          - when: inputs.shamir
+            say: Have ${count(inputs.threshold, "key holder")} ready.
+          - Do not touch other nodes.
+        commands:
+          - when: k8s.configured
+            run: kubectl delete pod ${inputs.pod} -n ${k8s.namespace}
+          - else: ${stopCommand(inputs.node)}
+          - &install { when: "!k8s.configured", run: "${installCommand(inputs.node, inputs.version)}" }
+          - &start { when: "!k8s.configured", run: "${startCommand(inputs.node)}" }
+        help: &does_not_start
+          - "- No answer a minute after its start: read the end of its log. Usually the new version refuses a setting."
+          - when: "!k8s.configured"
+            say: |
+              - With mlock, the new binary needs the capability `cap_ipc_lock` again.
+              - If the node is a pod, its deletion replaces these commands once the StatefulSet has the new image.
+        watch: &is_upgraded
+          check: vault.upgrade-order
+          with: *turn
+          every: 2s
+          until: upgraded
+          progress:
+            - { when: upgraded, say: "It runs ${inputs.version}." }
+            - { elseWhen: result.settled, say: Not upgraded yet. }
+            - else: ${result.waits_for}
+      - id: new_leads
+        title: Wait for a leader with ${inputs.version}
+        when: inputs.leader
+        wait: vault.upgrade-order
+        with: *turn
+        until: result.leader_done
+        timeout: 5m
+      - id: swap_leader
+        title: Upgrade `${inputs.node}` to ${inputs.version}
+        when: inputs.leader && !inputs.evicted
+        remedy: { kind: restart, node: "${inputs.node}" }
+        manual:
+          - when: "!has(steps.new_leads)"
+            say: "First check that an upgraded node is active: sealwatch has not seen one."
+          - when: k8s.configured
+            say: The StatefulSet recreates the pod with the new image.
+          - "Do not start `${inputs.node}` with the old version: it could become active again."
+        commands:
+          - when: k8s.configured
+            run: kubectl get pod ${inputs.pod} -n ${k8s.namespace}
+          - *install
+          - *start
+        help: *does_not_start
+        watch: *is_upgraded
+      - id: started
+        title: Wait for the new pod of `${inputs.node}`
+        when: inputs.evicted
+        wait: vault.upgrade-order
+        with: *turn
+        until: upgraded
+        every: 2s
+        timeout: 3m
+        onFailure: continue
+  - id: new_pod
+    title: State of its pod
+    when: inputs.evicted && !has(steps.started)
+    check: kubernetes.pod
+    with: { node: "${inputs.node}" }
+    fold: false
+    onFailure: continue
+  - id: log
+    title: End of its log
+    when: has(steps.new_pod)
+    check: kubernetes.logs
+    with: { node: "${inputs.node}", lines: 5 }
+    fold: false
+    onFailure: continue
+  # Asked even while the node is still starting, and not withdrawn when another is lost: it may restore the quorum.
+  - id: unseal
+    title: Unseal `${inputs.node}`
+    when: inputs.shamir
+    remedy: { kind: unseal, node: "${inputs.node}" }
+    manual: Have ${count(inputs.threshold, "key holder")} run this, and enter their share at the prompt.
+    commands:
+      - when: k8s.configured
+        run: kubectl exec -it ${inputs.pod} -n ${k8s.namespace} -- ${program} operator unseal
+      - else: ${program} operator unseal -address=${inputs.address}
+    help: Do not put a share on the command line, or send it through a load balancer.
+    watch: { check: vault.seal-status, with: { node: "${inputs.node}" }, every: 2s, until: "!result.sealed" }
+  - id: rejoin
+    stop: { check: vault.upgrade-order, with: *turn, when: lost > 0, say: *another_is_lost }
+    steps:
+      - id: back
+        title: Wait for `${inputs.node}` to catch up
+        wait: vault.upgrade-order
+        with: *turn
+        until: result.settled && upgraded && result.voters >= inputs.voters
+        every: 2s
+        timeout: 5m
+        help: *does_not_start
+      - id: calm
+        title: Watch `${inputs.node}` for ${formatDuration(inputs.stable)}
+        when: has(steps.back)
+        wait: vault.upgrade-order
+        with: *turn
+        until: >-
+          result.settled && result.stable_seconds >= inputs.stable
+          && result.at_seconds - steps.back.at_seconds >= inputs.stable
+        every: 2s
+        timeout: 5m

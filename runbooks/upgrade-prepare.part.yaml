@@ -1,0 +1,161 @@
+# All that must hold before the first node of an upgrade is touched.
+inputs:
+  version: { type: string, pattern: "[0-9A-Za-z.+-]+", description: The version to install. }
+names:
+  problems: steps.look.problems
+  nodes: steps.look.nodes
+  on_vault: product == "vault"
+  on_raft: nodes.storage in ["raft", ""]
+  # Where the releases are unknown, every note is shown.
+  crossed: steps.?versions.?crossed.orValue(["1.20.0", "1.21.0", "2.0.0", "2.0.1", "2.0.2", "2.1.0"])
+steps:
+  - { id: look, title: Check the cluster, include: first-look }
+  - id: situation
+    title: A node is unavailable
+    when: nodes.unsealed < nodes.expected
+    say:
+      - "Do not upgrade now: ${nodes.unsealed} of ${nodes.expected} nodes are unsealed, ${nodes.quorum} needed."
+      - when: nodes.sealed > 0
+        say: "Sealed: ${nodes.sealed_nodes}. Start the runbook sealed-node."
+      - when: nodes.unreachable > 0
+        say: "Unreachable: ${nodes.unreachable_nodes}."
+      - When every node is back, start this runbook again. It resumes an unfinished upgrade.
+    finish: stopped
+  - id: problems
+    title: A problem blocks the upgrade
+    when: has(problems) && (problems.forbids.restart != "" || problems.forbids.step_down != "")
+    say:
+      - "Do not upgrade now: that restarts every node and changes the leader."
+      - { when: problems.forbids.restart != "", say: "${problems.forbids.restart}" }
+      - { when: problems.forbids.step_down != "", say: "${problems.forbids.step_down}" }
+      - ${problems.helps}
+    finish: stopped
+  - id: versions
+    title: Is ${inputs.version} an upgrade?
+    check: vault.versions
+    with: { target: "${inputs.version}", releases: 1.20.0 1.21.0 2.0.0 2.0.1 2.0.2 2.1.0 }
+    expect: "!result.target_older && !result.edition_skew && result.unknown_names.size() == 0"
+    otherwise:
+      finish: stopped
+      say:
+        - Do not install ${inputs.version}.
+        - when: result.target_older
+          say: A node runs ${result.newest}, which is newer, and there is no downgrade. See the runbook rollback-upgrade.
+        - elseWhen: result.edition_skew
+          say: That would mix Vault Enterprise with another edition. A change of edition is not an upgrade.
+        - else: >-
+            No version is reported by ${result.unknown_names}, so the order cannot be checked. Turn off `redact_version`
+            in the listener.
+  - id: needed
+    title: Nothing to upgrade
+    when: has(steps.versions) && steps.versions.target_names.size() == steps.versions.nodes.size()
+    say: Every node is at ${inputs.version} already.
+    finish: resolved
+  - id: unfinished
+    title: Resuming an unfinished upgrade
+    when: has(steps.versions) && steps.versions.target_names.size() > 0
+    say: >-
+      Already at ${inputs.version}: ${steps.versions.target_names}. Do not leave the versions mixed: a failover to an
+      older version is not supported.
+  - id: removed
+    title: Does the cluster use what ${inputs.version} removed?
+    when: "!on_vault"
+    check: vault.removed-features
+    with: { target: "${inputs.version}" }
+    expect: "!result.found && result.unchecked.size() == 0"
+    otherwise: { say: "${result.summary}" }
+  - id: ready
+    title: Can the cluster spare a node?
+    check: vault.upgrade-order
+    with: { target: "${inputs.version}" }
+    expect: result.settled && result.margin >= 1 && result.remaining_versions.size() == 1
+    otherwise:
+      finish: stopped
+      say:
+        - when: "!result.settled"
+          say: "Do not upgrade now: ${result.waits_for}."
+        - elseWhen: result.margin < 1
+          say: Failure tolerance is 0 (${result.health}, ${result.quorum} needed). This upgrade needs an announced outage.
+        - else: >-
+            An earlier upgrade left mixed versions (${result.remaining_versions}). First start this runbook with the
+            newest of them.
+  - id: needs_plugins
+    # A missing seal plugin shows at the first standby. A mount fails only after the point of no return.
+    when: has(steps.removed) && steps.removed.mounts.size() > 0
+    steps:
+      - id: plugins
+        title: Are the plugins ready?
+        ask: Are the plugins for ${steps.removed.mounts} installed on every node, and declared in its configuration?
+        answer: { type: bool }
+        labels: { "yes": Installed on every node, "no": Not yet }
+      - id: no_plugins
+        title: Install the plugins first
+        when: "!has(steps.plugins) || !steps.plugins.answer"
+        say: >-
+          Do not upgrade yet. ${steps.removed.summary} Install the plugins from
+          https://github.com/openbao/openbao-plugins, then start this runbook again.
+        finish: stopped
+  - id: ceremonies
+    title: Is a rekey or generate-root in progress?
+    check: vault.key-ceremonies
+    expect: "!result.under_way"
+    otherwise: { finish: stopped, say: "Do not upgrade now: ${result.summary}. A restart would lose their progress." }
+  - id: audit
+    title: Will ${inputs.version} open every audit device?
+    when: on_vault
+    check: vault.audit-devices
+    expect: result.executable.size() == 0
+    otherwise:
+      finish: stopped
+      say: >-
+        Do not upgrade yet: the `mode` of the audit device ${result.executable} has an execute bit, which current
+        versions of Vault refuse. Without another device, *no upgraded node can become active*. Enable one with
+        `mode=0600`, disable this one, and start this runbook again.
+  - { id: kubernetes, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - id: set
+    title: Read the StatefulSet
+    when: steps.kubernetes.reads
+    check: kubernetes.stateful-set
+    shows:
+      - ${result.summary}.
+      - when: result.rolling && result.outdated_names.size() > 0
+        say: "*Kubernetes is replacing ${result.outdated_names} by itself*, whichever is active, and without a snapshot."
+  - id: pause
+    title: Pause the rolling update
+    when: steps.kubernetes.acts && has(steps.set) && steps.set.rolling
+    do: kubernetes.pause-rollout
+  - id: rehearsed
+    title: Prepare for ${inputs.version}
+    manual:
+      - when: has(steps.removed) && steps.removed.seal != ""
+        say: "- *Do not continue until every node has the KMS plugin for `${steps.removed.seal}`.*"
+      - "- Follow the upgrade notes of *every* release after ${steps.ready.remaining_versions}, up to ${inputs.version}."
+      - "- Rehearse on a restored copy. *Isolate it*, or it revokes leases in the real databases."
+      - when: on_raft
+        say: "- Keep autopilot's `cleanup_dead_servers` off until the end."
+      - when: steps.kubernetes.configured && !has(steps.set)
+        say: "- Apply the new image together with the update strategy `OnDelete`. Do not delete a pod yet."
+      - when: on_vault && on_raft && "1.20.0" in crossed
+        say: "- Set `disable_mlock` explicitly on every node, or it will not start."
+      - when: on_vault && ("1.21.0" in crossed || "2.1.0" in crossed)
+        say: '- Remove duplicate keys from configuration files and policies: search the logs for "duplicate".'
+      - when: on_vault && "2.0.0" in crossed
+        say: "- Keep a working admin login: `generate-root` now needs one."
+      - when: on_vault && "2.0.1" in crossed
+        say: "- Check identity templates: values with `*` or `+` are now denied."
+      - when: on_vault && "2.0.2" in crossed
+        say: "- With the official image, set `disable_mlock = true`."
+      - when: inputs.version.contains("+ent")
+        say: "- Set `disable_upgrade_migration`, or abort and use automated upgrades. An IBM licence needs `license_entitlement`."
+    labels: { done: All checked }
+    help:
+      - "- The notes of releases that you skip apply too. Look for removed features, changed defaults, plugins and refused settings."
+      - "- To rehearse, restore a backup, upgrade that copy, and read from it. Abort this run until that has worked."
+      - when: on_raft
+        say: "- `cleanup_dead_servers` removes a node that is down for longer than `dead_server_last_contact_threshold`."
+      - when: "!steps.kubernetes.configured"
+        say: "- If the nodes are pods, apply the new image together with the update strategy `OnDelete` now."
+      - when: on_vault
+        say: |
+          - From 2.1 on, `VAULT_ALLOW_PENDING_REMOVAL_DUPLICATE_HCL_ATTRIBUTES` no longer allows duplicate keys.
+          - Of 2.x, only the newest minor version gets fixes. The chart may install an older one: set `server.image.tag`.
