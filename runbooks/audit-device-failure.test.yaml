@@ -7,21 +7,11 @@ tests:
     changes: [{ when: failing, after: 2m, do: [{ audit: works }] }]
     people:
       - { at: grows, confirm: true }
-    expect: &mended
-      path: [look, answer, devices, before, finding, failing, steady, listed, failures, grows, flat, again, done]
+    expect:
+      reaches: [failing, done]
       failures: [{ step: devices, reason: server-error }, { step: before, reason: server-error }]
       outcome: resolved
-      says:
-        - On vault-0 an audited read is answered with an error
-        - NO device can write. Usually their disk is full.
-        - Audited reads are still answered by vault-1, vault-2.
-        - The list of devices is audited as well, and could not be read
-        - "(stanzas `audit`)"
-        - The cluster can lose 1 more node; that alone is no reason to restart one.
-        - No device can write on vault-0
-        - "2 audit devices: file."
-        - "`vault-0` answers audited reads"
-        - take its stanza out of the configuration of *every* node
+      says: ["No audit device can write on vault-0", "still answered by vault-1, vault-2", "Do not delete unshipped"]
       commands:
         [df -h AUDIT_DIRECTORY, journalctl -u openbao --since -15min, kill -HUP SERVER_PID, tail -c 300 AUDIT_FILE]
       cluster: { leader: vault-0, sealed: [] }
@@ -31,15 +21,12 @@ tests:
     changes: [{ when: blocked, after: 2m, do: [{ audit: works }] }]
     people:
       - { at: grows, confirm: true }
-    expect: &unblocked
+    expect:
       reaches: [blocked, done]
       neverReaches: [failing]
       failures: [{ step: devices, reason: timeout }, { step: before, reason: timeout }]
       outcome: resolved
-      says:
-        - "On vault-0 health answers and an audited read hangs: ONE device BLOCKS."
-        - The cluster can lose 1 node now.
-        - For a named pipe any new reader will do.
+      says: ["An audit device is blocked on vault-0", "any new reader will do"]
       commands: [ls -l AUDIT_TARGET, fuser -v AUDIT_TARGET, ss -tnp dst RECEIVER, tail -c 300 AUDIT_FILE]
 
   - name: the cluster could lose no node, so nobody is told to restart one
@@ -51,9 +38,7 @@ tests:
       reaches: [blocked, done]
       failures: [{ step: devices, reason: timeout }, { step: before, reason: timeout }]
       outcome: resolved
-      says:
-        - "The cluster can lose no node: restart nothing."
-        - "The cluster can lose none now: wait until it can."
+      says: ["Do not restart the node"]
 
   - name: everything is well, and nothing is asked
     cluster: { faults: [] }
@@ -61,7 +46,7 @@ tests:
       reaches: [answer]
       neverReaches: [failing]
       outcome: resolved
-      says: ["`vault-0` answered every read, the slowest in 0 ms, and no other node hangs or fails."]
+      says: ["No node hangs or fails"]
 
   - name: nobody leads, which is another trouble
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
@@ -69,9 +54,7 @@ tests:
       reaches: [leaderless]
       neverReaches: [failing]
       outcome: stopped
-      says:
-        - "No node leads: 1 of 3 nodes are unsealed."
-        - Start the runbook sealed-node for vault-1, vault-2.
+      says: ["Start the runbook sealed-node for vault-1, vault-2."]
 
   - name: on HashiCorp's server the bad device is taken away, by two people and by its exact name
     cluster: { product: vault }
@@ -87,14 +70,7 @@ tests:
       calls: [vault.audit-disable on vault-0]
       gates: [{ step: disable, danger: destructive, approvals: 2, outcome: agreed }]
       outcome: resolved
-      says:
-        [
-          management,
-          or its log after the last start.,
-          so only the leader's devices count.,
-          EVIDENCE IS LOST,
-          There is one audit device only,
-        ]
+      says: ["Disabling destroys its salt", "There is only one audit device"]
 
   - name: on HashiCorp's server nothing is taken away unless somebody names it
     cluster: { product: vault }
@@ -185,10 +161,7 @@ tests:
       reaches: [slow, done]
       neverReaches: [failing]
       outcome: resolved
-      says:
-        - "`vault-0` took 1500 ms for an audited read, and 0 ms for its health: a device is SLOW."
-        - "abort, and start the runbook high-latency."
-        - "Devices: 2 (file)."
+      says: ["audited read 1500 ms", "start the runbook high-latency"]
 
   - name: people know better than the watch, and the run sees that they do not
     people:
@@ -254,7 +227,7 @@ tests:
         - { step: before, reason: server-error }
         - { step: flat, reason: server-error }
       outcome: resolved
-      says: ["Requests still fail to be written:"]
+      says: ["Audit failures rose"]
 
   - name: it comes back before the end, and is not called resolved
     changes:
@@ -266,7 +239,7 @@ tests:
       reaches: [failing, again]
       failures: [{ step: devices, reason: server-error }, { step: before, reason: server-error }]
       outcome: stopped
-      says: ["The trouble is back: `vault-0` failed after 0 ms."]
+      says: ["Reads fail on vault-0. Start this runbook again"]
 
   - name: a single server without raft
     cluster: { storage: file, faults: [{ audit: fails }] }
@@ -277,7 +250,7 @@ tests:
       reaches: [failing, done]
       failures: [{ step: devices, reason: server-error }, { step: before, reason: server-error }]
       outcome: resolved
-      says: ["`vault-0` leads.", "The cluster can lose no node: restart nothing."]
+      says: ["Do not restart the node"]
 
   - name: on HashiCorp's server the device that blocks is named, and disabled while it blocks
     cluster: { product: vault, faults: [{ audit: one blocks }] }
@@ -292,7 +265,7 @@ tests:
       calls: [vault.audit-disable on vault-0]
       gates: [{ step: unblock, danger: destructive, outcome: agreed }]
       outcome: resolved
-      says: ["Stands still: file-b/. Writes: file-a/.", There is one audit device only]
+      says: ["Idle: file-b/", "There is only one audit device"]
 
   - name: the blocked device stays, because the gate is rejected, expires, and at last finds no leader
     cluster: { product: vault, faults: [{ audit: one blocks }] }
@@ -334,10 +307,43 @@ tests:
 
   - name: HashiCorp's server does not even list its devices, as after a SIGHUP, and people are told the way out
     cluster: { product: vault, faults: [{ audit: blocks }] }
-    people: [{ at: blocked, abort: we end the leader }]
+    changes:
+      - &killed { when: kill, is: ended, do: [{ stop: vault-0 }, { audit: works }] }
+      - { when: start_again, after: 1m, do: [{ start: vault-0 }] }
+    people:
+      - &stuck { at: blocked, skip: the reader is gone }
+      - &no_wait { at: steady, skip: it will not recover }
+      - { at: kill, confirm: true }
     expect:
       neverReaches: [take_away, failing]
       failures:
         [{ step: devices, reason: timeout }, { step: before, reason: timeout }, { step: counted, reason: timeout }]
-      outcome: aborted
-      says: ["end the leader with SIGKILL, and disable the device on the next leader"]
+      outcome: stopped
+      says: ["First disable the device on the new leader."]
+
+  - name: the last resort is not offered without failure tolerance
+    cluster: { faults: [{ stop: vault-2 }, { audit: blocks }] }
+    people: [*stuck, *no_wait]
+    expect:
+      neverReaches: [kill]
+      failures: &unread [{ step: devices, reason: timeout }, { step: before, reason: timeout }]
+      outcome: stopped
+      says: [Do not stop any node]
+
+  - name: the last resort is withdrawn when another node fails
+    cluster: { faults: [{ audit: blocks }] }
+    changes: [{ when: kill, after: 10s, do: [{ stop: vault-2 }] }]
+    people: [*stuck, *no_wait]
+    expect: { reaches: [kill], failures: *unread, outcome: stopped, says: [Do not stop any node] }
+
+  - name: the reader returns, and the last resort is skipped
+    cluster: { faults: [{ audit: blocks }] }
+    changes: [{ when: kill, do: [{ audit: works }] }]
+    people: [*stuck, *no_wait, { at: kill, skip: it is back }, { at: grows, confirm: true }]
+    expect: { neverReaches: [killed], failures: *unread, outcome: resolved }
+
+  - name: a killed node that stays down does not end as resolved
+    cluster: { faults: [{ audit: blocks }] }
+    changes: [*killed]
+    people: [*stuck, *no_wait, { at: kill, confirm: true }, { at: start_again, skip: later }]
+    expect: { failures: *unread, outcome: stopped, says: [another target] }

@@ -10,10 +10,10 @@ tests:
       - { at: find, confirm: true }
       - { at: records, confirm: true }
     expect:
-      path: [look, disks, hurry, find, ways, room, runs, audited, mark, caught_up, records, after, done]
+      reaches: [room, caught_up, done]
       outcome: resolved
       commands: [df -h /vault/data; df -i /vault/data]
-      says: ["vault-0: 99.6 % of /vault/data used", Then it is still open., It reported room on its disk.]
+      says: ["vault-0: 99.6 % of /vault/data used", "Do not delete or truncate audit logs", "reported free space"]
 
   - name: the leader of Vault hands over, and as a standby gives no figure any more
     cluster: { product: vault }
@@ -25,11 +25,11 @@ tests:
       - { at: records, skip: it is a standby now }
       - { at: df, answer: 60 }
     expect:
-      reaches: [ways, room, done]
+      reaches: [room, done]
       gates: [{ step: step_down, outcome: agreed }]
       calls: [vault.step-down on vault-0]
       outcome: resolved
-      says: [a standby of Vault does not tell, the room rests on your reading of `df`]
+      says: ["your reading of `df`"]
 
   - name: the leader stays, because the gate is rejected, expires, and at last finds the standbys gone
     changes: [{ when: step_down, is: agreed, do: [{ stop: [vault-1, vault-2] }] }]
@@ -66,10 +66,10 @@ tests:
       - { at: room_unseen, confirm: true }
       - { at: df, answer: 60 }
     expect:
-      reaches: [ways, start, done]
+      reaches: [start, done]
       neverReaches: [hurry, step_down, room, records]
       outcome: resolved
-      says: ["vault-2: unknown (its state is unreachable).", Start it with the data that it has.]
+      says: ["Start it with its existing data."]
 
   - name: a leader that fails every request is offered no step-down, and skipped steps do not make it well
     inputs: { node: vault-0, mountpoint: /vault/data }
@@ -83,11 +83,11 @@ tests:
       - { at: records, skip: there are none }
       - { at: df, skip: we cannot reach the machine }
     expect:
-      reaches: [ways, after]
+      reaches: [after]
       neverReaches: [hurry, step_down, caught_up]
       failures: [{ step: audited, reason: timeout }, { step: mark, reason: server-error }]
       outcome: stopped
-      says: [so it would fail a step-down too, The trouble on `vault-0` is not over.]
+      says: ["Then stop its server", "`vault-0` is still full or failing"]
 
   - name: a node that stays behind is not called well
     inputs: { node: vault-0 }
@@ -98,18 +98,18 @@ tests:
       - { at: caught_up, after: 11m, skip: it does not move }
       - { at: df, answer: 60 }
     expect:
-      reaches: [ways, unproven]
+      reaches: [unproven]
       neverReaches: [which, start]
       failures: [{ step: caught_up, reason: timeout }]
       outcome: stopped
-      says: ["raft's disk is still full"]
+      says: ["the Raft disk is still full"]
 
   - name: the alert's disk has room again, and the node is checked all the same
     inputs: { node: vault-0, mountpoint: /vault/data }
     cluster: { faults: [] }
     expect:
       reaches: [done]
-      neverReaches: [hurry, find, ways, room, records]
+      neverReaches: [hurry, find, room, records]
       outcome: resolved
 
   - name: the node is sealed meanwhile, and the run does not get past that
@@ -123,7 +123,7 @@ tests:
       - { at: start, skip: the key holders come later }
       - { at: mark, abort: the day shift takes over }
     expect:
-      reaches: [ways, room]
+      reaches: [room]
       neverReaches: [records]
       failures: [{ step: mark, reason: sealed }]
       outcome: aborted
@@ -143,3 +143,26 @@ tests:
       reaches: [unnamed]
       neverReaches: [find]
       outcome: stopped
+
+  - name: a failing leader is not stopped once a standby is lost
+    inputs: { node: vault-0 }
+    cluster: { product: vault, faults: [{ diskFull: vault-0 }, { audit: fails }] }
+    changes: [{ when: find, do: [{ stop: vault-2 }] }]
+    people:
+      - { at: find, confirm: true }
+      - { at: room, after: 1m, skip: it takes hours }
+      - { at: room_unseen, abort: first the standby }
+    expect: { outcome: aborted, says: [Do not stop vault-0] }
+
+  - name: a crashed pod with auto-unseal needs no command
+    inputs: { node: vault-2 }
+    cluster: { seal: awskms, kubernetes: {}, faults: [{ stop: vault-2 }] }
+    people: &until_start [{ at: find, confirm: true }, { at: room_unseen, confirm: true }, { at: start, abort: later }]
+    expect: { outcome: aborted, says: [Wait for Kubernetes, It auto-unseals], saysNot: [systemctl, operator unseal] }
+
+  - name: an unknown seal type does not hold up the start
+    inputs: { node: vault-2 }
+    cluster: { faults: [{ stop: vault-2 }] }
+    changes: [{ when: seal, do: [{ stop: vault-0 }] }]
+    people: *until_start
+    expect: { failures: [{ step: seal, reason: unreachable }], outcome: aborted, says: [With a Shamir seal] }

@@ -3,37 +3,33 @@ id: disk-full
 aliases: [disk, disk space, no space left, out of space, volume full, storage full]
 title: A node's disk fills up
 alerts: [VaultDiskLow, VaultDiskFull]
-meaning: >-
-  A file system of a node is almost full, or full. Vault does not say what lies on it: usually audit logs, the server's
-  log, raft's data or snapshots.
+meaning: A node's file system is full or nearly full, usually with audit logs, server logs, Raft data or snapshots.
 impact: >-
-  With raft's disk full, a standby falls behind while its health looks well, and a leader loses the lead or crashes.
-  With the disk of every audit device full, the leader keeps the lead and answers each request with 500.
+  With a full Raft disk, a standby falls behind while it looks healthy, and the active node loses leadership or crashes.
+  If no audit device has space, the active node stays active and answers every request with 500.
 verify: >-
-  The disk has room, the node is unsealed and has applied what the leader had committed, and audited reads are answered.
-  A person looks at each audit file, and reads `df` on a node that gives no figure, such as a standby of Vault.
+  The disk has space, the node is unsealed and has caught up, and audited reads succeed. Check each audit file yourself,
+  and `df` on a node that reports no disk usage, such as a Vault standby.
 byHand:
   - "Find what fills it: `df -h`, `df -i`, `lsof -nP +L1`"
   - Grow the volume, or move rotated logs to another disk.
   - Do not delete Vault's data, or a file that the server has open.
   - Check that every audit file gets new records.
-escalate: >-
-  If nothing can be moved and the volume cannot grow, wake the owner of the machine. If audit records were lost, tell
-  security: there is a gap in the evidence.
+escalate: If nothing can be moved and the volume cannot grow, page the host's owner. Tell security of lost audit records.
 departs: >-
-  The usual advice is to delete logs and restart. Deleting a file that the server holds open frees nothing, and a
-  restart seals a node with a Shamir seal. A node that still runs goes on by itself once there is room.
-rollback: A step-down needs none, and the node may lead again later. Files that were moved can be moved back.
+  The usual advice is to delete logs and restart. Deleting an open file frees nothing, and a restart seals a Shamir
+  node. A node that is still running recovers by itself once there is space.
+rollback: A step-down needs none. Files that were moved can be moved back.
 owner: the maintainers of sealwatch
-reviewed: 2026-12-26
+reviewed: 2026-12-30
 drillEvery: 180d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   node: { type: string, label: vault_node, default: "", description: "The node, if you know it" }
   mountpoint: { type: string, label: mountpoint, default: "", description: "The file system, if you know it" }
-  percent: { type: int, min: 1, max: 99, default: 85, description: A disk that is fuller than this needs room }
+  percent: { type: int, min: 1, max: 99, default: 85, description: A disk that is fuller than this needs space }
 names:
-  problems: steps.look.problems
   full_nodes: steps.disks.full_names
   is_named: steps.disks.nodes.exists(each, each.name == inputs.node)
   must_ask: '!is_named && (inputs.node != "" || full_nodes.size() == 0)'
@@ -46,259 +42,223 @@ names:
     !needs_room || (has(steps.room) && steps.room.nodes.exists(each, each.name == node && each.state == "room"))
   room_was_typed: has(steps.df) && steps.df.answer <= inputs.percent
   others_can_lead: steps.look.nodes.margin > 0 && full_nodes.all(name, name == node)
+  audit_blocks: steps.look.problems.is.audit_device_blocks == "there"
+  must_fail_over: disk.state == "failing" && others_can_lead && !has(steps.room)
+  mount: 'disk.mountpoint != "" ? disk.mountpoint : "MOUNTPOINT"'
+  kube: steps.platform
+  # A node that is down cannot report its seal type.
+  witnesses: "steps.runs.reachable ? [node] : steps.look.nodes.unsealed_nodes.filter(name, name != node)"
+  auto_unseals: has(steps.seal) && steps.seal.auto_unseal
 goal:
   - check: vault.disks
-    with: { mountpoint: "${inputs.mountpoint}", percent: "${inputs.percent}" }
+    with: &asked { mountpoint: "${inputs.mountpoint}", percent: "${inputs.percent}" }
     expect: result.full_names.size() == 0
-    shows:
-      yes: No node reports a full disk.
-      no: the disk is still full on ${result.full_names}.
+    shows: { yes: No node reports a full disk., no: "the disk is still full on ${result.full_names}." }
   - check: vault.health
-    when: has(steps.runs)
-    with: { node: "${node}" }
+    when: has(steps.platform)
+    with: &node { node: "${node}" }
     expect: result.unsealed
-    shows:
-      yes: ${node} is unsealed.
-      no:
-        - when: result.reachable
-          say: ${node} is still sealed.
-        - else: ${node} does not answer.
+    shows: { yes: "${node} is unsealed.", no: "${node} is sealed or down." }
 steps:
-  - id: look
-    title: Take a first look
-    include: first-look
+  - { id: look, phase: Check, title: Take a first look, include: first-look }
   - id: disks
-    title: How full are the disks?
+    title: Disk usage
     check: vault.disks
-    with: { mountpoint: "${inputs.mountpoint}", percent: "${inputs.percent}" }
+    with: *asked
     expect: inputs.node != "" || result.full_names.size() + result.untold_names.size() > 0
+    fold: false
     shows:
       both: ${result.nodes.map(each, each.words).join("\n")}
     otherwise:
       finish: resolved
       say: No node reports a disk above ${inputs.percent} %. Nodes do not report network file systems, a tmpfs or inodes.
   - id: which
-    title: Which node is it?
+    title: Which node has the full disk?
     when: must_ask
     ask:
       - when: inputs.node != ""
         say: No configured node is called `${inputs.node}`.
-      - else: >-
-          No node reports a full disk, but ${steps.disks.untold_names} gave no figure. Run `df -h` there, or search the
-          servers' logs for `no space left on device`.
-      - Which node is it? Abort if it is none.
+      - else: Run `df -h` on ${steps.disks.untold_names}, or search the server logs for `no space left on device`.
+      - Abort if no disk is full.
     answer: { type: node }
   - id: unnamed
     title: No node was named
     when: must_ask && !has(steps.which)
-    say: sealwatch does not know which disk is full. Start this runbook again when you know the node.
+    say: Start this runbook again when you know which node has the full disk.
     finish: stopped
+  - { id: platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
 
   # A step-down is audited, so it works only before the audit log's disk is full.
   - id: hurry
-    title: Should it hand over first?
+    phase: Free space
+    title: Should `${node}` step down first?
     when: disk.leads && disk.percent > 95.0 && others_can_lead
-    ask:
-      - "`${node}` leads, and ${disk.mountpoint} is ${disk.percent} % full. Can you make room within minutes?"
-      - '- If so, choose "make room".'
-      - >-
-        - If not, choose "hand over": an election now costs seconds, and a leader with a full disk may fail every
-        request. First run `df -h` on the standbys. Their disks may be as full, and the node needs room either way.
+    ask: >-
+      It is the active node, and may fail every request once ${disk.mountpoint} is full. An election costs a few seconds,
+      and is worth it if freeing space takes more than a few minutes. First run `df -h` on the standbys: they may be just
+      as full.
     answer: { type: enum, options: [make room, hand over] }
+    labels: { make room: Free space now, hand over: Step down first }
   - id: step_down
-    title: Hand the leadership over
+    title: Make `${node}` step down
     when: has(steps.hurry) && steps.hurry.answer == "hand over"
     do: vault.step-down
-    with: { node: "${node}" }
-
+    with: *node
   - id: find
-    title: Find what fills the disk
+    title: Find what fills the disk of `${node}`
     when: needs_room
-    manual:
-      - >
-        Run these commands on `${node}`, as root. They show the use of space and inodes, the largest files, and files
-        that are deleted but still open. Confirm when you know what fills the disk.
-      - >
-        *Delete nothing yet. NEVER delete or move `vault.db` or anything in the folder `raft`:* that is the node's copy
-        of all data.
-      - when: disk.state == "failing" && others_can_lead
-        say: >
-          `${node}` leads and fails requests, so it would fail a step-down too. If room takes long and the standbys
-          have room, stop its server, and another node leads. With a Shamir seal it comes back sealed.
     commands:
-      - when: disk.mountpoint != ""
-        run: df -h ${disk.mountpoint}; df -i ${disk.mountpoint}
+      - { when: disk.mountpoint != "", run: "df -h ${mount}; df -i ${mount}" }
       - else: df -h; df -i
-      - when: disk.mountpoint != ""
-        run: du -xah ${disk.mountpoint} | sort -rh | head -20
-      - else: du -xah MOUNTPOINT | sort -rh | head -20
-      - when: disk.mountpoint != ""
-        run: lsof -nP -a +L1 ${disk.mountpoint}
-      - else: lsof -nP -a +L1 MOUNTPOINT
-  - id: ways
-    title: What makes room
-    when: needs_room
-    say:
-      - "- *Any cause:* grow the volume, then its file system (`resize2fs DEVICE`, `xfs_growfs MOUNTPOINT`)."
-      - >-
-        - *An audit log* is evidence. Never delete or empty it. Rename it, send SIGHUP, and then move it to another
-        disk. Rotated ones can be moved at once.
-      - >-
-        - *An audit log that was deleted* takes its room as long as it is open. Rescue it at once, because SIGHUP or
-        a failed write ends it for good: `cp /proc/SERVER_PID/fd/FD OTHER_DISK/`, with the number that `lsof` shows under
-        FD. Then send SIGHUP.
-      - >-
-        - *The server's log:* delete rotated ones, and empty the open one with `truncate -s 0 FILE`. For the journal:
-        `journalctl --vacuum-size=200M`.
-      - "- *Snapshots that you saved* (`.snap`): move them to another disk. Those in `raft/snapshots` are raft's."
-      - >-
-        - *`vault.db` or `raft.db`:* grow the volume. These files never shrink, even after secrets are deleted or leases
-        revoked. If they grow fast, start the runbook lease-explosion afterwards.
-      - when: problems.is.audit_device_blocks == "there"
-        say: "- *An audit device blocks: send no SIGHUP.* Start the runbook audit-device-failure first."
-      - else: "- Send no SIGHUP while requests hang, instead of failing at once. No restart is needed."
+      - du -xah ${mount} | sort -rh | head -20
+      - lsof -nP -a +L1 ${mount}
+    manual: >-
+      Run these as root. They show space and inodes, the largest files, and deleted files that are still open. *Do not
+      delete anything yet, and never delete or move `vault.db` or anything in `raft/`:* that is the node's data.
+    labels: { done: Found it }
   - id: room
-    title: Make room on `${node}`
+    title: Free space on `${node}`
     when: disk.state == "full" || disk.state == "failing"
-    manual: Bring the disk to ${inputs.percent} % or less, in one of the ways above. The command is for an audit log.
-    commands: &rotate
-      - >-
-        old=AUDIT_FILE.$(date +%s) && mv AUDIT_FILE "$old" && kill -HUP SERVER_PID && while fuser -s "$old"; do sleep 1;
-        done && mv "$old" OTHER_DISK/
+    manual:
+      - &free >-
+        Get to ${inputs.percent} % or less: grow the volume, or move rotated logs and saved `.snap` files to another disk.
+        Do not delete or truncate audit logs.
+      - when: audit_blocks
+        say: &no_sighup "Do not send SIGHUP: an audit device is blocked. Start the runbook audit-device-failure first."
+      - &rescue
+        else: >-
+          If `lsof` listed a deleted one, copy it before SIGHUP or a failed write destroys it:
+          `cp /proc/SERVER_PID/fd/FD OTHER_DISK/`. To move the open one, unless requests hang:
+    commands:
+      - when: "!audit_blocks"
+        run: &rotate >-
+          old=AUDIT_FILE.$(date +%s) && mv AUDIT_FILE "$old" && kill -HUP SERVER_PID && while fuser -s "$old"; do sleep 1;
+          done && mv "$old" OTHER_DISK/
+    help: &ways |-
+      - *Volume grown:* also grow the file system, with `resize2fs DEVICE` or `xfs_growfs MOUNTPOINT`.
+      - *Deleting freed nothing:* the file is still open. Copy it (`lsof` shows its FD), then send SIGHUP. No restart is needed. Do not send SIGHUP while requests hang.
+      - *Server log:* delete rotated ones, and empty the open one with `truncate -s 0 FILE`. For the journal: `journalctl --vacuum-size=200M`.
+      - *Snapshots:* do not move those in `raft/snapshots`.
+      - *`vault.db` or `raft.db`:* grow the volume. They never shrink, even after deletions. If they grow fast, start the runbook lease-explosion afterwards.
+    labels: { skip: Cannot free it quickly }
     watch:
       check: vault.disks
-      with: { mountpoint: "${disk.mountpoint}", percent: "${inputs.percent}" }
+      with: &disk { mountpoint: "${disk.mountpoint}", percent: "${inputs.percent}" }
       until: read.state == "room" || read.state == "untold"
       progress:
         - ${read.words}
-        - when: read.state == "full" || read.state == "failing"
-          say: Did you delete a file, and nothing changed? Then it is still open. Rescue it, and then send SIGHUP.
+        - when: read.state == "failing" && others_can_lead
+          say: If you cannot free space quickly, the next step offers a failover.
+        - { elseWhen: read.state == "full", say: A deleted file frees nothing while it is open. }
   - id: room_unseen
-    title: Make room where sealwatch cannot watch
+    title: Free space on `${node}`, then confirm
     when: "!room_was_seen"
+    remedy: { kind: stop, node: "${node}", when: must_fail_over }
     manual:
-      - sealwatch has no figure that shows room on `${node}`.
-      - Bring the disk to ${inputs.percent} % or less, in one of the ways above. The command is for an audit log.
-      - If a deleted file freed nothing, it is still open. Rescue it, and then send SIGHUP.
-    commands: *rotate
+      - when: must_fail_over
+        say: >
+          `${node}` fails requests, so it cannot step down. First make sure that the standbys have space, and copy any
+          deleted audit log that is still open. Then stop its server, and a standby takes over. With a Shamir seal it
+          comes back sealed.
+      - *free
+      - { when: must_fail_over, say: Do not stop a second node. }
+      - { elseWhen: audit_blocks, say: *no_sighup }
+      - *rescue
+    commands:
+      - { when: must_fail_over && !kube.configured, run: "${stopCommand(node)}" }
+      - { when: "!must_fail_over && !audit_blocks", run: *rotate }
+    help: *ways
+    labels: { done: Space is freed }
 
-  - id: runs
-    title: Does `${node}` run?
-    check: vault.health
-    with: { node: "${node}" }
-    shows:
-      - when: result.unsealed
-        say: It is unsealed.
-      - elseWhen: result.reachable
-        say: It answers, but does not serve.
-      - else: It does not answer.
+  - { id: runs, phase: Recover, title: "Is `${node}` running?", check: vault.health, with: *node }
+  - id: seal
+    title: Which seal does it use?
+    when: "!steps.runs.unsealed && witnesses.size() > 0"
+    check: vault.seal-status
+    with: { node: "${witnesses[0]}" }
+    onFailure: continue
   - id: start
-    title: Start and unseal `${node}`
+    title: Bring `${node}` back
     when: "!steps.runs.unsealed"
     remedy: { kind: unseal, node: "${node}" }
-    manual:
-      - when: "!steps.runs.reachable"
-        say: A server ends when it cannot write `vault.db`. Start it with the data that it has.
-      - >-
-        With a Shamir seal, each key holder then enters a share in their own terminal, never here. If it does not start
-        or unseal, start the runbook sealed-node or lost-peer.
     commands:
-      - when: "!steps.runs.reachable"
-        run: ${startCommand(node)}
-      - ${program} operator unseal -address=${disk.address}
-    watch:
-      check: vault.health
-      with: { node: "${node}" }
-      until: result.unsealed
-      progress:
-        - when: result.unsealed
-          say: It is unsealed.
-        - elseWhen: result.reachable
-          say: It runs, and is not unsealed yet.
-        - else: It does not answer yet.
+      - { when: "!steps.runs.reachable && !kube.configured", run: "${startCommand(node)}" }
+      - { when: "!auto_unseals", run: "${program} operator unseal -address=${disk.address}" }
+    manual:
+      - { when: "!steps.runs.reachable && kube.configured", say: Wait for Kubernetes to restart its container. }
+      - { elseWhen: "!steps.runs.reachable", say: Start it with its existing data. }
+      - { when: auto_unseals, say: "It auto-unseals at startup. If it stays sealed, start the runbook sealed-node." }
+      - else: With a Shamir seal, each key holder runs the unseal command in their own terminal.
+    help: >-
+      The server exits when it cannot write `vault.db`. If it stays sealed, start the runbook sealed-node. If it does not
+      start, use the runbook lost-peer.
+    watch: { check: vault.health, with: *node, until: result.unsealed }
   - id: audited
-    title: Are audited reads answered?
+    title: Wait for audited reads
     wait: vault.answer-time
     until: result.outcome == "answered" && !(node in result.failed) && !(node in result.hung)
     progress:
-      - when: result.node == ""
-        say: No node leads. If that lasts, start the runbook no-leader.
+      - { when: result.node == "", say: "No leader. If that lasts, start the runbook no-leader." }
       - elseWhen: result.failed.size() + result.hung.size() > 0
         say: Reads fail or hang on ${result.failed + result.hung}. If that lasts, start the runbook audit-device-failure.
-      - else: "`${result.node}` leads, and its read was ${result.outcome}."
+      - else: "Read on `${result.node}`: ${result.outcome}."
     timeout: 2m
   # A node that cannot write may be only a few entries behind, so it must reach this index, not merely come close.
-  - id: mark
-    title: How far is the leader?
-    check: vault.caught-up
-    with: { node: "${node}" }
-    shows:
-      - when: result.raft
-        say: It has committed entry ${result.leader_index}.
-      - else: The cluster does not use raft.
+  - { id: mark, title: Read the leader's commit index, check: vault.caught-up, with: *node }
   - id: caught_up
-    title: Has `${node}` caught up?
+    title: Wait for `${node}` to catch up
     when: has(steps.mark)
     wait: vault.caught-up
-    with: { node: "${node}" }
+    with: *node
     until: result.caught_up && result.index >= steps.mark.leader_index
     progress:
-      - when: "!result.raft"
-        say: Without raft there is nothing to catch up with.
-      - elseWhen: result.index < steps.mark.leader_index
-        say: >-
-          It has applied entry ${result.index} of ${steps.mark.leader_index}. If that does not rise, raft's disk is
-          still full: search its log for `no space left on device`.
-      - else: It has applied entry ${result.index}.
+      - { when: result.raft, say: "Applied index ${result.index}, needs ${steps.mark.leader_index}." }
+      - else: This storage needs no replication.
+      - when: result.index < steps.mark.leader_index
+        say: "If that does not rise, the Raft disk is still full: search the log for `no space left on device`."
     every: 2s
+
   - id: records
-    title: Does each audit file get records?
+    phase: Verify
+    title: Check each audit file on `${node}`
     when: needs_room && (product != "vault" || disk.leads)
+    commands: [tail -c 300 AUDIT_FILE, lsof -nP -a +L1 -p SERVER_PID]
     manual:
-      - >
-        Vault answers as soon as one device writes, so look at each audit file on `${node}`. Confirm when each ends with
-        a record of the last minutes, and `lsof` lists no deleted one.
-      - If a file is missing or stands still, send SIGHUP.
-      - when: product == "vault"
-        say: Only the leader writes records, so on a standby an empty file is right.
-    commands:
-      - tail -c 300 AUDIT_FILE
-      - lsof -nP -a +L1 -p SERVER_PID
-  # Asked this late, because catching up takes room too.
+      - >-
+        Vault answers as soon as one device writes. Each file should end with a recent record, and `lsof` should list no
+        deleted one. SIGHUP reopens a missing or stalled file. Do not send it while requests hang.
+      - { when: product == "vault", say: A standby writes no records. }
+    labels: { done: Files are fine }
+  # Asked this late, because catching up takes space too.
   - id: df
-    title: How full is it now?
+    title: How full is the disk now?
     when: "!room_was_seen"
-    ask: Run `df -h` on `${node}`. Which number stands under `Use%` for that disk?
+    ask: Run `df -h` on `${node}`, and enter that disk's `Use%`.
     answer: { type: int, min: 0, max: 100 }
   - id: after
-    title: Is there still room?
+    title: Is there still space?
     check: vault.disks
-    with: { mountpoint: "${disk.mountpoint}", percent: "${inputs.percent}" }
+    with: *disk
     expect: result.full_names.size() == 0 && read.state != "failing"
-    shows:
-      both: ${result.nodes.map(each, each.words).join("\n")}
     otherwise:
       finish: stopped
       say:
         - when: read.state == "full" || read.state == "failing"
-          say: The trouble on `${node}` is not over. Start this runbook again, and look for what fills the disk.
-        - else: "`${node}` is done. Start this runbook again for ${result.full_names}."
+          say: "`${node}` is still full or failing. Start this runbook again, and find what fills the disk."
+        - else: Another disk is full. Start this runbook again for ${result.full_names}.
   - id: unproven
-    title: It is not known to be over
+    title: Not verified
     when: "!(room_was_seen || room_was_typed) || !has(steps.audited) || !has(steps.caught_up)"
     say:
       - when: has(steps.df) && !room_was_typed
         say: The disk of `${node}` is still ${steps.df.answer} % full.
-      - else: A step was skipped, so it is unknown whether `${node}` is well again.
+      - else: A step was skipped, so it is unknown whether `${node}` has recovered.
       - Start this runbook again.
     finish: stopped
   - id: done
-    title: What comes next
+    title: Follow-up
     say:
-      - "`${node}` is unsealed and has caught up, and audited reads are answered."
-      - when: room_was_seen
-        say: It reported room on its disk.
-      - else: It gave no figure for its disk, so the room rests on your reading of `df`.
-      - Rotate and ship the logs, and give the audit log a disk of its own, so that this does not come back.
-      - when: needs_room
-        say: If the audit log's disk was full, records may be missing. Tell security.
+      - { when: room_was_seen, say: "`${node}` reported free space." }
+      - else: "`${node}` reports no disk usage, so this result relies on your reading of `df`."
+      - Rotate and ship the logs, and give the audit log its own disk.
+      - { when: needs_room, say: "If the audit log's disk was full, tell security that records may be missing." }

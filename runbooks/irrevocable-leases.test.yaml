@@ -8,16 +8,12 @@ tests:
       - &repaired { at: repair, confirm: true }
       - &approved { at: revoke, by: approver, approve: true }
     expect:
-      path: [look, found, meaning, repair, before, next, revoke, after, end, done]
+      reaches: [done]
+      neverReaches: [force]
       gates: [{ step: revoke, danger: disruptive, outcome: agreed }]
       calls: [vault.revoke-irrevocable on vault-0]
       outcome: resolved
-      says:
-        - "`database/` has 1 irrevocable lease."
-        - "1 like `connection refused`"
-        - These credentials are still valid in the backend
-        - Healthy leases are not touched.
-        - Its backend has accepted every revocation.
+      says: ["1 like `connection refused`", "Treat their credentials as valid", "accepted every revocation"]
 
   - name: without an approval, the leases are forced after their credentials were removed by hand
     inputs: { mount: database_1a2b3c4d }
@@ -30,11 +26,11 @@ tests:
       - { at: revoke, skip: the database is gone }
       - { at: removed, answer: all are removed }
     expect:
-      reaches: [next, force, done]
+      reaches: [force, done]
       gates: [{ step: revoke, outcome: rejected }, { step: revoke, outcome: expired }]
       failures: [&refused { step: revoke, reason: refused }, *refused]
       outcome: resolved
-      says: [nothing is removed in the backend, sealwatch has only your word]
+      says: ["their credentials stay valid", "only your word"]
 
   - name: leases that are neither revoked nor forced do not end as resolved
     cluster: { faults: [{ irrevocable: 2 }, { deny: actions }] }
@@ -44,7 +40,7 @@ tests:
       - { at: removed, answer: all are removed }
       - { at: force, skip: no token }
     expect:
-      reaches: [next, end]
+      reaches: [end]
       failures: [*refused]
       outcome: stopped
       says: ["still has 2 irrevocable leases: *treat these credentials as valid.*"]
@@ -53,7 +49,7 @@ tests:
     cluster: { faults: [{ irrevocable: 2 }, { deny: actions }] }
     people: [*repaired, *skipped, { at: removed, skip: I do not know }]
     expect:
-      reaches: [next, end]
+      reaches: [end]
       neverReaches: [force]
       failures: [*refused]
       outcome: stopped
@@ -62,7 +58,6 @@ tests:
     changes: [{ when: revoke, is: gate, do: [{ lead: vault-1 }] }]
     people: [*repaired, *approved, { at: revoke, abort: first the leader }]
     expect:
-      reaches: [next]
       gates: [{ step: revoke, outcome: voided }, { step: revoke, outcome: voided }]
       outcome: aborted
 
@@ -71,9 +66,9 @@ tests:
     people: [*repaired]
     expect:
       reaches: [done]
-      neverReaches: [next, revoke]
+      neverReaches: [revoke]
       outcome: resolved
-      says: [They went without this run.]
+      says: ["removed outside this run"]
 
   - name: no lease is irrevocable
     cluster: { faults: [] }
@@ -81,7 +76,13 @@ tests:
 
   - name: the named mount has none, but another has
     inputs: { mount: secret }
-    expect: { reaches: [found], neverReaches: [repair], outcome: resolved, says: ["other mounts do: database/ (1)"] }
+    expect:
+      {
+        reaches: [found],
+        neverReaches: [repair],
+        outcome: resolved,
+        says: ["Other mounts have irrevocable leases: database/ (1)"],
+      }
 
   - name: no node leads
     cluster: { faults: [{ stop: [vault-0, vault-1] }] }

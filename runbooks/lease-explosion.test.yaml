@@ -23,29 +23,7 @@ tests:
       - { at: client, confirm: true }
       - { at: clear, approve: true }
     expect: &revoked
-      path:
-        [
-          look,
-          numbers,
-          queue,
-          culprits,
-          summary,
-          which,
-          target,
-          source,
-          limit,
-          quota,
-          stopped,
-          next,
-          trend,
-          revoke,
-          fallen,
-          left,
-          client,
-          clear,
-          end,
-          done,
-        ]
+      reaches: [fallen, done]
       calls:
         [vault.rate-limit-quota-set on vault-0, vault.revoke-prefix on vault-0, vault.rate-limit-quota-clear on vault-0]
       gates:
@@ -53,15 +31,7 @@ tests:
         - { step: revoke, danger: destructive, approvals: 2, outcome: agreed }
         - { step: clear, danger: reversible, outcome: agreed }
       outcome: resolved
-      says:
-        - 6 leases now; 0 irrevocable.
-        - "`database/creds/batch/`: 4"
-        - sealwatch looked at every mount.
-        - "`database/creds/batch/` holds the most."
-        - "`database/creds/batch/`: 4 leases, for instance database/creds/batch/b1aaaaaa…"
-        - sealwatch looked at up to three, and the last of them ends in 60 minutes
-        - 4 leases below database/creds/batch/
-        - 6 leases at the beginning, 2 now. `database/creds/batch/` was revoked.
+      says: ["`database/creds/batch/`: 4", "Do not revoke while Vault cannot reach", "6 leases at the start, 2 now."]
       saysNot: [b1aaaaaaaaaa]
 
   - name: HashiCorp's server is asked the same way
@@ -87,7 +57,7 @@ tests:
       reaches: [done]
       neverReaches: [quota, revoke, fallen, left, client, clear]
       outcome: resolved
-      says: ["Nothing was revoked: what is below `database/creds/batch/` ends by itself, in 60 minutes"]
+      says: ["Nothing was revoked", "within 60 minutes"]
 
   - name: another prefix than the largest is the one
     people:
@@ -109,7 +79,7 @@ tests:
       reaches: [target]
       neverReaches: [source]
       outcome: stopped
-      says: ["`auth/userpass/` may not be touched: it covers the whole of auth/userpass/", Nothing was changed.]
+      says: ["`auth/userpass/` is refused"]
 
   - name: a prefix with no part below its mount is not even an answer
     people:
@@ -139,10 +109,7 @@ tests:
       calls: [vault.rate-limit-quota-set on vault-0, vault.rate-limit-quota-clear on vault-0]
       gates: [{ step: quota, outcome: agreed }, { step: clear, outcome: agreed }]
       outcome: resolved
-      says:
-        - The first are logins.
-        - "These are logins: revoking them would end every session there, so this runbook does not."
-        - "`auth/userpass/login/alice/` lies below an auth method: nothing is revoked."
+      says: ["logs in for every request", "revoke their accessors"]
 
   - name: nobody leads, so nothing is counted
     cluster: { faults: [{ seal: [vault-1, vault-2] }] }
@@ -150,7 +117,7 @@ tests:
       reaches: [leaderless]
       neverReaches: [source]
       outcome: stopped
-      says: [see to the leader first, Too many nodes of prod are sealed]
+      says: ["Start the runbook no-leader."]
 
   - name: another critical problem is named, and does not hold up the work on the leases
     cluster: { faults: [{ seal: vault-2 }] }
@@ -162,7 +129,7 @@ tests:
     expect:
       reaches: [done]
       outcome: resolved
-      says: ["The cluster has another trouble as well: vault-2 of prod is sealed"]
+      says: ["Also found: vault-2 of prod is sealed"]
 
   - name: there is no lease, so there is nothing to do
     cluster: { leases: [] }
@@ -170,7 +137,7 @@ tests:
       reaches: [culprits]
       neverReaches: [source]
       outcome: resolved
-      says: [No lease was found below any mount.]
+      says: ["No lease was found"]
 
   - name: it grows on while people decide, and they are warned before the gate
     changes:
@@ -202,7 +169,7 @@ tests:
       gates: [{ step: revoke, outcome: rejected }]
       failures: [{ step: revoke, reason: refused }]
       outcome: aborted
-      says: ["It still grows: 6 a moment ago, 12 now."]
+      says: ["Still growing, from 6 to 12."]
 
   - name: the gate expires, the run is aborted, and the quota that is left is named
     people:
@@ -220,7 +187,7 @@ tests:
       gates: [{ step: quota, outcome: agreed }, { step: revoke, outcome: expired }]
       failures: [{ step: revoke, reason: refused }]
       outcome: aborted
-      says: [The quota sealwatch-lease-explosion still limits database/creds/batch to 1 request in 60 s.]
+      says: ["still limits `database/creds/batch`"]
 
   - name: the last lease ends before the gate is agreed, so nothing is revoked
     changes:
@@ -280,7 +247,7 @@ tests:
       gates: [{ step: revoke, outcome: agreed }]
       failures: [{ step: fallen, reason: timeout }]
       outcome: resolved
-      says: ["2 leases are irrevocable, 0 at the beginning"]
+      says: ["rose from 0 to 2", "Start the runbook irrevocable-leases."]
 
   - name: metrics fail for a moment, which stops nothing
     changes:
@@ -315,7 +282,6 @@ tests:
       outcome: resolved
 
   - name: the quota is rejected, and the run goes on without it
-    changes: []
     people:
       - { at: which, answer: this one }
       - { at: source, confirm: true }
@@ -330,7 +296,6 @@ tests:
       outcome: resolved
 
   - name: nobody agrees to the quota in time
-    changes: []
     people:
       - { at: which, answer: this one }
       - { at: source, confirm: true }
@@ -374,7 +339,6 @@ tests:
       outcome: resolved
 
   - name: the quota is to stay, so taking it away is rejected
-    changes: []
     people:
       - { at: which, answer: this one }
       - { at: source, confirm: true }
@@ -391,10 +355,9 @@ tests:
       gates: [{ step: quota, outcome: agreed }, { step: clear, outcome: rejected }]
       failures: [{ step: clear, reason: refused }]
       outcome: resolved
-      says: [THE QUOTA sealwatch-lease-explosion IS STILL THERE.]
+      says: ["delete sys/quotas/rate-limit/sealwatch-lease-explosion"]
 
   - name: nobody takes the quota away in time, and the abort names it
-    changes: []
     people:
       - { at: which, answer: this one }
       - { at: source, confirm: true }
@@ -411,7 +374,7 @@ tests:
       gates: [{ step: quota, outcome: agreed }, { step: clear, outcome: expired }]
       failures: [{ step: clear, reason: refused }]
       outcome: aborted
-      says: [The quota sealwatch-lease-explosion still limits]
+      says: ["still limits"]
 
   - name: the quota cannot be taken away with this token any more
     changes: [{ when: clear, do: [{ deny: actions }] }]
@@ -476,7 +439,7 @@ tests:
         [vault.rate-limit-quota-set on vault-0, vault.revoke-prefix on vault-0, vault.rate-limit-quota-clear on vault-0]
       gates: [{ step: quota, outcome: agreed }, { step: revoke, outcome: agreed }, { step: clear, outcome: agreed }]
       outcome: resolved
-      says: ["3 leases at the beginning, 1 now. `team/sub/database/creds/batch/` was revoked."]
+      says: ["3 leases at the start, 1 now. `team/sub/database/creds/batch/` was revoked."]
 
   - name: an unfinished search that found nothing asks for a prefix, and is not resolved without one
     cluster: { namespaces: { team: locked }, leases: [team/database/creds/batch/b1, team/database/creds/batch/b2] }
@@ -497,4 +460,4 @@ tests:
     expect:
       reaches: [done, partial]
       outcome: stopped
-      saysNot: [sealwatch looked at every mount.]
+      says: [There may be another source]

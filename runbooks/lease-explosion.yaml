@@ -4,311 +4,232 @@ aliases: [too many leases, too many tokens, lease count, lease flood]
 title: Far too many leases
 alerts: []
 meaning: >-
-  Something makes leases faster than they end. Usually one client asks for new credentials, or logs in again, instead of
-  using what it has. Vault keeps every lease in memory and in storage, and a timer for each.
+  Leases are created faster than they expire. Usually one client logs in or asks for new credentials on every request.
+  Vault keeps each lease in memory and in storage.
 impact: >-
-  Memory and storage grow. A fail-over takes longer, because the next leader loads every lease. When very many end at
-  once, their revocation slows everything. In the end the active node runs out of memory, and so does the next.
-verify: >-
-  The number of leases on the active node falls, or at least stops rising. The leases of the largest prefix are revoked,
-  or end by themselves. The number of irrevocable leases has not risen. No quota of this runbook is left.
+  Memory and storage grow, failover takes longer, and mass expiry slows every request. Eventually the active node runs
+  out of memory, and so does the next.
+verify: The lease count has stopped rising, no more leases are irrevocable than before, and this run's quota is removed.
 byHand:
   - Find the path and the client that create the leases in the audit log.
   - Stop that client, or set a rate limit quota on the path.
   - Let the leases expire.
   - "Do not revoke a whole mount or `auth/`: every client would fail."
-escalate: >-
-  Wake the owner of the client that makes the leases: only they can repair it. Before you revoke leases, wake the owner
-  of the database or the cloud account behind their mount.
+escalate: Page the client's owner. Before revoking, also page the owner of the database or cloud account behind the mount.
 departs: >-
-  The usual advice is to revoke. But revoked leases come back at once while their source goes on, and revoking a whole
-  mount or the logins below auth/ takes every client down. So here you first find the source and stop it, and let the
-  leases expire if you can. The runbook revokes only one exact prefix of a secrets engine, in the background. It does
-  not offer revoke-force, which leaves credentials in the backend, or tidy, which scans every lease.
+  The usual advice is to revoke. But leases come back while their source runs, and revoking a whole mount or `auth/`
+  takes every client down. This runbook stops the source first, and revokes at most one prefix of a secrets engine. It
+  offers neither revoke-force, which leaves credentials in the backend, nor tidy, which scans every lease.
 rollback: >-
-  The runbook takes its quota away at the end. By hand, that is
-  `delete sys/quotas/rate-limit/sealwatch-lease-explosion`. Revoked leases do not come back: their clients ask for new
-  ones.
+  The run removes its quota; by hand, `delete sys/quotas/rate-limit/sealwatch-lease-explosion`. Revoked leases cannot be
+  restored: clients ask for new ones.
 owner: the maintainers of sealwatch
-reviewed: 2026-12-26
+reviewed: 2026-12-30
 drillEvery: 180d
+foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
 names:
   problems: steps.look.problems
-  leader: steps.look.leader
   at_first: steps.numbers
   culprits: steps.culprits
-  # The prefix that people typed, or else the largest.
-  chosen_prefix: steps.?typed.answer.orValue(culprits.prefix)
   target: steps.target
   minutes_left: count(target.longest_seconds / 60, "minute")
   wants_to_revoke: has(steps.next) && steps.next.answer == "revoke"
+  is_counted: result.total_known && has(steps.stopped) && steps.stopped.total_known
+  # 2 % and 5 leases more are normal traffic.
+  is_flat: is_counted && result.total <= steps.stopped.total + steps.stopped.total / 50 + 5
 goal:
   - check: vault.leases-count
-    expect: "!has(steps.stopped) || result.total <= steps.stopped.total + steps.stopped.total / 50 + 5"
+    expect: (culprits.complete && culprits.prefix == "") || is_flat
     shows:
-      yes: No further growth of leases was seen.
-      no: "leases are still growing: ${steps.stopped.total} before, ${result.total} now."
+      yes: The lease count is not growing.
+      no:
+        - when: is_counted
+          say: "leases are still growing: ${steps.stopped.total} before, ${result.total} now."
+        - else: the lease count is unknown, so it may still be growing.
 steps:
-  - id: look
-    title: Take a first look
-    include: first-look
+  - { id: look, phase: Find the source, title: Take a first look, include: first-look }
   - id: leaderless
-    title: No node leads
-    when: "!leader.known"
-    say:
-      - "Only the leader counts and revokes leases, and no node leads: see to the leader first."
-      - when: problems.count > 0
-        say: |
-          ${problems.says}
-          ${problems.helps}
+    title: No leader
+    when: "!steps.look.leader.known"
+    say: Only the active node counts and revokes leases, and there is none. Start the runbook no-leader.
     finish: stopped
-
-  # Who makes them?
-  - id: numbers
-    title: How many leases are there?
-    check: vault.leases-count
-    shows: &numbers
-      - when: result.total_known
-        say: ${count(result.total, "lease")}, ${result.irrevocable} irrevocable.
-      - else: An unknown number of leases, ${result.irrevocable} irrevocable.
+  - { id: numbers, title: Count the leases, check: vault.leases-count }
   - id: queue
-    title: Is Vault revoking already?
+    title: Are revocations queued?
     check: vault.metric
-    with: { name: vault_expire_job_manager_total_jobs }
+    with: &queue { name: vault_expire_job_manager_total_jobs }
     onFailure: continue
-    shows: &queue
-      - when: result.sum > 0.0
-        say: ${count(int(result.sum), "revocation waits or runs", "revocations wait or run")}.
-      - else: No revocation waits.
   - id: culprits
-    title: Who holds them?
+    title: Which prefixes hold them?
     check: vault.lease-culprits
     expect: result.prefix != "" || !result.complete
-    shows:
-      both:
-        - ${count(result.counted, "lease")} seen in ${count(result.lists, "list")}.
-        - when: "!result.complete"
-          say: The search is incomplete.
-    otherwise:
-      finish: resolved
-      say:
-        - No lease was found below any mount.
-        - when: at_first.total_known
-          say: Vault counts ${at_first.total} in all.
+    otherwise: { finish: resolved, say: No lease was found under any mount. }
   - id: summary
-    title: What this means
+    title: Leases
     say:
       - when: at_first.total_known
-        say: ${count(at_first.total, "lease")} now; ${at_first.irrevocable} irrevocable.
-      - else: >-
-          The number of leases is not known, because sealwatch gets no metrics from the active node.
-          ${count(at_first.irrevocable, "lease is", "leases are")} irrevocable.
-      - when: at_first.irrevocable > 0
-        say: >-
-          An irrevocable lease is a credential that still works in a backend which Vault cannot reach. Repair the
-          backend before you revoke anything, or there will be more.
-      - when: culprits.significant
+        say: ${count(at_first.total, "lease")} in total.
+      - else: "The total is unknown: sealwatch gets no metrics from the active node."
+      - when: culprits.prefix != ""
         say: |
-          Most leases are below:
+          Largest prefixes found:
           ${culprits.text}
-      - elseWhen: culprits.prefix != ""
-        say: |
-          The largest that sealwatch found:
-          ${culprits.text}
-      - when: culprits.complete
-        say: |
-          sealwatch looked at every mount.
-      - else: |
-          ${culprits.gap}
-      - when: culprits.significant && culprits.logins
-        say: >
-          The first are logins. Every login makes a token with a lease, so look for a program that logs in for every
-          request.
+      - { when: "!culprits.complete", say: "${culprits.gap}" }
       - when: problems.critical > 0
-        say: |
-          The cluster has another trouble as well: ${problems.says}
-          The runbook diagnose says what helps against it.
+        say: "Also found: ${problems.says} See the runbook diagnose."
   - id: which
-    title: Which prefix?
+    title: Is `${culprits.prefix}` the source?
     when: culprits.significant
-    ask: >-
-      `${culprits.prefix}` holds the most. The leases that are made *now* may be below another prefix: the audit log
-      tells. Is this the one?
+    ask: It holds the most leases. The audit log shows whether new ones are created under another prefix.
     answer: { type: enum, options: [this one, another], default: this one }
+    labels: { this one: Use this prefix, another: Enter another }
   - id: typed
-    title: Name the prefix
+    title: Enter the prefix
     when: '!culprits.significant || (has(steps.which) && steps.which.answer == "another")'
     ask:
-      - when: "!culprits.significant"
-        say: |
-          No prefix that sealwatch found explains the leases. ${culprits.gap}
+      - { when: "!culprits.significant", say: No prefix that was found explains the lease count. }
       - >-
-        Find the busiest path in the audit log and type it, down to the role: `database/creds/ROLE/`,
-        `auth/userpass/login/USER/`. A namespace goes in front. A whole mount is refused.
+        Enter the busiest path in the audit log, down to the role: `database/creds/ROLE/` or
+        `auth/userpass/login/USER/`, with any namespace in front. A whole mount is refused.
     answer: { type: string, pattern: "[^/ ]+(/[^/ ]+)+/?" }
   - id: no_prefix
-    title: No prefix was named
+    title: No prefix was entered
     when: "!culprits.significant && !has(steps.typed)"
-    say: Nothing was changed. Find the busiest path in the audit log, then start again and type it.
+    say: Nothing was changed. Find the busiest path in the audit log, then start this runbook again.
     finish: stopped
   - id: target
-    title: Look at this prefix
+    title: Check the prefix
     check: vault.lease-prefix
-    with: { prefix: "${chosen_prefix}" }
+    with: { prefix: "${steps.?typed.answer.orValue(culprits.prefix)}" }
     expect: result.allowed
     shows:
-      yes:
+      both:
         - when: result.leases > 0
           say: "`${result.prefix}`: ${result.count}, for instance ${result.samples}."
-        - else: "`${result.prefix}`: ${result.count}."
-      no: "`${result.prefix}`: not to be touched."
+        - { elseWhen: result.allowed, say: "`${result.prefix}` has no leases." }
+        - else: Nothing was changed.
     otherwise:
       finish: stopped
-      say: >-
-        `${result.prefix}` may not be touched: ${result.why}. Nothing was changed. Start again with the exact prefix of
-        one role or user.
+      say: "`${result.prefix}` is refused: ${result.why}. Start this runbook again with the prefix of one role or user."
 
-  # Stop the source.
   - id: source
-    title: Stop the source
+    phase: Stop it
+    title: Stop the client of `${target.prefix}`
     manual:
-      - "`${target.prefix}` has ${target.count}. Nothing helps as long as a client goes on making more."
-      - "1. Find the client: the audit log names token, entity and address of each request on `${target.path}`."
-      - 2. Stop it, roll it back, or scale it to zero. Its owner decides which.
-      - 3. If the role has no TTL of its own, give it a short one. That holds for new leases only.
-      - "Confirm when the client is stopped. If you cannot stop it now, confirm too: the next step can limit it."
+      - "1. Find it: the audit log has the token, entity and address of each request to `${target.path}`."
+      - { when: target.logins, say: Look for an application that logs in for every request. }
+      - 2. Have its owner stop it, roll it back or scale it to zero.
+      - 3. If the role has no TTL, set a short one. That affects only new leases.
+    labels: { done: Client is stopped, skip: Cannot stop it now }
   - id: limit
-    title: Limit the path?
+    title: Rate limit `${target.path}`?
     ask: >-
-      A quota on `${target.path}` holds back whatever still asks for leases there: each client address gets one request
-      a minute. It holds back the good clients of this path too (they get 429). This run takes it away at its end.
+      Each client address gets one request a minute there, and 429 beyond that. This hits healthy clients too. The run
+      removes the quota at the end.
     answer: { type: enum, options: [limit it, it is stopped] }
+    labels: { limit it: Set the quota, it is stopped: Continue without }
   - id: quota
-    title: Limit the path
+    title: Rate limit `${target.path}`
     when: has(steps.limit) && steps.limit.answer == "limit it"
     do: vault.rate-limit-quota-set
     with: { name: sealwatch-lease-explosion, path: "${target.path}", rate: 1, interval_seconds: 60 }
-  - id: stopped
-    title: How many are there now?
-    check: vault.leases-count
-    shows:
-      - when: result.total_known
-        say: ${count(result.total, "lease")}; ${at_first.total} at the beginning.
-      - else: The number of leases is not known.
+  - { id: stopped, title: Count the leases again, check: vault.leases-count }
 
-  # Wait, or revoke.
   - id: next
-    title: Wait or revoke?
+    phase: Drain
+    title: Let them expire, or revoke?
     ask:
       - >-
-        ${target.count} below `${target.prefix}`. sealwatch looked at up to three, and the last of them ends in
-        ${minutes_left}. Waiting does no harm: choose it while memory lasts.
+        `${target.prefix}` has ${target.count}. A sample of up to three expires within ${minutes_left}. Waiting is safe
+        while memory lasts.
       - when: target.logins
-        say: "These are logins: revoking them would end every session there, so this runbook does not. Choose wait."
+        say: "Let them expire: these are logins, which this runbook does not revoke, because every session would end."
       - else: >-
-          Revoking ends every credential below the prefix at once. Can Vault reach the backend of `${target.mount}`? If
-          not, wait: a lease that cannot be revoked becomes irrevocable.
+          Revoking invalidates all their credentials at once. Do not revoke while Vault cannot reach the backend of
+          `${target.mount}`: the leases would become irrevocable.
+      - when: at_first.irrevocable > 0
+        say: ${count(at_first.irrevocable, "lease is", "leases are")} irrevocable already, so fix that backend first.
     answer: { type: enum, options: [wait, revoke] }
+    labels: { wait: Let them expire, revoke: Revoke the prefix }
   - id: trend
-    title: Has it stopped growing?
+    title: Has the count stopped growing?
     check: vault.leases-count
-    # 2 % and 5 leases more are the usual traffic.
-    expect: result.total <= steps.stopped.total + steps.stopped.total / 50 + 5
-    shows:
-      both:
-        - when: result.total_known
-          say: ${count(result.total, "lease")}; ${steps.stopped.total} a moment ago.
-        - else: The number of leases is not known, so sealwatch cannot tell.
+    expect: is_flat
     otherwise:
-      say: >-
-        It still grows: ${steps.stopped.total} a moment ago, ${result.total} now. The source is not stopped, or there is
-        another one. What you revoke now comes back.
+      say:
+        - when: is_counted
+          say: Still growing, from ${steps.stopped.total} to ${result.total}. Revoked leases come back until every source stops.
+        - else: Check in the audit log that no new leases are created.
   - id: logins
     title: Logins are not revoked here
     when: wants_to_revoke && target.logins
-    say: >-
-      `${target.prefix}` lies below an auth method: nothing is revoked. To end single sessions, revoke their accessors.
-      The rest ends by itself, in ${minutes_left} as far as sealwatch saw.
+    say: "`${target.prefix}` belongs to an auth method. To end single sessions, revoke their accessors."
   - id: revoke
-    title: Revoke the prefix
+    title: Revoke `${target.prefix}`
     when: wants_to_revoke && !target.logins
     do: vault.revoke-prefix
     with: { prefix: "${target.prefix}" }
   - id: fallen
-    title: Does the number fall?
+    title: Wait until half of them are gone
     when: has(steps.revoke) && steps.trend.total_known
     wait: vault.leases-count
-    # It is enough that half of the revoked leases are gone.
-    until: result.total < steps.trend.total && result.total + target.leases / 2 <= steps.trend.total
-    progress: >-
-      ${count(result.total, "lease")}; ${steps.trend.total} before the revocation, with ${target.leases} to revoke.
+    until: result.total_known && result.total < steps.trend.total && result.total + target.leases / 2 <= steps.trend.total
     timeout: 5m
   - id: left
-    title: What is left of the queue?
+    title: Are revocations still queued?
     when: has(steps.revoke)
     check: vault.metric
-    with: { name: vault_expire_job_manager_total_jobs }
+    with: *queue
     onFailure: continue
-    shows: *queue
 
-  # Tidy up.
   - id: client
-    title: Is the client repaired?
+    phase: Clean up
+    title: Have the client fixed
     when: has(steps.quota)
-    manual: |-
-      The next step takes the quota away. Whatever it held back then comes through again, all at once.
-      Confirm when the client is repaired: it renews or caches what it has, and asks again only when that ends.
+    manual: >-
+      It must cache or renew its credentials until they expire. The next step removes the quota, and everything that it
+      held back then arrives at once.
+    labels: { done: Client is fixed }
   - id: clear
-    title: Take the quota away
+    title: Remove the quota
     when: has(steps.quota)
     do: vault.rate-limit-quota-clear
-    with: { name: sealwatch-lease-explosion }
+    with: &quota { name: sealwatch-lease-explosion }
+  - id: kept_quota
+    title: The quota is still set
+    when: has(steps.quota) && !has(steps.clear)
+    say: &remove_quota >-
+      When the client is fixed, remove the quota: `${program} delete sys/quotas/rate-limit/sealwatch-lease-explosion`.
   - id: end
-    title: Is it over?
+    title: Have leases become irrevocable?
     check: vault.leases-count
     expect: result.irrevocable <= at_first.irrevocable
-    shows:
-      both: *numbers
     otherwise:
       say: >-
-        ${count(result.irrevocable, "lease is", "leases are")} irrevocable, ${at_first.irrevocable} at the beginning.
-        Their credentials still work in the backend. First repair Vault's own account there, then revoke them again one
-        by one.
+        Irrevocable leases rose from ${at_first.irrevocable} to ${result.irrevocable}, and their credentials still work.
+        Start the runbook irrevocable-leases.
   - id: done
-    title: What comes next
+    title: Follow-up
     say:
       - when: at_first.total_known && steps.end.total_known
-        say: ${count(at_first.total, "lease")} at the beginning, ${steps.end.total} now.
-      - else: The number of leases is not known.
+        say: ${count(at_first.total, "lease")} at the start, ${steps.end.total} now.
       - when: has(steps.revoke)
         say: "`${target.prefix}` was revoked."
-      - else: >-
-          Nothing was revoked: what is below `${target.prefix}` ends by itself, in ${minutes_left} as far as sealwatch
-          saw.
-      - when: has(steps.quota) && !has(steps.clear)
-        say: THE QUOTA sealwatch-lease-explosion IS STILL THERE.
-      - >-
-        Give the role a short TTL, and give the path a quota that its good clients never reach. Look at the number again
-        in an hour.
+      - else: Nothing was revoked. The sampled leases expire within ${minutes_left}.
+      - Give the role a short TTL, and the path a quota that healthy clients never reach. Check the count again in an hour.
   - id: partial
-    title: Not every lease was seen
+    title: The search was incomplete
     when: "!culprits.complete"
-    say: ${culprits.gap} Another source may be left, so run this runbook again when the number has fallen.
+    say: ${culprits.gap} There may be another source, so start this runbook again when the count has fallen.
     finish: stopped
 onCancel:
   steps:
     - id: left_quota
-      title: Is a quota left?
+      title: Is the quota still set?
       check: vault.quota
-      with: { name: sealwatch-lease-explosion }
+      with: *quota
       expect: "!result.exists"
-      shows:
-        yes: No quota is left.
-        no: A quota on ${result.path} is left.
-      otherwise:
-        say: >-
-          The quota sealwatch-lease-explosion still limits ${result.path} to ${count(int(result.rate), "request")} in
-          ${result.interval_seconds} s. When the client is repaired, take it away:
-          `${program} delete sys/quotas/rate-limit/sealwatch-lease-explosion`.
+      shows: { yes: No quota is left., no: "It still limits `${result.path}`." }
+      otherwise: { say: *remove_quota }

@@ -180,6 +180,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
         next: answeredBy("alice", "wait"),
       });
       expect(textOf(ended, "target")).toContain("`team/auth/approle/login/`: 30 leases");
+      expect(ended.run).toMatchObject({ result: "stopped" });
       await carryOut(world, EMERGENCY, {
         measure: answeredBy("alice", "one prefix"),
         prefix: answeredBy("alice", "team/auth/approle/login"),

@@ -249,7 +249,17 @@ describe("the runbooks", () => {
     const order = runbook("audit-device-failure").steps.flatMap((step) =>
       "manual" in step || "do" in step || "wait" in step ? [step.id] : [],
     );
-    expect(order).toEqual(["unblock", "blocked", "failing", "slow", "steady", "grows", "disable"]);
+    expect(order).toEqual([
+      "unblock",
+      "blocked",
+      "failing",
+      "slow",
+      "steady",
+      "kill",
+      "start_again",
+      "grows",
+      "disable",
+    ]);
   });
 
   it("confirm that the machine is gone before they remove it", () => {

@@ -211,6 +211,7 @@ export function holds(message: StandInMessage, ...texts: readonly string[]): boo
 /** The beginning of the key of the message that asks what the run waits for. */
 function questionOf(run: LoadedRun["run"]): string {
   if (run.status !== "open") return "";
+  if (run.phase.name === "waiting") return "card";
   return run.phase.name === "unknown" ? "unknown:" : `${run.phase.name}:${stepOf(run)}:`;
 }
 

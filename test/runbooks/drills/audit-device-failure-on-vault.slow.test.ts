@@ -24,7 +24,7 @@ describeWith(["vault"], "audit-device-failure on HashiCorp Vault", () => {
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(textOf(carried.ended, "done")).toContain("There is one audit device only");
+    expect(textOf(carried.ended, "done")).toContain("There is only one audit device");
     const { body } = await cluster.call(active, "GET", "sys/audit");
     expect(Object.keys((body as { data: object }).data)).toEqual(["file-a/"]);
     await endDrill(world, carried, {

@@ -2,10 +2,13 @@ import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { blockAudit, fillAuditDisk } from "./audit-faults.ts";
-import { answeredBy, carryOut, doneBy, mended, triedAgainBy, type Scene } from "./carry-out.ts";
+import { answeredBy, carryOut, doneBy, mended, seeRun, skippedBy, triedAgainBy, type Scene } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
+import { commandsOf, openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
+import { seeProgress } from "./see-progress.ts";
+import { stepsOf } from "./seen.ts";
 
 jest.setTimeout(240_000);
 
@@ -30,13 +33,13 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     const finding = textOf(carried.ended, "finding");
     expect(pathOf(carried.ended)).not.toContain("failing");
-    expect(finding).toContain(`On ${active.name} health answers and an audited read hangs: ONE device BLOCKS.`);
+    expect(finding).toContain(`An audit device is blocked on ${active.name}:`);
     expect(finding).toContain(
       product === "vault"
         ? "only the leader's devices count"
         : `Audited reads are still answered by ${standbys.map(({ name }) => name).join(", ")}.`,
     );
-    expect(finding).toContain("The list of devices is audited as well, and could not be read");
+    expect(stepsOf(carried.ended)).toMatchObject({ devices: "failed" });
     expect((await cluster.activeNode()).name).toBe(active.name);
     expect(await cluster.call(active, "GET", "auth/token/lookup-self")).toMatchObject({ statusCode: 200 });
     expect(await fault.shipped()).toBeGreaterThan(shippedBefore);
@@ -47,6 +50,37 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
       begun: "/vault runbook",
       verified: "the active node itself answers an audited read, still leads, and the pipe's reader got its record",
     });
+  });
+
+  it("with a reader that is gone for good: the last resort kills the leader, and another node answers", async () => {
+    await using world = await startDrill({ product, nodes: 3, multiplier: 3 });
+    const { cluster } = world;
+    const active = await cluster.activeNode();
+    const shell = await openShell(world);
+    await using _fault = await blockAudit(cluster, active);
+
+    const { ended } = await carryOut(world, COMMAND, {
+      take_away: answeredBy("alice", "repair it"),
+      blocked: async (moment) => {
+        await skippedBy("alice", "the reader is gone")(moment);
+        await seeProgress(moment, "Skip this wait for the last resort.");
+        await skippedBy(
+          "alice",
+          "it will not recover",
+        )({ world, loaded: await seeRun(world, moment.loaded.run.id, "waits", () => true) });
+      },
+      kill: async (moment) => {
+        const [kill = ""] = commandsOf(moment);
+        expect(await shell(kill.replace("SERVER_PID", `${active.pid}`))).toMatchObject({ code: 0 });
+        await doneBy("alice")(moment);
+      },
+      start_again: mended(async () => await active.start()),
+    });
+
+    expect(ended.run).toMatchObject({ result: "stopped", text: expect.stringContaining("runbook sealed-node") });
+    const next = await cluster.activeNode();
+    expect(next.name).not.toBe(active.name);
+    expect(await cluster.call(next, "GET", "auth/token/lookup-self")).toMatchObject({ statusCode: 200 });
   });
 
   it("with the disk of all devices full: every read is answered with 500; it fills once more in the middle, and the count of failures tells", async () => {
@@ -83,8 +117,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     const finding = textOf(carried.ended, "finding");
     expect(pathOf(carried.ended)).not.toContain("blocked");
-    expect(finding).toContain(`On ${active.name} an audited read is answered with an error: NO device can write.`);
-    expect(textOf(carried.ended, "flat")).toContain("Requests still fail to be written:");
+    expect(finding).toContain(`No audit device can write on ${active.name}:`);
+    expect(textOf(carried.ended, "flat")).toContain("Audit failures rose");
     expect(await cluster.call(active, "GET", "auth/token/lookup-self")).toMatchObject({ statusCode: 200 });
     await endDrill(world, carried, {
       name: "audit-device-failure-full-disk",

@@ -3,6 +3,7 @@ import { mkdir, readdir, rm, stat, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it, jest } from "@jest/globals";
+import { briefingOf } from "../../../src/runs/engine/briefing.ts";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
 import { AUDIT_DEVICES, dataDirectory } from "../../../src/sandbox/openbao/server-config.ts";
 import { waitFor } from "../../../src/sandbox/wait-for.ts";
@@ -48,7 +49,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
         },
         room_unseen: async (moment) => {
           await doneBy("alice")(moment);
-          await seeProgress(moment, "raft's disk is still full");
+          await seeProgress(moment, "the Raft disk is still full");
           await shell(`mv ${snapshot} ${directory}`);
         },
         records: doneBy("alice"),
@@ -57,7 +58,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       expect(textOf(carried.ended, "disks")).toContain(`${standby.name}: unknown`);
-      expect(textOf(carried.ended, "done")).toContain("the room rests on your reading of `df`");
+      expect(textOf(carried.ended, "done")).toContain("relies on your reading of `df`");
       expect(pathOf(carried.ended)).not.toContain("start");
       await expectWell(cluster, standby, disk);
       await endDrill(world, carried, {
@@ -100,8 +101,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
             const { printed } = await shell(listDeleted);
             descriptor = /(\d+)[uw] +REG.*audit-file-a[.]log \(deleted\)/u.exec(printed)?.[1] ?? "";
             expect(await usedPercent(disk)).toBeGreaterThan(85);
-            await seeProgress(moment, "Then it is still open.");
-            const rescue = /`(cp .*?)`/u.exec(textOf(moment.loaded, "ways"))?.[1] ?? "";
+            await seeProgress(moment, "frees nothing while it is open");
+            const rescue = /`(cp .*?)`/u.exec(briefingOf(moment.loaded.run, "room").text ?? "")?.[1] ?? "";
             expect(await shell(filled(rescue, "").replace("/FD", `/${descriptor}`))).toMatchObject({ code: 0 });
             reload(leader);
           },
@@ -116,7 +117,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
 
         expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
         expect(textOf(carried.ended, "disks")).toContain(`${leader.name}: unknown`);
-        expect(textOf(carried.ended, "done")).toContain("It reported room on its disk.");
+        expect(textOf(carried.ended, "done")).toContain("reported free space");
         expect((await stat(join(kept, descriptor))).size).toBeGreaterThanOrEqual(size);
         expect(await readdir(kept)).toHaveLength(2);
         expect(await readToken(cluster, leader)).toBe(200);

@@ -98,12 +98,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real clust
 
       expect(refused.ended.run).toMatchObject({ status: "finished", result: "stopped", gates: [] });
       expect(refused.ended.run).toMatchObject({
-        text: expect.stringContaining("`auth/token/` may not be touched: it covers the whole of auth/token/"),
+        text: expect.stringContaining("`auth/token/` is refused: it covers the whole of auth/token/"),
       });
       expect(logins.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [] });
-      expect(textOf(logins.ended, "logins")).toContain(
-        "`auth/token/create/` lies below an auth method: nothing is revoked.",
-      );
+      expect(textOf(logins.ended, "logins")).toContain("`auth/token/create/` belongs to an auth method.");
       expect(pathOf(logins.ended)).not.toContain("revoke");
       expect(await leasesAt(cluster, "auth/token/create")).toBeGreaterThanOrEqual(before);
       await endDrill(world, logins, {
