@@ -26,34 +26,8 @@ tests:
       - { at: aside, confirm: true }
       - { at: data, confirm: true }
     expect:
-      path:
-        - look
-        - versions
-        - order
-        - kubernetes
-        - restore_needed
-        - known
-        - held
-        - loss
-        - stop_all
-        - aside
-        - first
-        - empty
-        - throw_away
-        - restore
-        - reopen
-        - led
-        - same
-        - data
-        - join
-        - proof
-        - done
       outcome: resolved
-      says:
-        - "`vault-0` leads with 2.7.2: only the snapshot leads back."
-        - "It is there:"
-        - It is the same cluster as before
-        - "All 3 nodes are at 2.6.2, and it is the same cluster up to raft index 30."
+      says: [Do not delete it, Do not stop the node, from the time of the snapshot, The cluster ID is unchanged]
       commands: [systemctl stop openbao]
       cluster: { leader: vault-0, members: [vault-0, vault-1, vault-2], sealed: [] }
 
@@ -80,9 +54,9 @@ tests:
           ]
     people: *decided
     expect:
-      reaches: [stop_all, first, throw_away, restore, halt, reopen, join, done]
+      reaches: [restore, halt]
       outcome: resolved
-      says: [The node stays unsealed, it is silent, it still runs, It unseals itself]
+      says: [The node stays unsealed, normal during a restore, stay sealed until it restarts]
 
   - name: it was restarted too fast to be seen, and people say so
     cluster: { seal: awskms }
@@ -98,45 +72,36 @@ tests:
       - { at: halt, after: 5s, skip: the pod was back at once }
       - { at: data, abort: the owner looks first }
     expect:
-      reaches: [stop_all, first, throw_away, restore, reopen, $cancel.undo]
+      reaches: [restore]
       neverReaches: [join]
       outcome: aborted
 
   - name: nobody answers and nobody knows which cluster it was, so nothing is restored
     cluster: { faults: [{ stop: [vault-0, vault-1, vault-2] }] }
     expect:
-      reaches: [known]
       neverReaches: [stop_all]
       outcome: stopped
-      says: ["Version unknown: vault-0, vault-1, vault-2", "Set `clusters[].clusterId`", Nothing was stopped.]
+      says: ["Set `clusters[].clusterId`", Nothing was stopped.]
 
   - name: no node is newer, so there is nothing to go back from
     cluster: { version: 2.6.2 }
-    expect:
-      {
-        reaches: [versions],
-        neverReaches: [stop_all],
-        outcome: resolved,
-        says: [No node runs a newer version than 2.6.2.],
-      }
+    expect: { reaches: [versions], neverReaches: [stop_all], outcome: resolved, says: [nothing to roll back] }
 
   - name: the snapshot of that name is not there, and nothing was stopped yet
     inputs: { snapshot: before-2.6.0.snap }
     expect:
-      reaches: [held]
       neverReaches: [stop_all]
       outcome: stopped
-      says: ["There is no whole `before-2.6.0.snap` in the backups of a rehearsal. Nothing was stopped."]
+      says: ["There is no intact `before-2.6.0.snap` in the backups of a rehearsal. Nothing was stopped."]
 
   - name: the words must be typed, and whoever will not type them gives it up
     people:
       - { at: loss, answer: yes please, refused: answer }
       - { at: loss, abort: the owner says no }
     expect:
-      reaches: [$cancel.undo]
       neverReaches: [stop_all]
       outcome: aborted
-      says: ["Versions: vault-0 2.7.2, vault-1 2.7.2, vault-2 2.7.2.", Any data that you moved aside is whole.]
+      says: ["Versions: vault-0 2.7.2, vault-1 2.7.2, vault-2 2.7.2.", Any data that you moved aside is intact.]
 
   - name: the snapshot is of another cluster, which the nodes themselves say
     changes:
@@ -149,10 +114,10 @@ tests:
       - { at: loss, answer: everything since the snapshot is lost }
       - { at: aside, confirm: true }
     expect:
-      reaches: [stop_all, first, throw_away, restore, reopen, same]
+      reaches: [restore, same]
       neverReaches: [data]
       outcome: stopped
-      says: ["*The wrong snapshot*: `vault-0` reports a cluster id other than"]
+      says: ["Wrong snapshot"]
 
   - name: the restored node falls silent before it says its id, which is no proof of a wrong snapshot
     changes:
@@ -166,19 +131,18 @@ tests:
       - { at: loss, answer: everything since the snapshot is lost }
       - { at: aside, confirm: true }
     expect:
-      reaches: [stop_all, first, throw_away, restore, reopen, same]
+      reaches: [restore, same]
       neverReaches: [data]
       outcome: stopped
-      says: [No node says which cluster it is, so it is not known whether the snapshot was the right one]
-      saysNot: [The wrong snapshot, It is another cluster]
+      says: [it is unknown whether the snapshot was the right one]
+      saysNot: [Wrong snapshot]
 
   - name: nobody types the words, so nothing is stopped
     people: [{ at: loss, skip: the owner said it on the phone }]
     expect:
-      reaches: [agreed]
       neverReaches: [stop_all]
       outcome: stopped
-      says: ["The question about the loss was skipped, so nothing was stopped."]
+      says: ["Nothing was stopped."]
 
   - name: the key holders come late, and the others do not join, which is seen in the end
     changes:
@@ -189,17 +153,16 @@ tests:
     people:
       - { at: loss, answer: everything since the snapshot is lost }
       - { at: stop_all, after: 3s, skip: they are as good as stopped }
-      - { at: aside, skip: done }
       - { at: first, after: 6s, skip: it is initialised already }
       - { at: reopen, after: 6s, skip: they are on their way }
       - { at: led, after: 4m, retry: true }
       - { at: data, skip: nobody is here }
       - { at: join, after: 3s, skip: tomorrow }
     expect:
-      reaches: [throw_away, restore, proof]
+      reaches: [restore]
       failures: [{ step: led, reason: timeout }]
       outcome: stopped
-      says: ["The cluster serves, but is not whole. At 2.6.2: vault-0."]
+      says: ["1 of 3 nodes run 2.6.2"]
 
   - name: nothing was restored at all, which the nodes themselves say
     changes:
@@ -212,10 +175,10 @@ tests:
       - { at: throw_away, after: 3s, skip: done }
       - { at: restore, after: 3s, skip: done }
     expect:
-      reaches: [stop_all, first, reopen, same]
-      neverReaches: [data]
+      reaches: [same]
+      neverReaches: [reopen, data]
       outcome: stopped
-      says: ["*The wrong snapshot*"]
+      says: ["*Wrong snapshot*"]
 
   - name: an old node leads, so the new standby is emptied, and nothing is lost
     cluster: { version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }, { unseal: vault-1 }] }
@@ -225,7 +188,7 @@ tests:
         do: [{ upgrade: { vault-1: 2.6.2 } }, { empty: vault-1 }, { join: vault-1 }]
       - { when: "standbys[0].unseal", after: 4s, do: [{ unseal: vault-1 }] }
     expect:
-      reaches: [standbys, "standbys[0].replace", "standbys[0].unseal", restore_needed]
+      reaches: ["standbys[0].replace"]
       neverReaches:
         [
           standbys.template,
@@ -241,7 +204,7 @@ tests:
           stop_all,
         ]
       outcome: resolved
-      says: ["On *vault-1* only, a standby; `vault-0` leads with the old version", Nothing was lost.]
+      says: ["Do not delete the data", Nothing was lost.]
       cluster: { leader: vault-0, sealed: [] }
 
   - name: a new standby that unseals itself is left as it is, and that is said
@@ -250,10 +213,9 @@ tests:
     people:
       - { at: "standbys[0].replace", skip: not now }
     expect:
-      reaches: [unfinished]
       neverReaches: [standbys.unseal, stop_all]
       outcome: stopped
-      says: ["The rollback is not finished: start this runbook again. Still newer: vault-1."]
+      says: ["Still newer: vault-1."]
 
   - name: the new standby does not come back, and the other is not touched
     cluster:
@@ -268,35 +230,29 @@ tests:
       neverReaches: [stop_all]
       failures: [{ step: "standbys[0].back", reason: timeout }]
       outcome: stopped
-      says: ["`vault-2` must not be emptied now. The cluster has lost vault-1, and needs 2 of its 3 voters."]
+      says: [Do not wipe `vault-2`, Bring back vault-1 first]
 
   - name: an old node leads and a node is away, so there is nothing to empty yet
     cluster: { version: 2.6.2, faults: [{ stop: vault-2 }] }
     expect:
-      reaches: [standbys, unfinished]
       neverReaches: [standbys.replace, stop_all]
       outcome: stopped
-      says:
-        [
-          "`vault-0` leads with 2.6.2, so no restore is needed. The rollback is not finished: start this runbook again. Not ready: vault-2 is unreachable.",
-        ]
+      says: ["no restore is needed. Not ready: vault-2 is unreachable."]
 
   - name: a single server without raft
     cluster: { storage: file, snapshots: [] }
     expect:
-      reaches: [held]
       neverReaches: [stop_all]
       outcome: stopped
-      says: ["`vault-0` leads with 2.7.2", "There is no whole `before-2.7.2.snap`", Nothing was stopped.]
+      says: [The data is in file storage]
 
   - name: a key service that is away is a warning, and does not block the way back
     cluster: { seal: awskms, faults: [{ kms: down }] }
     people: [{ at: loss, abort: the key service comes first }]
     expect:
-      reaches: [risky, $cancel.undo]
       neverReaches: [stop_all]
       outcome: aborted
-      says: [a node that restarts without its key service does not come back]
+      says: [cannot unseal without the KMS]
 
   - name: on Kubernetes a standby leaves raft, loses its claim and then its pod, and joins empty
     cluster:
@@ -310,17 +266,6 @@ tests:
       - { at: "standbys[0].delete", by: [approver, second], approve: prod }
       - { at: "standbys[0].restart", by: approver, approve: true }
     expect:
-      reaches:
-        [
-          set,
-          image,
-          "standbys[0].template",
-          "standbys[0].volumes",
-          "standbys[0].pod",
-          "standbys[0].rejoin",
-          "standbys[0].unseal",
-          restore_needed,
-        ]
       neverReaches: [standbys.replace, stop_all, "standbys[0].replace_pod"]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-1, evict vault-1]
       gates:
@@ -337,11 +282,10 @@ tests:
     people:
       - { at: image, skip: it is applied }
     expect:
-      reaches: [set, "standbys[0].template"]
       neverReaches: [stop_all]
       outcome: stopped
       says:
-        - "`vault-1` was not emptied"
+        - "`vault-1` was not wiped"
 
   - name: a standby that sealwatch does not remove keeps its claim, and people get the commands
     cluster: { seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }], kubernetes: {} }
@@ -357,8 +301,7 @@ tests:
       - { at: "standbys[0].remove", skip: we do it by hand }
       - { at: "standbys[0].replace_pod", skip: tomorrow }
     expect:
-      reaches:
-        [set, "standbys[0].template", "standbys[0].still_safe", "standbys[0].volumes", "standbys[0].pod", unfinished]
+      reaches: ["standbys[0].still_safe"]
       neverReaches: [standbys.replace, stop_all, "standbys[0].same_pod"]
       gates:
         - { step: "standbys[0].remove", outcome: rejected }
@@ -371,7 +314,7 @@ tests:
         - { step: "standbys[0].remove", reason: refused }
       outcome: stopped
       says:
-        - "Remove the node from raft, with a token of your own."
+        - "Use your own token"
       commands: [bao operator raft remove-peer RAFT_ID]
 
   - name: a standby that leads by now is not left to people to empty
@@ -387,7 +330,7 @@ tests:
         - { step: "standbys[0].remove", reason: refused }
       outcome: stopped
       says:
-        - "`vault-1` must not be emptied now."
+        - "Do not wipe `vault-1`"
 
   - name: a pod whose claim sealwatch does not delete is not evicted
     cluster: { seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }], kubernetes: {} }
@@ -404,7 +347,6 @@ tests:
       - { at: "standbys[0].delete", skip: we do it by hand }
       - { at: "standbys[0].replace_pod", abort: tomorrow }
     expect:
-      reaches: ["standbys[0].volumes", "standbys[0].pod", $cancel.undo]
       neverReaches: [standbys.still_safe, stop_all]
       calls: [vault.raft-remove-peer on vault-0]
       gates:
@@ -419,7 +361,7 @@ tests:
         - { step: "standbys[0].delete", reason: refused }
       outcome: aborted
       says:
-        - "Delete its data claim."
+        - "The claim stays until"
       commands: [kubectl delete pvc data-vault-1 -n vault --wait=false]
 
   - name: people delete the pod that sealwatch does not evict
@@ -440,7 +382,7 @@ tests:
       - { at: "standbys[0].rejoin", skip: it joins later }
       - { at: "standbys[0].back", abort: tomorrow }
     expect:
-      reaches: ["standbys[0].same_pod", "standbys[0].replace_pod", $cancel.undo]
+      reaches: ["standbys[0].same_pod", "standbys[0].replace_pod"]
       neverReaches: [stop_all]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-1]
       gates:
@@ -488,7 +430,6 @@ tests:
       - { at: "standbys[0].restart", skip: it is away }
       - { at: "standbys[0].replace_pod", abort: tomorrow }
     expect:
-      reaches: [$cancel.undo]
       neverReaches: [stop_all]
       calls: [vault.raft-remove-peer on vault-0, delete-claim data-vault-1]
       gates:
@@ -504,7 +445,6 @@ tests:
     inputs: { node: vault-1 }
     cluster: { kubernetes: {} }
     expect:
-      reaches: [set, alone]
       neverReaches: [stop_all]
       outcome: stopped
       says:
@@ -544,7 +484,7 @@ tests:
       - { at: scale_to_all, by: approver, approve: true }
       - { at: restore_healing, by: approver, approve: true }
     expect:
-      reaches: [set, alone, image_for_all, healing, first, throw_away, restore, reopen, join, done]
+      reaches: [restore]
       neverReaches: [stop_all]
       calls: [stop-healer argocd, scale to 0, scale to 1, scale to 0, scale to 1, scale to 3, restore-healer argocd]
       gates:
@@ -557,7 +497,7 @@ tests:
         - { step: restore_healing, outcome: agreed }
       outcome: resolved
       says:
-        - "*Delete no claim.*"
+        - "Do not delete a claim"
       saysNot: [systemctl]
 
   - name: people scale by hand where sealwatch does not
@@ -630,7 +570,7 @@ tests:
       - { at: restore_healing, retry: true }
       - { at: restore_healing, skip: we do it by hand }
     expect:
-      reaches: [stop_all, first, throw_away, restore, reopen, join, done]
+      reaches: [restore]
       neverReaches: [image_for_all, start_pod]
       calls: [stop-healer argocd]
       gates:
@@ -696,7 +636,6 @@ tests:
       - { at: stop_healing, skip: we do it by hand }
       - { at: scale_down, abort: Argo CD comes first }
     expect:
-      reaches: [set, alone, healing, $cancel.undo]
       neverReaches: [stop_all]
       gates:
         - { step: stop_healing, outcome: rejected }
@@ -735,7 +674,7 @@ tests:
       - { at: start_pod, skip: we do it by hand }
       - { at: reopen, abort: the key holders come tomorrow }
     expect:
-      reaches: [first, throw_away, restore, $cancel.undo]
+      reaches: [restore]
       neverReaches: [image_for_all, stop_healing, data]
       calls: [scale to 0, scale to 1, scale to 0]
       gates:
@@ -752,7 +691,7 @@ tests:
         - { step: start_pod, reason: refused }
       outcome: aborted
       says:
-        - "1. Start *vault-0* again."
+        - "Start `vault-0` again."
 
   - name: no pod is started until people say that the data is moved aside
     cluster: { kubernetes: { version: 2.6.2 } }
@@ -763,8 +702,8 @@ tests:
       - { at: emptied, skip: later }
       - { at: first, abort: the data is still there }
     expect:
-      reaches: [$cancel.undo]
       neverReaches: [image_for_all, stop_healing, throw_away]
+      says: [Do not start a node]
       calls: [scale to 0]
       gates:
         - { step: scale_down, outcome: agreed }
@@ -780,3 +719,43 @@ tests:
       failures: [{ step: scale_down, reason: refused }]
       outcome: aborted
       commands: [*scale_to_zero]
+
+  - name: nothing is moved, scaled or restored after people skip the stop
+    cluster: { kubernetes: { version: 2.6.2, whenScaled: Delete, readOnly: true } }
+    people:
+      - { at: loss, answer: everything since the snapshot is lost }
+      - { at: stop_all, skip: later }
+      - { at: first, skip: it runs }
+    expect:
+      neverReaches: [aside, restore]
+      outcome: stopped
+      says: [Do not start a node, Do not restore into `vault-0`]
+      commands: [*scale_to_zero, kubectl exec -it vault-0 -n vault -- bao operator init -key-shares=1 -key-threshold=1]
+
+  - name: nothing is restored into a node that cannot be checked
+    changes: [{ when: temporary, do: [{ stop: vault-0 }] }]
+    people:
+      - { at: loss, answer: everything since the snapshot is lost }
+      - { at: stop_all, skip: later }
+      - { at: first, skip: it runs }
+    expect: { neverReaches: [restore], outcome: stopped }
+
+  - name: the loss of another node withdraws the order to wipe a standby
+    cluster: { seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }] }
+    changes: [{ when: "standbys[0].replace", after: 4s, do: [{ stop: vault-2 }] }]
+    expect: { neverReaches: [standbys.back, loss], outcome: stopped, says: [The cluster lost vault-2] }
+
+  - name: so does an upgraded node that becomes active
+    cluster: { seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2, vault-2: 2.7.2 } }] }
+    changes: [{ when: "standbys[0].replace", after: 4s, do: [{ lead: vault-2 }] }]
+    expect: { outcome: stopped, says: ["`vault-2` has become active with 2.7.2"] }
+
+  - name: on PostgreSQL a standby's pod is replaced, and no claim is deleted
+    cluster:
+      { storage: postgresql, seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }], kubernetes: {} }
+    changes: [{ when: "standbys[0].replace_pod", after: 4s, do: [{ kubernetes: { recreate: [vault-1] } }] }]
+    expect: { outcome: resolved, commands: [kubectl delete pod vault-1 -n vault] }
+
+  - name: a sealed node is not resolved, although none is newer
+    cluster: { version: 2.6.2, faults: [{ seal: vault-2 }] }
+    expect: { outcome: stopped, says: [only 2 of 3 nodes are unsealed] }

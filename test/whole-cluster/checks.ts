@@ -126,7 +126,7 @@ await check("upgrade pauses the rolling update, evicts each pod, and resumes it"
     async () => await shell(`kubectl --namespace vault set image statefulset/vault vault=${image}`),
   ];
 
-  await carryOut(`upgrade version=${newVersion} snapshot=before.snap stable=5s`, "0", [helm]);
+  await carryOut(`upgrade version=${newVersion} snapshot=before.snap stable=5s`, "", [helm]);
 
   assert.equal(await valueOf("pods", ".items[*].spec.containers[0].image"), [image, image, image].join(" "));
   assert.equal(await valueOf("statefulset/vault", ".spec.updateStrategy.type"), "RollingUpdate");

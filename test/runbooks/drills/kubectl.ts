@@ -5,8 +5,7 @@ import type { KubernetesDrillWorld } from "./on-kubernetes.ts";
 
 /** Runs a `kubectl` command that a runbook printed, as the administrator of the drill's API server. */
 export async function runKubectl({ api, directory }: KubernetesDrillWorld, command: string): Promise<void> {
-  const [program, ...args] = command.split(" ");
-  if (program !== "kubectl") throw new Error(`this is no kubectl command: ${command}`);
-  const env = { KUBECONFIG: api.adminKubeconfig, HOME: directory };
-  await promisify(execFile)(requireBinary("kubectl"), args, { env });
+  if (!command.startsWith("kubectl ")) throw new Error(`this is no kubectl command: ${command}`);
+  const env = { KUBECONFIG: api.adminKubeconfig, HOME: directory, KUBECTL: requireBinary("kubectl") };
+  await promisify(execFile)("/bin/sh", ["-ec", `kubectl() { "$KUBECTL" "$@"; }; ${command}`], { env });
 }

@@ -1,8 +1,11 @@
 import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
-import { describeOnBoth } from "../../support/real.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, mended, type Scene } from "./carry-out.ts";
+import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { describeOnBoth, describeWith } from "../../support/real.ts";
+import { abortedBy, answeredBy, approvedBy, carryOut, doneBy, mended, skippedBy, type Scene } from "./carry-out.ts";
+import { runKubectl } from "./kubectl.ts";
 import type { KubernetesDrillWorld } from "./on-kubernetes.ts";
+import { commandsOf } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
 import { backup, bao, joined, led, NAME, read, saveSnapshot, versionsOf, write } from "./rollback-hands.ts";
 import { standbysOf } from "./seen.ts";
@@ -122,6 +125,32 @@ describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
       begun: BEGUN,
       verified: `every node says ${OLD}, and has its claim from before; a secret of the snapshot is read, one written after it is gone`,
     });
+  });
+});
+
+describeWith([...NEEDS, "kubectl"], "Vault: rollback-upgrade on Kubernetes", () => {
+  it("with `whenScaled: Delete`, the printed scale-down keeps every claim", async () => {
+    await using world = await startOldPods("vault", { pods: { whenScaled: "Delete" } });
+    await saveSnapshot(world);
+    const claims = await claimsOf(world);
+
+    await carryOut(
+      world,
+      { command: `runbook rollback-upgrade prod vault-0 version=1.18.5 snapshot=${NAME}` },
+      {
+        loss: answeredBy("alice", "everything since the snapshot is lost"),
+        image_for_all: skippedBy("alice", "no pod is started here"),
+        scale_down: skippedBy("alice", "it is refused"),
+        stop_all: async (moment) => await runKubectl(world, commandsOf(moment).join("\n")),
+        aside: abortedBy("alice", "the pods are stopped"),
+      },
+    );
+
+    await waitFor("the last pod to end", async () => (await world.pods.read()).pods.length === 0 || undefined);
+    expect(await claimsOf(world)).toEqual(claims);
+    expect(
+      (await world.pods.read()).claims.filter(({ metadata }) => metadata.deletionTimestamp === undefined),
+    ).toHaveLength(3);
   });
 });
 

@@ -190,7 +190,9 @@ describe("with auto-unseal", () => {
                 loaded.run.id,
                 "waits for the stop",
                 ({ run }) =>
-                  run.status === "open" && run.phase.name === "manual" && run.phase.progress === "it still runs",
+                  run.status === "open" &&
+                  run.phase.name === "manual" &&
+                  run.phase.progress?.startsWith("vault-0 is active.") === true,
               );
               expect(await read(cluster, first, "before")).toBe(1);
               await first.kill("SIGTERM");
