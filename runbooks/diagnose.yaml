@@ -54,6 +54,8 @@ steps:
     when: found.critical > 0 || (found.count > 0 && !unconfirmed)
     manual:
       - Follow the current advice. It changes with the cluster.
+      - when: found.is.sealed_node == "there"
+        say: For a sealed node, start the runbook sealed-node.
       - when: unconfirmed
         say: The alert `${inputs.alert}` comes next.
     watch:

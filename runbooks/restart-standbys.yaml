@@ -53,7 +53,7 @@ steps:
           - when: steps.kube.configured
             run: kubectl delete pod ${steps.?pod.?name.orValue(node)} -n ${steps.kube.namespace}
           - else: ${restartCommand(node)}
-        labels: { done: Restarted, skip: Stop here }
+        labels: { done: Restarted }
       - id: comeback
         when: has(steps.restart)
         steps:

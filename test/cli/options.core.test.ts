@@ -177,16 +177,16 @@ const cases: Readonly<Record<string, Case>> = {
   "run --dry-run": {
     without: STALE,
     with: `${STALE} --dry-run`,
-    until: "in this order",
+    until: "journalctl",
     shows: ({ code }) => code === 0,
   },
   "run --drill": {
     without: `${STALE} --json`,
     with: `${STALE} --json --drill`,
-    until: "in this order",
+    until: "journalctl",
     shows: ({ out }) => /"drill": true/u.test(out),
   },
-  "run --json": { without: STALE, with: `${STALE} --json`, until: "in this order", shows: isJson },
+  "run --json": { without: STALE, with: `${STALE} --json`, until: "journalctl", shows: isJson },
   "run verify --file": { with: "run verify --file no-export.json", shows: /no-export\.json/u },
   "run verify --head": {
     without: "run verify kept",

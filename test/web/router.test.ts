@@ -232,6 +232,17 @@ describe("a run's page", () => {
     expect(html).not.toMatch(/<(?:form|button|input)/u);
   });
 
+  it("keeps the lines of a task's progress", async () => {
+    const polled = {
+      type: "Polled",
+      at: NIGHT + 2500,
+      step: "gone",
+      progress: "Sealed:\n- vault-1\n- vault-2",
+    } as const;
+    const { html } = await (await start({ runs: shownRuns(loaded([...manual, polled])) })).get("/runs/R1");
+    expect(/<section class="call">.*?<\/section>/su.exec(html)?.[0]).toContain("<li>vault-1</li>");
+  });
+
   it("shows the work of a human with its commands", async () => {
     const text = seen((await (await start({ runs: shownRuns(loaded(manual)) })).get("/runs/R1")).html);
     expect(text).toContain("ping -c1 vault-2 Can vault-2 come back? Look at the machine. Look at its volume .");

@@ -88,13 +88,17 @@ function questionPanel(run: OpenRun, { text, answer }: Asking, said: Said, offer
   </section>`;
 }
 
+function progressOf(progress: string, said: Said): Html {
+  return progress.includes("\n") ? prose(said(progress)) : html`<p><b>${inline(said(progress))}</b></p>`;
+}
+
 function manualPanel(run: OpenRun, phase: Manual, said: Said, offer: Offer): Html {
   const task = taskOf(run, phase);
   const text = prose(said(task.text));
   const commands = task.commands.map((command) => html`<pre>${command}</pre>`);
   return html`<section class="call"><h2>${inline(currentTitle(run))}</h2>
     ${task.textLeads ? [text, ...commands] : [...commands, text]}
-    ${phase.progress !== undefined && html`<p><b>${inline(said(phase.progress))}</b></p>`}
+    ${phase.progress !== undefined && progressOf(phase.progress, said)}
     <p class="soft">${task.secretWarning} ${task.ending}</p>
     ${exitForms(run, offer)}
   </section>`;

@@ -30,6 +30,12 @@ describe("vault.replication, with the documented answers of Vault Enterprise", (
     },
   );
 
+  it("says that the Merkle tree is corrupt although the link is up", async () => {
+    const result = await read({ ...replicationOf("secondary"), corrupted_merkle_tree: true });
+
+    expect(replication.sentence?.(result, {})).toMatch(/not healthy .+, connected.+ Merkle tree is corrupt/u);
+  });
+
   it("reads an older version, which tells neither the connection's state nor the lag", async () => {
     const status = { mode: "secondary", state: "stream-wals", primaries: [{ connection_status: "connected" }] };
 
