@@ -57,6 +57,7 @@ names:
   closed: steps.alive.to_unseal
   voters_left: nodes.voters - nodes.lost_voter_names.size()
   kube: steps.kube
+  replicas: "nodes.voters > nodes.expected ? nodes.voters : nodes.expected" # discovery misses pods without an address
   shamir: "!steps.?seal.?auto_unseal.orValue(false)"
   clocks: steps.clocks
   ports: steps.ports
@@ -310,7 +311,7 @@ steps:
           - If its log says "not part of stable configuration", an ID or address is wrong. Write the file again and restart.
         commands:
           - when: kube.configured
-            run: kubectl scale statefulset -n ${kube.namespace} ${kube.stateful_set} --replicas=${nodes.expected}
+            run: kubectl scale statefulset -n ${kube.namespace} ${kube.stateful_set} --replicas=${replicas}
           - else: ${startCommand(survivors)}
           - when: shamir && kube.configured
             run: kubectl exec -it -n ${kube.namespace} POD -- ${program} operator unseal
