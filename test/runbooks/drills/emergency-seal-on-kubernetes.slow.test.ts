@@ -141,6 +141,7 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
       "rounds[1].stop_again": async (moment) => {
         for (const command of commandsOf(moment).join().replaceAll("'", "").split(" && "))
           await runKubectl(world, command);
+        await waitFor("the pods gone", async () => (await world.pods.read()).pods.length === 0 || undefined);
       },
     });
 
