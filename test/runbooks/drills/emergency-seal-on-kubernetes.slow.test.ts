@@ -139,8 +139,7 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
         skippedBy("alice", "we do it by hand"),
       ),
       "rounds[1].stop_again": async (moment) => {
-        for (const command of commandsOf(moment).join().replaceAll("'", "").split(" && "))
-          await runKubectl(world, command);
+        await asPrinted(world, "kubectl patch")(moment);
         await waitFor("the pods gone", async () => (await world.pods.read()).pods.length === 0 || undefined);
       },
     });
