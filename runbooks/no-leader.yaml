@@ -182,7 +182,7 @@ steps:
         with: { node: "${survivors[0]}" }
         onFailure: continue
       - id: way
-        title: Quorum is lost
+        title: Quorum is lost. Can nodes come back?
         ask:
           - ${voters_left} of ${nodes.voters} voters left.
           - Can ${nodes.quorum - voters_left} of ${nodes.lost_voter_names} come back with the same data and address?
@@ -207,7 +207,7 @@ steps:
             say: Then the key holders unseal each node.
           - when: shamir && closed.size() > 3
             say: The addresses are ${closed.map(node, node.address)}.
-          - Do not restart ${survivors}.
+          - Do not restart or wipe ${survivors}.
         commands:
           - { when: kube.configured, run: "kubectl get pods -n ${kube.namespace}" }
           - else: ${startCommand(lost)}
