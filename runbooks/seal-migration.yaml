@@ -41,6 +41,9 @@ names:
   has_ended: result.migrated && result.leader != "" && result.prepared_names.size() == 0
   # In each round of `prepare`. The leader is last in the list, and is prepared only if it is the single node.
   standby: steps.next.old_names[0]
+  # Vault reports every node whose migration failed as unhealthy, so each would forbid the restart of the other.
+  only_stalled: "!steps.stalled.settled && steps.stalled.lost_names.size() == 0"
+  has_started: result.stage in ["new", "waiting"] || (to_shamir && result.stage == "sealed-new")
   final_if_single: 'steps.next.single ? "The last share migrates the seal, and the old configuration stops working." : ""'
   final_if_leaderless: >-
     steps.start.leader != "" || steps.start.migrated ? "" : "This can migrate the seal at once. Without a leader no
@@ -314,8 +317,10 @@ steps:
       - id: again
         title: Restart `${node}`
         when: steps.stalled.stage != "new"
-        remedy: { kind: restart, node: "${node}", outage: steps.stalled.single }
-        manual: Keep its configuration. Do not restart other nodes.
+        remedy: { kind: restart, node: "${node}", outage: steps.stalled.single || only_stalled }
+        manual:
+          - Keep its configuration. Do not restart other nodes.
+          - { when: only_stalled, say: The cluster may be down until this node is unsealed again. }
         commands:
           - {
               when: on_kubernetes,
@@ -326,8 +331,13 @@ steps:
           check: vault.seal-migration
           with: *at_node
           every: 1s
-          until: &started result.stage in ["new", "waiting"] || (to_shamir && result.stage == "sealed-new")
-      - { use: migration-unseal, when: has(steps.again) && steps.again.stage != "new", with: *at_node, prefix: retry_ }
+          until: has_started || (only_stalled && another_is_lost)
+      - {
+          use: migration-unseal,
+          when: has(steps.again) && steps.again.stage != "new" && steps.again.stage != steps.stalled.stage,
+          with: *at_node,
+          prefix: retry_,
+        }
   - id: ended
     title: Has the migration finished?
     check: vault.seal-migration
@@ -406,7 +416,7 @@ steps:
           check: vault.seal-migration
           with: *at_node
           every: 1s
-          until: *started
+          until: has_started
           progress:
             - when: result.stage in ["old", "sealed-old"]
               say: >-
