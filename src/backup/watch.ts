@@ -2,6 +2,7 @@ import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { FailureError, toFailure, type Failure } from "../lib/failure.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
+import { createPaced } from "../lib/pace.ts";
 import type { DrillWatch } from "./last-drill.ts";
 import type { BackupDestination, BackupListing } from "./listing.ts";
 import type { VerifiedListing } from "./verified-listing.ts";
@@ -68,59 +69,39 @@ const UNLISTED: BackupState = {
 export function createBackupWatch(options: WatchOptions): BackupWatch {
   const { refreshMs, destination, clock, timers, logger: _logger, ...shown } = options;
   const { verifier, drills } = shown;
-  const stopping = new AbortController();
   const listInTime = listWithTimeout(destination, timers);
   let state = UNLISTED;
-  let isBegun = false;
-  let cancelNext: (() => void) | undefined;
-  let underWay = Promise.resolve();
-  let isOutdated = false;
 
-  const look = async (): Promise<void> => {
+  const look = async (stopped: AbortSignal): Promise<number> => {
     const beganAt = clock.now();
     const before = state;
-    isOutdated = false;
     try {
-      const listing = await listInTime(stopping.signal);
+      const listing = await listInTime(stopped);
       state = { ...state, listing, failure: undefined, listedAt: beganAt };
       void verifier?.verify(listing);
     } catch (error) {
-      if (stopping.signal.aborted) return;
+      if (stopped.aborted) return refreshMs;
       state = { ...state, listing: undefined, failure: toFailure(error), failures: state.failures + 1 };
     }
     state = { ...state, durationMs: clock.now() - beganAt };
     logChange(options, before, state);
-    const pauseMs = state.failure === undefined ? refreshMs : Math.min(refreshMs, RETRY_MS);
-    if (!stopping.signal.aborted) cancelNext = timers.after(isOutdated ? 0 : pauseMs, begin);
+    return state.failure === undefined ? refreshMs : Math.min(refreshMs, RETRY_MS);
   };
-  const begin = (): void => {
-    cancelNext = undefined;
-    underWay = look();
-  };
-  const listNow = (): void => {
-    isOutdated = true;
-    if (cancelNext === undefined || stopping.signal.aborted) return;
-    cancelNext();
-    begin();
-  };
+  const listings = createPaced(look, timers);
   const stop = async (): Promise<void> => {
-    stopping.abort();
-    cancelNext?.();
     verifier?.stop();
     drills?.stop();
-    await underWay;
+    await listings.stop();
   };
   const start = (): void => {
-    if (isBegun) return;
-    isBegun = true;
-    begin();
+    listings.start();
     drills?.start();
   };
   const judged = (): BackupState =>
     verifier === undefined || state.listing === undefined
       ? state
       : { ...state, listing: verifier.judge(state.listing) };
-  return { ...shown, destination: destination.name, state: judged, start, listNow, stop };
+  return { ...shown, destination: destination.name, state: judged, start, listNow: listings.hurry, stop };
 }
 
 /** Logs when a failure begins, changes or ends, not at every listing. */

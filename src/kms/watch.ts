@@ -1,6 +1,7 @@
 import type { Timers } from "../lib/clock.ts";
 import type { Failure } from "../lib/failure.ts";
 import type { LogFacts, Logger } from "../lib/logger.ts";
+import { createPaced } from "../lib/pace.ts";
 import type { Key, Provider } from "./key.ts";
 import { failuresOf, readKey, type KeyReading } from "./read.ts";
 import { reportOn, type KeyReport } from "./report.ts";
@@ -35,23 +36,17 @@ const TIMEOUT_MS = 30_000;
 const RETRY_MS = 60_000;
 
 export function createKeyWatch({ cluster, key, refreshMs, timers, logger }: WatchOptions): KeyWatch {
-  const stopping = new AbortController();
   const facts = { vault_cluster: cluster, key: key.name, provider: key.provider };
   let reading: KeyReading = {};
-  let cancelNext: (() => void) | undefined;
-  let isBegun = false;
 
-  const look = async (): Promise<void> => {
-    const next = await readKey(key, { timers, signal: stopping.signal, timeoutMs: TIMEOUT_MS });
-    if (stopping.signal.aborted) return;
+  const reads = createPaced(async (signal) => {
+    const next = await readKey(key, { timers, signal, timeoutMs: TIMEOUT_MS });
+    if (signal.aborted) return refreshMs;
     logFailure(reading, next, logger, facts);
     logState(reading, next, logger, facts);
     reading = next;
-    cancelNext = timers.after(
-      failuresOf(next).some(({ retryable }) => retryable) ? Math.min(refreshMs, RETRY_MS) : refreshMs,
-      () => void look(),
-    );
-  };
+    return failuresOf(next).some(({ retryable }) => retryable) ? Math.min(refreshMs, RETRY_MS) : refreshMs;
+  }, timers);
   return {
     cluster,
     key: key.name,
@@ -59,14 +54,8 @@ export function createKeyWatch({ cluster, key, refreshMs, timers, logger }: Watc
     reading: () => reading,
     report: () => reportOn(key, reading),
     failures: () => failuresOf(reading),
-    start: () => {
-      if (!isBegun) void look();
-      isBegun = true;
-    },
-    stop: () => {
-      stopping.abort();
-      cancelNext?.();
-    },
+    start: reads.start,
+    stop: () => void reads.stop(),
   };
 }
 

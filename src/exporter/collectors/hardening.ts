@@ -2,8 +2,9 @@ import type { HardeningLimits } from "../../config/sections/exporter.ts";
 import { judgeHardening, POINTS } from "../../diagnosis/hardening/checklist.ts";
 import { POINT_STATES, type Destination } from "../../diagnosis/hardening/point.ts";
 import { HARDENING_POLICY, type ClusterReading } from "../../diagnosis/hardening/read.ts";
-import { wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
+import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
+import { createPaced } from "../../lib/pace.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { gauge, withSamples, withValue, type Background, type Collector } from "../collector.ts";
 
@@ -68,9 +69,7 @@ const RETRY_MS = 300_000;
 
 function readAtIntervals(last: Map<string, Last>, options: HardeningOptions): Background {
   const { clusters, interval, clock, timers, logger } = options;
-  const stopped = new AbortController();
-  const { signal } = stopped;
-  let running: Promise<void> | undefined;
+  const pauseMs = Math.min(PAUSE_MS, interval);
 
   const isDue = (cluster: VaultCluster): boolean => {
     const before = last.get(cluster.name);
@@ -79,7 +78,7 @@ function readAtIntervals(last: Map<string, Last>, options: HardeningOptions): Ba
     const isBlank = [auditDevices, policies, rootTokens].every((part) => "why" in part);
     return Math.abs(clock.now() - before.at) >= (isBlank ? Math.min(RETRY_MS, interval) : interval);
   };
-  const readOne = async (cluster: VaultCluster): Promise<void> => {
+  const readOne = async (cluster: VaultCluster, signal: AbortSignal): Promise<void> => {
     const at = clock.now();
     const reading = await options.read(cluster, signal);
     if (reading === undefined || signal.aborted) return;
@@ -88,19 +87,9 @@ function readAtIntervals(last: Map<string, Last>, options: HardeningOptions): Ba
       if (state === "unknown")
         logger.info("a point of hardening is unknown", { vault_cluster: cluster.name, point, seen });
   };
-  const run = async (): Promise<void> => {
-    while (!signal.aborted) {
-      await wait(Math.min(PAUSE_MS, interval), timers, signal);
-      for (const cluster of clusters.filter(isDue)) if (!signal.aborted) await readOne(cluster);
-    }
+  const readDue = async (signal: AbortSignal): Promise<number> => {
+    for (const cluster of clusters.filter(isDue)) if (!signal.aborted) await readOne(cluster, signal);
+    return pauseMs;
   };
-  return {
-    start: () => {
-      running ??= run();
-    },
-    stop: async () => {
-      stopped.abort();
-      await running;
-    },
-  };
+  return createPaced(readDue, timers, pauseMs);
 }

@@ -2,6 +2,7 @@ import type { Exporter } from "../../config/sections/exporter.ts";
 import { wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { toFailure, type FailureReason } from "../../lib/failure.ts";
 import { silentLogger, type Logger } from "../../lib/logger.ts";
+import { createPaced } from "../../lib/pace.ts";
 import { holdLock, LOCK_TTL_MS, type TimedLock } from "../../lib/timed-lock.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { Background } from "../collector.ts";
@@ -57,24 +58,15 @@ export const NOTHING_KNOWN: WalkView = { walker: false, tally: new Map(), last: 
  */
 export function createLeaseWalker(options: WalkerOptions): LeaseWalker {
   const { cluster, settings, clock, timers, logger = silentLogger } = options;
-  const stopped = new AbortController();
   const pauseMs = Math.min(PAUSE_MS, settings.interval);
   const noLock = createLockWarning(logger, cluster.name);
   const shouldRetry = createRetryRule();
   let view = NOTHING_KNOWN;
-  let running: Promise<void> | undefined;
 
-  const run = async (): Promise<void> => {
-    await wait(pauseMs, timers, stopped.signal);
-    while (!stopped.signal.aborted) {
-      await takeTurn();
-      await wait(LOCK_TTL_MS, timers, stopped.signal);
-    }
-  };
-  const takeTurn = async (): Promise<void> => {
+  const walkWhileLocked = async (stopped: AbortSignal): Promise<number> => {
     const lock = await holdLock({ ...options, name: `lease-walk/${cluster.name}` }).catch(noLock);
-    if (lock === undefined) return;
-    const signal = AbortSignal.any([stopped.signal, lock.lost]);
+    if (lock === undefined) return LOCK_TTL_MS;
+    const signal = AbortSignal.any([stopped, lock.lost]);
     view = { ...NOTHING_KNOWN, walker: true };
     while (!signal.aborted) {
       const began = await beginDueWalk(signal).catch(noLock);
@@ -82,6 +74,7 @@ export function createLeaseWalker(options: WalkerOptions): LeaseWalker {
     }
     view = NOTHING_KNOWN;
     await lock.release().catch(noLock);
+    return LOCK_TTL_MS;
   };
   /**
    * Walks unless any replica started a walk less than an interval ago: a program in a crash loop must not walk at every
@@ -109,16 +102,7 @@ export function createLeaseWalker(options: WalkerOptions): LeaseWalker {
     if (!signal.aborted) logWalk(logger, cluster.name, walk);
     return walk;
   };
-  return {
-    view: () => view,
-    start: () => {
-      running ??= run();
-    },
-    stop: async () => {
-      stopped.abort();
-      await running;
-    },
-  };
+  return { ...createPaced(walkWhileLocked, timers, pauseMs), view: () => view };
 }
 
 function createRetryRule(): (walk: Walk) => boolean {
