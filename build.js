@@ -29,16 +29,6 @@ const sources = files.filter((file) => extname(file) === ".ts");
  */
 const JOINED = ["@marcbachmann/cel-js", "@noble/hashes", "commander", "node-vault", "pino", "re2js", "yaml", "zod"];
 
-/** What these packages load at once and the program never uses, by the end of the file's path, with what stands there instead. */
-const NEVER_USED = {
-  // node-vault sends through src/vault/transport.ts, and is given what takes the place of the other two.
-  "/axios/dist/node/axios.cjs": "module.exports = {};",
-  "/node-vault/src/commands.js": "module.exports = {};",
-  "/tv4/tv4.js": "module.exports = {};",
-  // Errors of schemas are told in English.
-  "/zod/v4/locales/index.js": 'export { default as en } from "./en.js";',
-};
-
 /**
  * The steps in which `serve` loads, by their first files. Each becomes one chunk, with all that it imports and no
  * earlier step has. Split by what each lazy import needs, they would be a hundred chunks, and a start a third longer.
@@ -83,16 +73,12 @@ async function bundle(entries, base, dir, groups = []) {
   // `debug` takes supports-color if it is there. Only a tool for development installs it, so it must not be bundled.
   const external = [...Object.keys(dependencies).filter((name) => !JOINED.includes(name)), "supports-color"];
   const inputs = [];
-  const load = (id) => {
-    const path = relative(root, id).replaceAll(sep, "/");
-    inputs.push(path);
-    return Object.entries(NEVER_USED).find(([end]) => path.endsWith(end))?.[1];
-  };
+  const load = (id) => void inputs.push(relative(root, id).replaceAll(sep, "/"));
   await build({
     cwd: root,
     input: Object.fromEntries(entries.map((path) => [path.replace(/[.]ts$/u, ""), join(base, path)])),
     external: (id) => external.some((name) => `${id}/`.startsWith(`${name}/`)),
-    plugins: [{ name: "leave-out", load }],
+    plugins: [{ name: "list-inputs", load }],
     platform: "node",
     // A lazy import of a file that `serve` loads anyway still helps the other subcommands in a checkout.
     checks: { ineffectiveDynamicImport: false },
@@ -117,12 +103,7 @@ async function compile() {
     // These need little of those chunks, so they get chunks of their own.
     bundle(["healthcheck.ts", ...(await startedByPath())], src, dist),
   ]);
-  const inputs = bundles.flat();
-  const replaced = Object.keys(NEVER_USED);
-  // A package that moved such a file has a new version, which must be looked at.
-  const moved = replaced.filter((end) => !inputs.some((path) => path.endsWith(end)));
-  if (moved.length > 0) throw new Error(`build.js replaces ${moved.join(", ")}, which no package has any more`);
-  await nameJoined(inputs.filter((path) => !replaced.some((end) => path.endsWith(end))));
+  await nameJoined(bundles.flat());
 }
 
 /**

@@ -1,4 +1,3 @@
-import type { client as Client } from "node-vault";
 import { apiBaseOf } from "../lib/address.ts";
 import type { FailureError } from "../lib/failure.ts";
 import { followTlsFiles, type TlsFiles } from "../lib/files/tls-files.ts";
@@ -6,7 +5,7 @@ import { parseJson } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
 import { Secret } from "../lib/secret.ts";
 import type { ConnectOptions, Dispatcher } from "../lib/wire/dispatcher.ts";
-import { openStream, send, type WireRequest, type WireResponse } from "../lib/wire/send.ts";
+import { openStream, type WireRequest } from "../lib/wire/send.ts";
 import { answerFailure, errorText } from "./answer-failure.ts";
 import {
   callFailure,
@@ -19,6 +18,7 @@ import {
 import { connectionFailure, type Limits } from "./connection-failure.ts";
 import { isRootOnly, namespacePath } from "./endpoints/namespaces.ts";
 import { probeListener } from "./listener-probe.ts";
+import { openNodeVault, type NodeVault } from "./node-vault.ts";
 import { checkNodeName } from "./server-name.ts";
 import { createSharedLookup } from "./shared-lookup.ts";
 import { createTokenNamespaces, type Locate } from "./token-namespaces.ts";
@@ -49,7 +49,7 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
   const { name, address } = options.node;
   const connectMs = options.timeouts?.connectMs ?? CONNECT_MS;
   const { dispatcher, ...connections } = createConnections(options, connectMs);
-  let client: Promise<Client> | undefined;
+  let client: Promise<NodeVault> | undefined;
   const homes = createTokenNamespaces(options.namespace, async (asked) => await request(asked));
 
   const prepare = async (asked: VaultRequest): Promise<Prepared> => {
@@ -73,9 +73,9 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
     const { known, limits, refuse, wire } = await prepare(asked);
     const body = asked.body === undefined ? {} : { body: JSON.stringify(asked.body) };
     try {
-      const vault = await (client ??= openNodeVault(address));
-      const sent = { ...wire, ...body, path: `/${pathWithQuery(asked)}`, dispatcher: await dispatcher() };
-      const answer = (await vault.request(sent)) as WireResponse;
+      const vault = await (client ??= openNodeVault(apiBaseOf(address)));
+      const sent = { ...wire, ...body, search: searchOf(asked), dispatcher: await dispatcher() };
+      const answer = await vault(asked.path, sent);
       const response = { ...answer, body: parseBody(answer.text) };
       if (isAnswer(asked, response)) return response;
       throw await refuse(response);
@@ -87,7 +87,7 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
   const stream: VaultTransport["stream"] = async (asked) => {
     const { known, limits, refuse, wire } = await prepare({ ...asked, method: "GET" });
     // node-vault knows only whole answers.
-    const url = `${apiBaseOf(address)}/v1/${pathWithQuery(asked)}`;
+    const url = `${apiBaseOf(address)}/v1/${asked.path}${searchOf(asked)}`;
     try {
       const { statusCode, headers, body } = await openStream(await dispatcher(), { ...wire, url });
       if (statusCode >= 200 && statusCode < 300) return { headers, body: explained(body, known, limits) };
@@ -99,30 +99,6 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
   };
 
   return { nodeName: name, address, request, stream, ...connections };
-}
-
-/**
- * node-vault carries every plain request, with `send` as its HTTP layer: its own follows redirects with the token,
- * cannot be aborted and has no timeouts. Also switched off are:
- * - its answer handler, which loses the status code of `sys/health` and refuses a 202;
- * - token, namespace and path prefix from the environment, and the logging of bodies when DEBUG is set;
- * - its JSON schema checks, which the compiler makes unnecessary. build.js leaves the unused parts out.
- */
-async function openNodeVault(address: string): Promise<Client> {
-  // Loaded with the first call, because it brings axios and would slow down the start.
-  const { default: nodeVault } = await import("node-vault");
-  type Sent = Omit<WireRequest, "url"> & { readonly uri: string; readonly dispatcher: Dispatcher };
-  const http = async ({ uri, dispatcher, ...request }: Sent) => await send(dispatcher, { ...request, url: uri });
-  const client = nodeVault({
-    endpoint: apiBaseOf(address),
-    commands: {},
-    debug: () => {},
-    tv4: Object.assign(() => true, { validate: () => true }),
-    "request-promise": { defaults: () => http },
-  });
-  Object.assign(client, { token: "", namespace: "", pathPrefix: "" });
-  client.handleVaultResponse = async (response) => response;
-  return client;
 }
 
 type Connections = Pick<VaultTransport, "probeListener" | "close"> & { readonly dispatcher: () => Promise<Dispatcher> };
@@ -227,9 +203,9 @@ function headersOf(
   };
 }
 
-function pathWithQuery({ path, query }: Pick<VaultRequest, "path" | "query">): string {
+function searchOf({ query }: Pick<VaultRequest, "query">): string {
   const text = query === undefined ? "" : new URLSearchParams(query).toString();
-  return text === "" ? path : `${path}?${text}`;
+  return text === "" ? "" : `?${text}`;
 }
 
 /**

@@ -15,9 +15,6 @@ type Sbom = {
 };
 type Lock = { readonly packages: Readonly<Record<string, { readonly dev?: boolean }>> };
 
-/** The source maps name them, but build.js puts an empty object in their place. */
-const REPLACED = new Set(["node_modules/axios", "node_modules/tv4"]);
-
 const readJson = async <T>(...path: readonly string[]): Promise<T> =>
   JSON.parse(await readFile(join(...path), "utf8")) as T;
 const idOf = ({ name, version }: Manifest): string => `${name}@${version}`;
@@ -45,7 +42,7 @@ async function idsOf(base: string, folders: readonly string[]): Promise<readonly
 async function bundledIn(app: string): Promise<readonly string[]> {
   const maps = (await filesIn(app, "dist")).filter((path) => path.endsWith(".map"));
   const read = await Promise.all(maps.map(async (path) => await readJson<{ sources: readonly string[] }>(app, path)));
-  return packagesOf(read.flatMap(({ sources }) => sources)).filter((folder) => !REPLACED.has(folder));
+  return packagesOf(read.flatMap(({ sources }) => sources));
 }
 
 /** Every package in `node_modules` or bundled into `dist` is in the SBOM, and every package in the SBOM is one of them. */

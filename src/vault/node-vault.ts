@@ -1,0 +1,70 @@
+import type { client as Client } from "node-vault";
+import type { Dispatcher } from "../lib/wire/dispatcher.ts";
+import { send, type WireRequest, type WireResponse } from "../lib/wire/send.ts";
+
+/** What node-vault passes on to its HTTP layer unread. `search` is empty, or begins with `?`. */
+type RequestOptions = Omit<WireRequest, "url"> & { readonly search: string; readonly dispatcher: Dispatcher };
+
+/** Makes a call to a path below `/v1/`, and answers with any status code. */
+export type NodeVault = (path: string, options: RequestOptions) => Promise<WireResponse>;
+
+type Commands = Readonly<Record<string, { readonly method: string; readonly path: string }>>;
+type Command = (values: object) => Promise<unknown>;
+
+/**
+ * node-vault makes every plain call, with `send` as its HTTP layer: its own follows redirects with the token, cannot be
+ * aborted and has no timeouts. Also switched off are:
+ * - its answer handler, which loses the status code of `sys/health` and refuses a 202;
+ * - token, namespace and path prefix from the environment, and the logging of bodies when DEBUG is set;
+ * - its schemas, which drop the fields of newer servers: a body is sent exactly as it was approved.
+ */
+export async function openNodeVault(endpoint: string): Promise<NodeVault> {
+  // Loaded with the first call, because it brings axios and would slow down the start.
+  const { default: nodeVault } = await import("node-vault");
+  const http = async ({ uri, search, dispatcher, ...request }: RequestOptions & { readonly uri: string }) =>
+    await send(dispatcher, { ...request, url: uri + search });
+  const client = nodeVault({
+    endpoint,
+    debug: () => {},
+    tv4: Object.assign(() => true, { validate: () => true }),
+    "request-promise": { defaults: () => http },
+  }) as Client & { readonly commands: Commands };
+  Object.assign(client, { token: "", namespace: "", pathPrefix: "" });
+  client.handleVaultResponse = async (response) => response;
+  const find = commandFinder(client.commands);
+  return async (path, requestOptions) => {
+    const found = find(requestOptions.method, path);
+    const answer =
+      found === undefined
+        ? client.request({ ...requestOptions, path: `/${path}` })
+        : (Reflect.get(client, found.name) as Command)({ ...found.values, requestOptions });
+    return (await answer) as WireResponse;
+  };
+}
+
+type Found = { readonly name: string; readonly values: Readonly<Record<string, string>> };
+
+/** Finds node-vault's command for a call, such as `stepDown`, and the values that make its template this path. */
+export function commandFinder(commands: Commands): (method: string, path: string) => Found | undefined {
+  const known = Object.entries(commands).map(([name, { method, path }]) => ({
+    name,
+    method,
+    pattern: patternOf(path),
+  }));
+  return (method, path) => {
+    const command = known.find((each) => each.method === method && each.pattern.test(path));
+    return command && { name: command.name, values: { ...command.pattern.exec(path)?.groups } };
+  };
+}
+
+/** A value has only characters that Mustache leaves alone. Only its default mount tells one login from another. */
+function patternOf(template: string): RegExp {
+  const pattern = template
+    .slice(1)
+    .replace("?", "[?]")
+    .replace("{{kubernetesPath}}", "kubernetes")
+    .replaceAll(/\{\{(\w+)\}\}\{\{\^\1\}\}(\w+)\{\{\/\1\}\}/gu, "(?<$1>$2)")
+    .replaceAll(/\{\{ ?(\w+) ?\}\}/gu, "(?<$1>[\\w.-]+)")
+    .replaceAll(/[{}]/gu, "[$&]");
+  return new RegExp(`^${pattern}$`, "u");
+}
