@@ -1,3 +1,4 @@
+import type * as Prometheus from "prom-client";
 import type { Sample } from "./collector.ts";
 
 /** Prometheus' text format 0.0.4, or OpenMetrics 1.0. */
@@ -19,57 +20,47 @@ export type ExposedFamily = {
   readonly samples: readonly (Sample & { readonly name?: string | undefined })[];
 };
 
-const METRIC_NAME = /^[a-zA-Z_:][a-zA-Z0-9_:]*$/u;
-const LABEL_NAME = /^[a-zA-Z_][a-zA-Z0-9_]*$/u;
-
 /**
- * Writes families, without the page's end marker. Families without samples are left out instead of showing 0. Throws
- * for an invalid name.
+ * Writes families, without the page's end marker. Each page has a registry of its own, so no series outlives the scrape
+ * that found it. Families without samples are left out instead of showing 0. Throws for an invalid name.
  */
-export function expose(families: readonly ExposedFamily[], format: PageFormat = "text"): string {
-  const blocks = families.flatMap((family) => (family.samples.length === 0 ? [] : [writeFamily(family, format)]));
-  // OpenMetrics has no empty lines.
-  return blocks.join(format === "text" ? "\n" : "");
-}
-
-function writeFamily(family: ExposedFamily, format: PageFormat): string {
-  const { type, help } = family;
-  // In OpenMetrics `_total` is part of a counter's samples, not of its name.
-  const name = format === "openmetrics" && type === "counter" ? family.name.replace(/_total$/u, "") : family.name;
-  // If a bug produces a series twice, it is written once: Prometheus would drop either of the two.
-  const lines = new Map<string, number>();
-  for (const { name: own = family.name, labels = {}, value } of family.samples) lines.set(series(own, labels), value);
-  let text = `# HELP ${name} ${escapeHelp(help, format)}\n# TYPE ${name} ${type}\n`;
-  for (const [left, value] of lines) text += `${left} ${numberText(value)}\n`;
-  return text;
-}
-
-function series(name: string, labels: Readonly<Record<string, string>>): string {
-  if (!METRIC_NAME.test(name)) throw new Error(`"${name}" is not a valid metric name`);
-  let pairs = "";
-  for (const label of Object.keys(labels)) {
-    if (!LABEL_NAME.test(label)) throw new Error(`"${label}" is not a valid label name of ${name}`);
-    pairs += `${pairs === "" ? "" : ","}${label}="${escapeValue(labels[label] ?? "")}"`;
+export async function expose(families: readonly ExposedFamily[], format: PageFormat = "text"): Promise<string> {
+  const shown = families.filter(({ samples }) => samples.length > 0);
+  if (shown.length === 0) return "";
+  const prometheus = await import("prom-client");
+  const registry = new prometheus.Registry<Prometheus.RegistryContentType>();
+  if (format === "openmetrics") registry.setContentType(prometheus.Registry.OPENMETRICS_CONTENT_TYPE);
+  for (const family of shown) {
+    // OpenMetrics wants a quote in a help text escaped, and prom-client does not do that.
+    const help = format === "openmetrics" ? family.help.replaceAll('"', "'") : family.help;
+    registry.registerMetric(metricOf(prometheus, { ...family, help }));
   }
-  return pairs === "" ? name : `${name}{${pairs}}`;
+  const page = await registry.metrics();
+  return page.slice(0, page.length - PAGE_END[format].length);
 }
 
-/** Prometheus writes infinities as Go does. */
-function numberText(value: number): string {
-  if (value === Infinity) return "+Inf";
-  return value === -Infinity ? "-Inf" : String(value);
-}
-
-export function escapeValue(text: string): string {
-  return /["\\\n]/u.test(text) ? escapeLine(text).replaceAll('"', '\\"') : text;
-}
-
-function escapeHelp(text: string, format: PageFormat): string {
-  return format === "openmetrics" ? escapeValue(text) : escapeLine(text);
-}
-
-function escapeLine(text: string): string {
-  return text.replaceAll("\\", "\\\\").replaceAll("\n", "\\n");
+/** If a bug produces a series twice, the last one counts: Prometheus would drop either of the two. */
+function metricOf({ Counter, Gauge }: typeof Prometheus, family: ExposedFamily): Prometheus.Metric {
+  const { name, help, type, samples } = family;
+  const labelNames = [...new Set(samples.flatMap(({ labels = {} }) => Object.keys(labels)))];
+  const options = { name, help, labelNames, registers: [] };
+  if (type === "counter") {
+    const counter = new Counter(options);
+    for (const { labels = {}, value } of samples) {
+      counter.remove(labels);
+      // `inc` throws for any other value, and one from a server must not cost the page.
+      if (value >= 0 && value < Infinity) counter.inc(labels, value);
+    }
+    return counter;
+  }
+  const gauge = new Gauge(options);
+  if (type === "gauge") {
+    for (const { labels = {}, value } of samples) gauge.set(labels, value);
+    return gauge;
+  }
+  // A histogram was counted by another registry, and cannot be set. A registry reads a metric through `get`.
+  const values = samples.map(({ name: metricName, labels, value }) => ({ metricName, labels, value }));
+  return Object.assign(gauge, { get: () => ({ name, help, type, values }) });
 }
 
 type MediaRange = { readonly type: string; readonly version: string | undefined; readonly quality: number };

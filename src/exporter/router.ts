@@ -124,7 +124,7 @@ async function sendMetrics(
   const ours = scraped.then(async (found) => {
     // The process' own metrics belong on `/metrics`, not on the page of every target.
     const self = asked.target.name === ALL ? await scraper.self.families() : [];
-    return expose(found?.families ?? [], format) + expose(self, format);
+    return (await expose(found?.families ?? [], format)) + (await expose(self, format));
   });
   if (native === undefined) {
     const page = await ours;
@@ -133,14 +133,14 @@ async function sendMetrics(
   }
   // If the connection breaks during Vault's part, ours is never awaited.
   ours.catch(() => undefined);
-  await sendExposition(exchange, format, [native, ours, () => expose(nativeFamilies(), format)]);
+  await sendExposition(exchange, format, [native, ours, async () => await expose(nativeFamilies(), format)]);
 }
 
 async function sendDebug(scraper: Scraper, asked: ProbeRequest, exchange: Exchange, timeoutMs: number): Promise<void> {
   const withoutNative = { ...asked, module: { ...asked.module, passthrough: undefined } };
   const found = await scrape(withoutNative, deadlineOf(scraper, exchange.response, timeoutMs), scraper).scraped;
   if (found === undefined) return;
-  sendText(exchange.response, 200, `${debugText(found.record)}\nMetrics:\n${expose(found.families)}`);
+  sendText(exchange.response, 200, `${debugText(found.record)}\nMetrics:\n${await expose(found.families)}`);
 }
 
 /** The deadline also ends when the client disconnects, so that Vault is not called in vain. */
@@ -151,7 +151,7 @@ function deadlineOf({ deadline }: Scraper, response: Response, timeoutMs: number
 }
 
 /** A function is called only after the parts before it have been read. */
-type PagePart = (() => string) | Promise<string> | AsyncIterable<Uint8Array>;
+type PagePart = (() => string | Promise<string>) | Promise<string> | AsyncIterable<Uint8Array>;
 
 /**
  * Streams a page, no faster than the client reads it. If a part throws, the connection is destroyed and the error is
@@ -177,7 +177,7 @@ async function sendExposition({ request, response }: Exchange, format: PageForma
 
 async function* inOrder(parts: readonly PagePart[]): AsyncGenerator<string | Uint8Array> {
   for (const part of parts) {
-    if (typeof part === "function") yield part();
+    if (typeof part === "function") yield await part();
     else if (part instanceof Promise) yield await part;
     else yield* part;
   }

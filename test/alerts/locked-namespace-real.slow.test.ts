@@ -66,7 +66,7 @@ describeWith(["openbao", "openssl"], "a locked namespace of a real OpenBao, whic
 
     it("is no blocked audit for the collector or the diagnosis", async () => {
       const outcomes = await scrape(open(), [audit, createProblemsCollector()], { timeoutMs: 30_000 });
-      const page = expose(outcomes.flatMap(({ families }) => families));
+      const page = await expose(outcomes.flatMap(({ families }) => families));
 
       expect(page).toContain("sealwatch_audit_check_success 0");
       expect(page).not.toMatch(/^sealwatch_audit_suspected/mu);

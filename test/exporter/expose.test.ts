@@ -11,8 +11,8 @@ const family = (facts: Partial<Family>): Family => ({
 });
 
 describe("expose", () => {
-  it("writes families of both types with their labels, escaped", () => {
-    const page = expose([
+  it("writes families of both types with their labels, escaped", async () => {
+    const page = await expose([
       family({ samples: [{ labels: { vault_cluster: "prod", text: 'a "b" \\ c\nd' }, value: 0.5 }] }),
       family({ name: "sealwatch_events_total", help: "Events.", type: "counter", samples: [{ value: 3 }] }),
     ]);
@@ -27,8 +27,10 @@ sealwatch_events_total 3
 `);
   });
 
-  it("writes integers exactly, where Vault's own metrics round them", () => {
-    expect(expose([family({ samples: [{ value: 2 ** 53 - 1 }, { labels: { a: "b" }, value: 100_000_003 }] })])).toBe(
+  it("writes integers exactly, where Vault's own metrics round them", async () => {
+    expect(
+      await expose([family({ samples: [{ value: 2 ** 53 - 1 }, { labels: { a: "b" }, value: 100_000_003 }] })]),
+    ).toBe(
       `# HELP sealwatch_something Something.
 # TYPE sealwatch_something gauge
 sealwatch_something 9007199254740991
@@ -37,13 +39,20 @@ sealwatch_something{a="b"} 100000003
     );
   });
 
-  it("invents no 0 for a family that has no sample", () => {
-    expect(expose([family({ samples: [] })])).toBe("");
+  it("writes a counter once that a bug gives twice, and leaves out a value that no counter has", async () => {
+    const odd = [-1, Number.NaN, Infinity].map((value) => ({ labels: { odd: String(value) }, value }));
+    const page = await expose([family({ type: "counter", samples: [{ value: 1 }, { value: 2 }, ...odd] })]);
+
+    expect(page.match(/^sealwatch.*/gmu)).toEqual(["sealwatch_something 2"]);
   });
 
-  it("leaves nothing behind for the next page", () => {
-    expose([family({ samples: [{ labels: { vault_node: "gone" }, value: 1 }] })]);
+  it("invents no 0 for a family that has no sample", async () => {
+    expect(await expose([family({ samples: [] })])).toBe("");
+  });
 
-    expect(expose([family({ samples: [{ labels: { vault_node: "here" }, value: 1 }] })])).not.toContain("gone");
+  it("leaves nothing behind for the next page", async () => {
+    await expose([family({ samples: [{ labels: { vault_node: "gone" }, value: 1 }] })]);
+
+    expect(await expose([family({ samples: [{ labels: { vault_node: "here" }, value: 1 }] })])).not.toContain("gone");
   });
 });

@@ -56,7 +56,7 @@ describe("a page in OpenMetrics", () => {
     expect(page).toContain("# TYPE sealwatch_cluster_leader_changes counter\n");
     expect(page).toContain(`sealwatch_cluster_leader_changes_total{vault_cluster="prod"} 0\n`);
     expect(page).toContain("# TYPE process_cpu_user_seconds counter\nprocess_cpu_user_seconds_total ");
-    expect(page).toContain(`# HELP sealwatch_strange A \\"help\\" with a \\\\ and\\na second line.\n`);
+    expect(page).toContain(`# HELP sealwatch_strange A 'help' with a \\\\ and\\na second line.\n`);
   });
 
   it("and in text after it, from the same process' metrics, keeps the counters' names", async () => {
@@ -81,10 +81,10 @@ describe("a page in OpenMetrics", () => {
     expect(openMetricsMistakes(page)).not.toEqual([]);
   });
 
-  it("writes a series once that a bug gives twice", () => {
+  it("writes a series once that a bug gives twice", async () => {
     const twice = { ...strange, samples: [{ value: 1 }, { value: 2 }] };
 
-    expect(expose([twice]).match(/^sealwatch_strange /gmu)).toHaveLength(1);
+    expect((await expose([twice])).match(/^sealwatch_strange /gmu)).toHaveLength(1);
   });
 });
 

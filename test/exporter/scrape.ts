@@ -29,7 +29,7 @@ export async function outcomeOf(
   const outcomes = await scrape(cluster, [collector], options);
   const own = SCRAPE_FAMILIES.map(({ name }) => name);
   const families = scrapeFamilies([cluster], outcomes, { of: () => 0 }).filter(({ name }) => !own.includes(name));
-  return { samples: withoutHelp(expose(families)), reason: outcomes[0]?.failure?.reason };
+  return { samples: withoutHelp(await expose(families)), reason: outcomes[0]?.failure?.reason };
 }
 
 /** The samples that one collector gives; throws when it noted or threw a failure. */

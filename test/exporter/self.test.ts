@@ -3,7 +3,7 @@ import { expose } from "../../src/exporter/expose.ts";
 import { createSelf, type Self } from "../../src/exporter/self.ts";
 
 async function pageOf(self: Self | undefined): Promise<string> {
-  return expose((await self?.families()) ?? []);
+  return await expose((await self?.families()) ?? []);
 }
 
 describe("createSelf", () => {

@@ -73,7 +73,7 @@ function live(one: RunMetrics, events: readonly RunEvent[]): void {
 }
 
 async function page(one: RunMetrics, source: RunSource): Promise<string> {
-  return expose(await one.families(source));
+  return await expose(await one.families(source));
 }
 
 describe("the metrics of runs", () => {

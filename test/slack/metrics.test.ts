@@ -31,9 +31,7 @@ const bot = (change: Partial<SlackSource> = {}): SlackSource => ({
 });
 
 async function page(of: SlackMetrics, from: SlackSource | undefined = bot()): Promise<readonly string[]> {
-  return expose(await of.families(from))
-    .split("\n")
-    .filter((line) => line !== "" && !line.startsWith("#"));
+  return (await expose(await of.families(from))).split("\n").filter((line) => line !== "" && !line.startsWith("#"));
 }
 
 describe("the metrics of slack", () => {
@@ -104,7 +102,7 @@ describe("the metrics of slack", () => {
 
   it("say that slack is not connected before there is a bot", async () => {
     const shown = await metrics().families(undefined);
-    expect(expose(shown)).toContain("sealwatch_slack_connected 0\n");
+    expect(await expose(shown)).toContain("sealwatch_slack_connected 0\n");
     expect(shown.map(({ name }) => name)).not.toContain("sealwatch_slack_outbox_subjects");
   });
 

@@ -1,10 +1,9 @@
 import { toFailure, type Failure } from "../../lib/failure.ts";
-import { escapeValue } from "../expose.ts";
 import { DROP_REASONS, type DropReason, type FamilyRules } from "./family-rules.ts";
 import { readBlocks, type Block } from "./page-reader.ts";
 import type { NativeCapture } from "./samples.ts";
 import { SeenSeries } from "./seen-series.ts";
-import type { PageFamily } from "./text-format.ts";
+import { escapeValue, type PageFamily } from "./text-format.ts";
 
 export type NodePageOptions = {
   readonly cluster: string;

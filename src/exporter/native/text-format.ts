@@ -108,3 +108,7 @@ function decodeLabel(text: string): string {
   const unescaped = text.replaceAll(/\\(.)/gu, (_escape, letter: string) => (letter === "n" ? "\n" : letter));
   return Buffer.from(unescaped, "latin1").toString();
 }
+
+export function escapeValue(text: string): string {
+  return text.replaceAll("\\", "\\\\").replaceAll("\n", "\\n").replaceAll('"', '\\"');
+}

@@ -107,7 +107,7 @@ sealwatch_audit_check_duration_seconds{vault_cluster="prod"} 0`,
       timeoutMs: 9000,
     });
 
-    const samples = withoutHelp(expose(outcome?.families ?? []));
+    const samples = withoutHelp(await expose(outcome?.families ?? []));
     expect(samples).toContain(`sealwatch_audit_suspected ${suspected}\n`);
     expect(samples).toContain(`sealwatch_audit_check_duration_seconds ${tookMs / 1000}`);
   });

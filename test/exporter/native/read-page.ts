@@ -35,7 +35,7 @@ export async function readPage(clusters: readonly VaultCluster[], options: Optio
   for await (const piece of page.native ?? []) pieces.push(piece);
   return {
     native: Buffer.concat(pieces).toString(),
-    families: expose(page.nativeFamilies()),
+    families: await expose(page.nativeFamilies()),
     outcomes: await outcomes,
   };
 }
