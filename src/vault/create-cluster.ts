@@ -10,6 +10,7 @@ import { readClusterIdentity } from "./cluster-identity.ts";
 import { createClusterTokens, type ClusterTokens, type LoginDependencies } from "./cluster-tokens.ts";
 import type { NodeAddress } from "./live-nodes.ts";
 import { createLiveNodes } from "./live-nodes.ts";
+import { metricsAddressOf, withMetricsListener } from "./metrics-listener.ts";
 import { createOperator } from "./minting/operator.ts";
 import { createMissingTransport } from "./missing-node.ts";
 import { type VaultNode } from "./node.ts";
@@ -22,7 +23,7 @@ export type ClusterAddress = Pick<
   ClusterConfig,
   "name" | "product" | "clusterId" | "namespace" | "nodes" | "tls" | "token" | "auth" | "operatorToken" | "operator"
 > &
-  Partial<Pick<ClusterConfig, "expectedNodes">> & { readonly kubernetes?: object | undefined };
+  Partial<Pick<ClusterConfig, "expectedNodes" | "metricsPort">> & { readonly kubernetes?: object | undefined };
 
 export type ClusterDependencies = {
   readonly identityMemory: IdentityMemory;
@@ -107,13 +108,15 @@ function createOpener(
   dependencies: ClusterDependencies,
 ): (node: NodeAddress) => VaultTransport {
   const { discovery, observe, time, login, transportFor = transportsOf(config, tokens, login?.logger) } = dependencies;
+  const observed = (node: NodeAddress): VaultTransport =>
+    observe === undefined ? transportFor(node) : observeTransport(transportFor(node), observe);
   return (node) => {
     const { missing } = node;
     if (missing?.hasAddress === false)
       return createMissingTransport({ ...node, missing }, () => discovery?.status().stale === true);
-    const transport = transportFor(node);
-    const observed = observe === undefined ? transport : observeTransport(transport, observe);
-    return time === undefined ? observed : respectRateLimits(observed, time);
+    const api = time === undefined ? observed(node) : respectRateLimits(observed(node), time);
+    const address = metricsAddressOf(node, config.metricsPort);
+    return address === undefined ? api : withMetricsListener(api, observed({ ...node, address }));
   };
 }
 

@@ -9,6 +9,7 @@ import { createVaultNode, type VaultNode } from "./node.ts";
 export type NodeAddress = {
   readonly name: string;
   readonly address: string;
+  readonly metricsAddress?: string | undefined;
   readonly raftNodeId?: string | undefined;
   readonly serverName?: string | undefined;
   readonly pod?: string | undefined;

@@ -98,6 +98,9 @@ const Node = z.strictObject({
   address: NodeAddress.describe(
     "The node's own API address (a load balancer's only if it is the one entry): without `/v1`, with the path of a proxy if there is one.",
   ),
+  metricsAddress: NodeAddress.optional().describe(
+    "A listener of this node with `unauthenticated_metrics_access`, never a load balancer. Vault's own metrics are then read there, without a token.",
+  ),
   raftNodeId: z.string().optional().describe("Its node id in raft's configuration; default: its name."),
   serverName: z.string().optional().describe("Overrides tls.serverName for this node."),
   pod: KubernetesName.optional().describe("With `kubernetes`: the name of its pod; default: its name."),
@@ -120,6 +123,12 @@ export const Cluster = z.strictObject({
     .describe("Namespace of the token; not sent with requests to paths of the root namespace."),
   nodes: z.array(Node).default([]).describe("The cluster's nodes; at least one, unless `discovery` finds them."),
   discovery: Discovery.optional().describe("Finds nodes in addition to the listed ones."),
+  metricsPort: z
+    .int()
+    .min(1)
+    .max(65_535)
+    .optional()
+    .describe("Gives each node without a `metricsAddress` one: its own scheme and host, with this port."),
   kubernetes: Kubernetes.optional().describe(
     "The StatefulSet that runs the nodes. With it, runbooks read pods and logs, and restart or scale behind gates.",
   ),

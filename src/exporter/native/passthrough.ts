@@ -13,6 +13,7 @@ import { mergePages } from "./merge-pages.ts";
 import { createTally, NodePage, type Tally } from "./node-page.ts";
 import type { RulesCache } from "./rules-cache.ts";
 import { createNativeCapture, type NativeCapture } from "./samples.ts";
+import { statePages } from "./state-pages.ts";
 
 type PassthroughOptions = Deadline & {
   readonly clusters: readonly ClusterReads[];
@@ -85,10 +86,12 @@ async function* readPages(
       // The collectors need not wait for the other nodes' pages.
       void active?.page?.whenEnded.then(() => settle(native, active));
       if (active?.page === undefined) settle(native, active ?? (await noActiveNode(reads)));
-      return asked;
+      const served = asked.filter(({ page }) => page !== undefined).map(({ node }) => node);
+      return { asked, states: await statePages(reads, served, config.mode) };
     });
-    pages.push(...(await Promise.all(opening)).flat());
-    const readable = pages.flatMap(({ page }) => page ?? []);
+    const opened = await Promise.all(opening);
+    pages.push(...opened.flatMap(({ asked }) => asked));
+    const readable = [...pages.flatMap(({ page }) => page ?? []), ...opened.flatMap(({ states }) => states)];
     yield* mergePages(readable, rules({ config, reserved, wanted }));
   } finally {
     left.abort();

@@ -404,7 +404,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
     rule: "metrics-access",
     judged: exam({ nodes: [activeNode(), node("vault-1", {}, { tokenMetrics: failed("standby") })] }),
     expected: [
-      "warning vault-1: standbys of this product do not serve their own metrics to a token → exporter.passthrough.mode: active, or a private listener with unauthenticated_metrics_access = true",
+      "warning vault-1: standbys of this product do not serve their own metrics to a token → exporter.passthrough.mode: active, or a private listener with unauthenticated_metrics_access = true as its metricsAddress",
     ],
   },
   {

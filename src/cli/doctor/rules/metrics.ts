@@ -56,7 +56,8 @@ function judgeStandby({ probe: { node, state }, tokenMetrics, openMetrics }: Nod
     return [warning("this standby answers with the active node's metrics", fix, node.name)];
   }
   if (failureOf(tokenMetrics)?.reason !== "standby") return [];
-  const fix = "exporter.passthrough.mode: active, or a private listener with unauthenticated_metrics_access = true";
+  const fix =
+    "exporter.passthrough.mode: active, or a private listener with unauthenticated_metrics_access = true as its metricsAddress";
   return [warning("standbys of this product do not serve their own metrics to a token", fix, node.name)];
 }
 

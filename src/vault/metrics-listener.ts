@@ -1,0 +1,28 @@
+import type { VaultTransport } from "./call.ts";
+import { sysMetrics } from "./endpoints/server.ts";
+import type { NodeAddress } from "./live-nodes.ts";
+
+/** The node's `metricsAddress`, or else its scheme and host with the cluster's `metricsPort`. */
+export function metricsAddressOf(
+  { address, metricsAddress }: NodeAddress,
+  port: number | undefined,
+): string | undefined {
+  if (metricsAddress !== undefined || port === undefined) return metricsAddress;
+  const { protocol, hostname } = new URL(address);
+  return `${protocol}//${hostname}:${port}`;
+}
+
+/**
+ * Reads Vault's own metrics from a listener that needs no token, and never sends one there. A call that has no token
+ * anyway stays at the API address: with it, `doctor` asks whether that listener is open too.
+ */
+export function withMetricsListener(api: VaultTransport, listener: VaultTransport): VaultTransport {
+  return {
+    ...api,
+    stream: async (asked) =>
+      asked.path === sysMetrics.path && asked.token !== "none"
+        ? await listener.stream({ ...asked, token: "none" })
+        : await api.stream(asked),
+    close: async (when) => void (await Promise.all([api.close(when), listener.close(when)])),
+  };
+}
