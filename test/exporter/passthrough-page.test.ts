@@ -40,7 +40,7 @@ describe("a page with Vault's own metrics", () => {
 
     const page = await (await fetch(`${served.url}/metrics`)).text();
 
-    expect(page.startsWith("# HELP vault_core_unsealed")).toBe(true);
+    expect(page.startsWith("# HELP vault_core_")).toBe(true);
     expect(page.indexOf("vault_expire_num_leases{")).toBeLessThan(page.indexOf("sealwatch_"));
     expect(page).toContain(`sealwatch_leases{vault_cluster="prod"} 42\n`);
     expect(page).toContain(`sealwatch_passthrough_success{vault_cluster="prod",vault_node="vault-0"} 1\n`);

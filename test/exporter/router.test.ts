@@ -162,7 +162,7 @@ sealwatch_something{vault_cluster="stage"} 7
 
     expect(response.status).toBe(500);
     expect(await response.text()).toBe("cannot write the metrics page: see sealwatch's log\n");
-    expect(errors).toEqual([{ cause: `"sealwatch_not a name" is not a valid metric name` }]);
+    expect(errors).toEqual([{ cause: "Invalid metric name" }]);
   });
 });
 

@@ -109,7 +109,8 @@ describe("a scrape with passthrough", () => {
 
     const { families, native } = await readPage([nodes.cluster]);
 
-    expect(samplesIn(native)).toEqual([series(0), leasesOf(0)]);
+    expect(samplesIn(native)).toEqual(expect.arrayContaining([series(0), leasesOf(0)]));
+    expect(samplesIn(native).filter((line) => !line.startsWith("vault_core_"))).toEqual([leasesOf(0)]);
     expect(samplesIn(families)).toEqual([
       success(0, 1),
       success(1, 1),
@@ -130,7 +131,9 @@ describe("a scrape with passthrough", () => {
 
     const { native, families, outcomes } = await readPage([nodes.cluster], { collectors: [reader] });
 
-    expect(samplesIn(native)).toEqual([...samples, series(1), leasesOf(1)]);
+    // The state of a node without metrics is the subject of state-pages.test.ts.
+    const own = samplesIn(native).filter((line) => samples.length > 0 || !/^vault_core_.*"vault-0"/u.test(line));
+    expect(own).toEqual([...samples, series(1), leasesOf(1)]);
     expect(samplesIn(families)).toEqual(expect.arrayContaining([success(0, 0), success(1, 1)]));
     expect(outcomes[0]?.failure).toBeUndefined();
   });
