@@ -23,11 +23,18 @@ route:
       repeat_interval: 1m
       # The routes below are tried too: a card wakes nobody.
       continue: true
+      routes:
+        - matchers: [alertname = "VaultClusterSealed"]
+          group_wait: 1s
 
     # Your own routes go here.
 
     - matchers: [severity = "critical"]
       receiver: pager
+      routes:
+        # One alert for the whole cluster, and itself the cause: there is nothing to wait for.
+        - matchers: [alertname = "VaultClusterSealed"]
+          group_wait: 1s
     - matchers: [severity = "warning"]
       receiver: tickets
       repeat_interval: 1d

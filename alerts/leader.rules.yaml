@@ -1,9 +1,11 @@
 # A cluster without a steady leader. See seal.rules.yaml for what all files here have in common.
 #
 # The first two rules are cases of VaultNoActiveNode, and Alertmanager sends them in its place. They share its group and
-# its `for`, so that they fire in the same evaluation.
+# wait no longer, so that they never fire after it.
 groups:
   - name: sealwatch-leader
+    # Whatever the global evaluation_interval is: a sealed cluster must page within 45 s.
+    interval: 5s
     rules:
       - alert: VaultClusterUnreachable
         # max: one replica that gets an answer proves that the cluster is there.
@@ -43,7 +45,8 @@ groups:
               unless on (vault_cluster) sealwatch_problem_judged{problem="majority-sealed"} == 1
           )
             unless on (vault_cluster) sealwatch_cluster_active_nodes >= 1
-        for: 1m
+        # Keep it above the scrape interval: one scrape may fall into a restart with auto-unseal.
+        for: 20s
         labels:
           severity: critical
           runbook: no-leader

@@ -1,5 +1,5 @@
 rule_files: [leader.rules.yaml]
-evaluation_interval: 30s
+evaluation_interval: 5s
 
 tests:
   - name: "fires: three nodes answer sealed, so none is active for a minute"
@@ -235,7 +235,7 @@ tests:
           eval_time: 10m,
         }
 
-  - name: "fires: VaultClusterSealed together with VaultNoActiveNode, in the words of the diagnosis"
+  - name: "fires: VaultClusterSealed after 20 s, before VaultNoActiveNode, in the words of the diagnosis"
     interval: 30s
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
@@ -247,8 +247,8 @@ tests:
       - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="majority-sealed"}', values: "1x20" }
       - { series: 'sealwatch_problem{vault_cluster="prod",problem="majority-sealed"}', values: "_ _ 1x18" }
     alert_rule_test:
-      - { eval_time: 90s, alertname: VaultClusterSealed }
-      - eval_time: 2m
+      - { eval_time: 75s, alertname: VaultClusterSealed }
+      - eval_time: 80s
         alertname: VaultClusterSealed
         exp_alerts:
           - exp_labels: { severity: critical, runbook: no-leader, vault_cluster: prod }
@@ -313,6 +313,63 @@ tests:
       - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-2"}', values: "1x20" }
     promql_expr_test:
       - { expr: 'count_over_time(ALERTS{alertname="VaultClusterSealed",alertstate="firing"}[10m])', eval_time: 10m }
+
+  - name: "does not fire: an election of 45 s beside a sealed ex-leader"
+    interval: 15s
+    input_series:
+      - { series: 'sealwatch_cluster_expected_nodes{vault_cluster="prod"}', values: "3x20" }
+      - { series: 'sealwatch_cluster_active_nodes{vault_cluster="prod"}', values: "1 1 0 0 0 1x15" }
+      - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-0"}', values: "0 0 1 1 1 0x15" }
+      - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="majority-sealed"}', values: "1x20" }
+      - { series: 'sealwatch_problem{vault_cluster="prod",problem="no-leader"}', values: "_ _ 1 1 1 stale" }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[5m])', eval_time: 5m }
+      - expr: count(count_over_time(ALERTS{alertname="VaultNoActiveNode",alertstate="pending"}[5m]))
+        eval_time: 5m
+        exp_samples: [{ labels: "{}", value: 1 }]
+
+  - name: "does not fire: a rolling upgrade, in which each node is sealed in turn and the leader goes last"
+    interval: 15s
+    input_series:
+      - { series: 'sealwatch_cluster_expected_nodes{vault_cluster="prod"}', values: "3x20" }
+      - { series: 'sealwatch_cluster_active_nodes{vault_cluster="prod"}', values: "1x8 0 0 1x9" }
+      - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-2"}', values: "0 1 1 1 0x16" }
+      - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-1"}', values: "0x4 1 1 1 0x12" }
+      - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-0"}', values: "0x8 1 1 1 0x8" }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[5m])', eval_time: 5m }
+      - expr: count(count_over_time(ALERTS{alertname="VaultNoActiveNode",alertstate="pending"}[5m]))
+        eval_time: 5m
+        exp_samples: [{ labels: "{}", value: 1 }]
+
+  - name: "does not fire: all nodes restart with auto-unseal, one scrape finds them sealed, and the next is 5 s late"
+    interval: 5s
+    input_series:
+      - { series: 'sealwatch_cluster_expected_nodes{vault_cluster="prod"}', values: "3x60" }
+      - { series: 'sealwatch_cluster_reachable_nodes{vault_cluster="prod"}', values: "3 _ _ 0 _ _ 3x54" }
+      - { series: 'sealwatch_cluster_active_nodes{vault_cluster="prod"}', values: "1 _ _ 0 _ _ 0 _ _ _ 0 _ 1x48" }
+      - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="majority-sealed"}', values: "1x60" }
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",problem="majority-sealed"}',
+          values: "_ _ _ _ _ _ 1 _ _ _ stale",
+        }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[5m])', eval_time: 5m }
+      - expr: count(count_over_time(ALERTS{alertname="VaultClusterSealed",alertstate="pending"}[5m]))
+        eval_time: 5m
+        exp_samples: [{ labels: "{}", value: 1 }]
+
+  - name: "does not fire: the only node restarts with auto-unseal, without the diagnosis"
+    interval: 15s
+    input_series:
+      - { series: 'sealwatch_cluster_expected_nodes{vault_cluster="prod"}', values: "1x20" }
+      - { series: 'sealwatch_cluster_active_nodes{vault_cluster="prod"}', values: "1 1 0 0 1x16" }
+      - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-0"}', values: "0 0 stale 1 0x16" }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[5m])', eval_time: 5m }
+      - expr: count(count_over_time(ALERTS{alertname="VaultClusterSealed",alertstate="pending"}[5m]))
+        eval_time: 5m
+        exp_samples: [{ labels: "{}", value: 1 }]
 
   - name: "one node: VaultClusterSealed fires when the only node is sealed"
     interval: 30s

@@ -3,6 +3,7 @@
 #
 #   promtool check config prometheus.example.yaml
 global:
+  # Shorter than the `for` of VaultClusterSealed (20s), so that a single scrape pages no one.
   scrape_interval: 15s
   # sealwatch answers shortly before this, with what it has found by then.
   scrape_timeout: 10s

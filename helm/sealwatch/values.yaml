@@ -167,9 +167,9 @@ httpRoute:
 serviceMonitor:
   # -- Makes the Prometheus operator scrape sealwatch.
   enabled: false
-  # -- Between scrapes.
+  # -- Between scrapes; at least `scrapeTimeout`. Keep it below the `for` of `VaultClusterSealed` (20s).
   # @schema duration
-  interval: 30s
+  interval: 15s
   # -- sealwatch answers within it, whatever Vault does.
   # @schema duration
   scrapeTimeout: 10s

@@ -7,7 +7,7 @@ import { rulesOf, THRESHOLD, type RuleFile, type Severity } from "./rule-files.t
 export type Tuning = {
   readonly thresholds?: Readonly<Record<string, number>>;
   readonly alerts?: Readonly<Record<string, AlertTuning>>;
-  /** Divides every `for`, range and offset, to see alerts fire on a test cluster without waiting for hours. */
+  /** Divides every `for`, interval, range and offset, to see alerts fire on a test cluster without waiting for hours. */
   readonly speed?: number;
 };
 
@@ -28,7 +28,7 @@ export function tuneRules(files: readonly RuleFile[], tuning: Tuning): readonly 
   if (unknown !== undefined) throw new Error(`cannot change the alert rules: ${unknown}`);
   return files.map(({ name, text }) => {
     const document = parseDocument(text);
-    visit(document, { Map: (_key, node) => (isRule(node) ? tuneRule(node, tuning) : undefined) });
+    visit(document, { Map: (_key, node) => (isRule(node) ? tuneRule(node, tuning) : tuneGroup(node, tuning)) });
     return { name, text: document.toString({ lineWidth: 0 }) };
   });
 }
@@ -52,6 +52,10 @@ export function unknownNames(files: readonly RuleFile[], { thresholds = {}, aler
 
 function isRule(node: unknown): boolean {
   return isMap(node) && node.has("alert");
+}
+
+function tuneGroup(group: YAMLMap, { speed = 1 }: Tuning): void {
+  if (group.has("interval")) group.set("interval", faster(String(group.get("interval")), speed, SHORTEST_FOR_MS));
 }
 
 function tuneRule(rule: YAMLMap, { thresholds = {}, alerts = {}, speed = 1 }: Tuning): symbol {

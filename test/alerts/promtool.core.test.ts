@@ -125,6 +125,8 @@ const MISTAKES = [
     from: "max by (vault_cluster) (sealwatch_cluster_active_nodes) >= 1",
     to: 'label_replace(max(vault_core_active), "vault_cluster", "prod", "", "") >= 1',
   },
+  { name: "one scrape of a restart as an incident", subject: "leader", from: "for: 20s", to: "for: 15s" },
+  { name: "a late page for a sealed cluster", subject: "leader", from: "for: 20s", to: "for: 25s" },
   { name: "two actives as an incident", subject: "leader", from: ">= 1", to: "== 1" },
   { name: "an election as an incident", subject: "leader", from: "for: 1m", to: "for: 0m" },
   {
@@ -348,6 +350,11 @@ describeWith(["amtool"], "alertmanager.example.yaml", () => {
         },
       ],
     ),
+    {
+      name: "a sealed cluster",
+      labels: ["alertname=VaultClusterSealed", "runbook=no-leader", "severity=critical"],
+      receivers: "sealwatch,pager",
+    },
     { name: "another team's alert", labels: ["alertname=DiskFull"], receivers: "pager" },
   ])("sends $name to $receivers", async ({ labels, receivers }) => {
     const { code, said } = await run("amtool", "config", "routes", "test", `--config.file=${file}`, ...labels);

@@ -18,7 +18,9 @@ const Rule = z.strictObject({
   labels: z.record(z.string(), z.string()),
   annotations: z.record(z.string(), z.string()),
 });
-const Rules = z.strictObject({ groups: z.array(z.strictObject({ name: z.string(), rules: z.array(Rule) })) });
+const Rules = z.strictObject({
+  groups: z.array(z.strictObject({ name: z.string(), interval: z.string().optional(), rules: z.array(Rule) })),
+});
 const Tests = z.object({ rule_files: z.array(z.string()), tests: z.array(z.object({ name: z.string() })) });
 
 /** One alert rule, as Prometheus reads it. */

@@ -36,6 +36,15 @@ describeWith(["helm"], "what the chart adds on request", () => {
     full = await render({}, ...FULL, "--set", more);
   });
 
+  it.each([
+    ["10s", "15s"],
+    ["25s", "25s"],
+  ])("scrapes with a timeout of %s every %s", async (scrapeTimeout, interval) => {
+    const rendered = await render({ serviceMonitor: { enabled: true, scrapeTimeout } });
+
+    expect(specOf(rendered, "ServiceMonitor")).toMatchObject({ endpoints: [{ interval, scrapeTimeout }] });
+  });
+
   describe("an AlertmanagerConfig", () => {
     const withWebhook = async (alertmanager: object | undefined, values: object = {}) =>
       await render({ config: { alertmanager }, alertmanagerConfig: { enabled: true }, ...values });
@@ -46,6 +55,7 @@ describeWith(["helm"], "what the chart adds on request", () => {
       const spelled = (all: readonly Matcher[]) => all.map((one) => `${one.name} ${one.matchType} "${one.value}"`);
 
       expect(route).toMatchObject({ receiver: "sealwatch", repeatInterval: "1m", continue: true });
+      expect(route).toMatchObject({ routes: [{ matchers: [{ value: "VaultClusterSealed" }], groupWait: "1s" }] });
       expect(spelled(route.matchers)).toEqual(['runbook != ""']);
       expect(
         inhibitRules.map(({ sourceMatch, targetMatch, equal }) => ({

@@ -8,7 +8,8 @@ import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 export async function writeRules(directory: string, tuning: Tuning): Promise<readonly string[]> {
   return await Promise.all(
     tuneRules(await shippedRuleFiles(), tuning).map(async ({ name, text }) => {
-      await writeFile(join(directory, name), text);
+      // The tests' Prometheus evaluates every second, and a slower group would inhibit too late.
+      await writeFile(join(directory, name), text.replace(/^ +interval: .*\n/mu, ""));
       return join(directory, name);
     }),
   );

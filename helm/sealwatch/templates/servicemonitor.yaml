@@ -10,7 +10,10 @@ spec:
   endpoints:
     - port: http
       path: /metrics
-      interval: {{ .Values.serviceMonitor.interval }}
+      {{- /* The operator drops a ServiceMonitor whose timeout is longer than its interval. */}}
+      {{- $now := now }}
+      {{- $isShorter := (dateModify .Values.serviceMonitor.interval $now).Before (dateModify .Values.serviceMonitor.scrapeTimeout $now) }}
+      interval: {{ ternary .Values.serviceMonitor.scrapeTimeout .Values.serviceMonitor.interval $isShorter }}
       scrapeTimeout: {{ .Values.serviceMonitor.scrapeTimeout }}
       {{- if eq (include "sealwatch.scheme" .) "https" }}
       scheme: https

@@ -11,6 +11,7 @@ const Route = z.strictObject({
   group_interval: z.string(),
   repeat_interval: z.string(),
   continue: z.boolean(),
+  routes: z.array(z.strictObject({ matchers: Matchers, group_wait: z.string() })),
 });
 
 const Example = z.object({
@@ -33,6 +34,11 @@ export function alertmanagerData(exampleYaml: string): string {
       groupInterval: route.group_interval,
       repeatInterval: route.repeat_interval,
       continue: route.continue,
+      routes: route.routes.map(({ matchers, group_wait: groupWait }) => ({
+        receiver: route.receiver,
+        matchers,
+        groupWait,
+      })),
     },
     inhibitRules: example.inhibit_rules.map((rule) => ({
       sourceMatch: rule.source_matchers,
