@@ -85,7 +85,7 @@ export const parts = {
   "runs/charts": pure(["runbook", "runbook/expression", "runs/engine"], ["zod"]),
   "runs/export": edge(["runbook", "runs/engine", "runs/charts"], ["zod"]),
   "runs/metrics": edge(["exporter"], ["prom-client"]),
-  alerting: edge(["lib/files", "lib/package", "lib/wire"], ["express", "re2js", "yaml", "zod"]),
+  alerting: edge(["lib/files", "lib/package", "lib/wire", "diagnosis"], ["express", "re2js", "yaml", "zod"]),
   slack: pure(
     ["lib/wire", "runbook", "runbook/expression", "people/access", "runs/engine", "runs/screen", "runs/charts"],
     ["@slack/bolt", "zod"],

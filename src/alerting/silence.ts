@@ -22,6 +22,25 @@ export type Silence = {
 /** Whether a matcher accepts a label's value. */
 export type Accepts = (matcher: Matcher, value: string) => boolean;
 
+const IDENTIFYING: ReadonlySet<string> = new Set(["alertname", "vault_cluster", "vault_node"]);
+
+/**
+ * Whether a silence covers an alert that sealwatch raises itself. That lacks the labels which Prometheus adds, so a
+ * silence that names the alert, its cluster or its node is taken to fit those too.
+ */
+export function coversOwn(
+  { state, matchers }: Silence,
+  labels: Readonly<Record<string, string>>,
+  accepts: Accepts,
+): boolean {
+  const namesIt = matchers.some(({ name, operator }) => IDENTIFYING.has(name) && operator.startsWith("="));
+  const fits = (matcher: Matcher): boolean =>
+    Object.hasOwn(labels, matcher.name)
+      ? accepts(matcher, labels[matcher.name] ?? "")
+      : accepts(matcher, "") || (namesIt && !IDENTIFYING.has(matcher.name));
+  return state === "active" && matchers.every(fits);
+}
+
 const MAX_REMEMBERED = 1000;
 
 /** RE2 has the syntax of Alertmanager's regular expressions. One that it cannot read accepts nothing. */

@@ -7,6 +7,7 @@ import { parseUntrusted } from "../lib/parse-untrusted.ts";
 import type { AlertGroup, AlertStore } from "../runs/runner/ports.ts";
 import { nextGroup, Payload, toAlertGroup } from "./alert-group.ts";
 import { challengesOf, refusalOf, type Credentials } from "./credentials.ts";
+import { joinOwnAlerts } from "./own-alerts.ts";
 
 /** A group of 1,000 alerts with long annotations is about 2 MB. */
 const MAX_BODY_BYTES = 8 * 1024 * 1024;
@@ -26,6 +27,8 @@ export type AlertmanagerOptions = Credentials & {
    * are logged and not passed to Alertmanager, which would only send the group again.
    */
   readonly onGroup: (group: AlertGroup) => void | Promise<void>;
+  /** sealwatch raises alerts itself, and Alertmanager's join their cards. */
+  readonly hasOwnAlerts?: boolean;
   readonly logger?: Logger;
 };
 
@@ -84,7 +87,7 @@ function parseBody({ refuse }: Parts): RequestHandler {
   };
 }
 
-function receive({ store, clock, onGroup, refuse, logger = silentLogger }: Parts): RequestHandler {
+function receive({ store, clock, onGroup, hasOwnAlerts, refuse, logger = silentLogger }: Parts): RequestHandler {
   return async (request, response) => {
     const receivedAt = clock.now();
     const parsed = parseUntrusted(Payload, request.body);
@@ -102,10 +105,11 @@ function receive({ store, clock, onGroup, refuse, logger = silentLogger }: Parts
     }
     const { truncatedAlerts } = parsed.data;
     if (truncatedAlerts > 0) logger.warn("alert group was cut off by max_alerts", { truncated: truncatedAlerts });
-    const group = toAlertGroup(parsed.data, receivedAt);
-    await store.put(group, (known, told) => nextGroup(known, told, truncatedAlerts));
-    response.json({ stored: true, alerts: group.alerts.length });
-    await notify({ store, onGroup, logger }, group);
+    const whole = toAlertGroup(parsed.data, receivedAt);
+    const group = hasOwnAlerts === true ? await joinOwnAlerts(store, whole) : whole;
+    if (group !== undefined) await store.put(group, (known, told) => nextGroup(known, told, truncatedAlerts));
+    response.json({ stored: true, alerts: whole.alerts.length });
+    if (group !== undefined) await notify({ store, onGroup, logger }, group);
   };
 }
 

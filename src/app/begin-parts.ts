@@ -17,6 +17,7 @@ import { pruningPart } from "./pruning-part.ts";
 import { logRunbooks } from "./reload.ts";
 import type { Served } from "./start-server.ts";
 import { systemClock, systemTimers } from "./system.ts";
+import { watchPart } from "./watch-part.ts";
 
 type PartContext = Served & {
   /** The name of this process in the store. */
@@ -34,6 +35,7 @@ export function beginParts(options: PartContext): void {
   parts.begin(runbooksPart(options));
   parts.begin(runsPart(options));
   if (config.slack !== undefined) parts.begin(slackPart(options));
+  parts.begin(watchPart(options));
   const afterMs = config.store.pruneAfter;
   if (afterMs !== undefined) parts.begin(pruningPart(store.store.pruning, { afterMs, clock: systemClock, logger }));
   beginSchedule(options);

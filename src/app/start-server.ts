@@ -2,6 +2,7 @@ import express, { type Router } from "express";
 import type { Credentials } from "../alerting/credentials.ts";
 import { createAlertmanagerRouter } from "../alerting/webhook.ts";
 import type { Config } from "../config/schema.ts";
+import { postsProblems } from "../config/sections/slack.ts";
 import type { SecretSource } from "../config/sections/values.ts";
 import type { Clock } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
@@ -70,6 +71,7 @@ function webhook(served: Served): readonly Router[] {
       ...credentialsOf(alertmanager, served),
       store: store.store.alerts,
       clock: systemClock,
+      hasOwnAlerts: postsProblems(config),
       onGroup: async (group) => await onGroup(served, group),
       logger,
     }),
@@ -106,7 +108,7 @@ function refuseAlerts(): Router {
   return router;
 }
 
-async function onGroup({ runs, bot, logger }: Served, group: AlertGroup): Promise<void> {
+export async function onGroup({ runs, bot, logger }: Served, group: AlertGroup): Promise<void> {
   bot.slack?.publishAlert(group);
   try {
     await runs.noteAlert(group.key, group.status);

@@ -183,14 +183,21 @@ function choiceProblem(path: DocumentPath, message: string): ConfigProblem {
 /**
  * Checks that the mode has its credential, that `channels` names known clusters, and that reminders precede escalation.
  */
-export function checkSlack({ slack, clusters }: Pick<Config, "slack" | "clusters">): readonly ConfigProblem[] {
+export function checkSlack({
+  slack,
+  clusters,
+  alertmanager,
+}: Pick<Config, "slack" | "clusters" | "alertmanager">): readonly ConfigProblem[] {
   if (slack === undefined) return [];
   const unknown = Object.keys(slack.channels).flatMap((name) =>
     unknownName("cluster", name, ["slack", "channels", name], clusters),
   );
   const order = "people are reminded first: `escalateAfter` must be longer than `remindAfter`";
+  const missesSilences = slack.postProblems === true && alertmanager !== undefined && alertmanager.api === undefined;
+  const silences = "`postProblems` cannot respect silences without Alertmanager's API: add `alertmanager.api`";
   return [
     ...checkMode(slack),
+    ...(missesSilences ? [choiceProblem(["slack", "postProblems"], silences)] : []),
     ...unknown.map((problem) => ({ ...problem, on: "key" as const })),
     ...(slack.escalateAfter > slack.remindAfter ? [] : [choiceProblem(["slack", "escalateAfter"], order)]),
   ];

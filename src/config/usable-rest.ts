@@ -53,6 +53,7 @@ const OPTIONAL: readonly (readonly string[])[] = [
   ["schedule", "*"],
   ["schedule"],
   ["slack", "channels", "*"],
+  ["slack", "postProblems"],
   ["slack"],
   ["prometheus"],
   ["alertmanager", "api"],

@@ -1,6 +1,6 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { parse, stringify } from "yaml";
+import { parse, parseDocument, stringify } from "yaml";
 import { createCleanup, startWholeApp, type WholeApp } from "../../src/app/app.ts";
 import { loadRunbooks, type Settings } from "../../src/app/load-settings.ts";
 import { createLogger } from "../../src/app/logger.ts";
@@ -80,6 +80,17 @@ export async function startSurroundings(options: TestClusterOptions): Promise<Su
     await cleanup.run();
     throw error;
   }
+}
+
+/** Writes the configuration with other values at some paths, such as `slack.channel`; undefined leaves one out. */
+export async function reconfigure(around: Surroundings, changes: Readonly<Record<string, unknown>>): Promise<string> {
+  const file = await around.configure();
+  const document = parseDocument(await readFile(file, "utf8"));
+  for (const [path, value] of Object.entries(changes))
+    if (value === undefined) document.deleteIn(path.split("."));
+    else document.setIn(path.split("."), value);
+  await writeFile(file, document.toString());
+  return file;
 }
 
 /** Starts a whole night. */

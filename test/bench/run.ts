@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { isMet, lineOf, type Row } from "./report.ts";
 
 const EXPORTER = ["exporter", "passthrough", "lease-walk", "backup-listing", "start"];
-const SLACK = ["slack-ack", "alert-card", "open-runs"];
+const SLACK = ["slack-ack", "alert-card", "time-to-know", "open-runs"];
 
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   targets: [...EXPORTER, ...SLACK, "takeover", "peers"],

@@ -25,6 +25,12 @@ export const Slack = z.strictObject({
     .record(z.string(), Channel)
     .default({})
     .describe("Channel ids by cluster name, for clusters whose cards go elsewhere."),
+  postProblems: z
+    .boolean()
+    .optional()
+    .describe(
+      "Post critical problems without waiting for an alert; default: only without `alertmanager`. With it, this needs `alertmanager.api`.",
+    ),
   steps: z
     .enum(["classic", "plan"])
     .default("classic")
@@ -47,6 +53,16 @@ export const Slack = z.strictObject({
 });
 
 export type Slack = z.infer<typeof Slack>;
+
+export function postsProblems({
+  slack,
+  alertmanager,
+}: {
+  readonly slack?: Slack | undefined;
+  readonly alertmanager?: unknown;
+}): boolean {
+  return slack !== undefined && (slack.postProblems ?? alertmanager === undefined);
+}
 
 /** Where a cluster's cards appear. */
 export function channelOf({ channel, channels }: Slack, cluster: string | undefined): string {

@@ -72,7 +72,7 @@ export type Holders = {
   readonly leave: (holder: string) => Promise<void>;
 };
 
-/** An alert group as Alertmanager last reported it. */
+/** An alert group as Alertmanager, or sealwatch itself, last reported it. */
 export type AlertGroup = Incident & {
   /** The previous incidents whose end Alertmanager never sent, oldest first. */
   readonly earlier?: readonly Incident[] | undefined;
@@ -102,6 +102,8 @@ export type AlertFact = {
   readonly annotations: Readonly<Record<string, string>>;
   readonly startsAt: Timestamp;
   readonly endsAt: Timestamp | undefined;
+  /** Set if sealwatch raised it itself. `isJoined`: Alertmanager has reported it too. */
+  readonly own?: { readonly problem: string; readonly isJoined?: boolean | undefined } | undefined;
 };
 
 export type MergeGroups = (known: AlertGroup | undefined, told: AlertGroup) => AlertGroup;

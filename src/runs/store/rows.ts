@@ -82,6 +82,7 @@ const Fact = z
     annotations: Texts,
     startsAt: z.number(),
     endsAt: z.number().optional(),
+    own: z.object({ problem: z.string(), isJoined: z.boolean().optional() }).optional(),
   })
   .transform((alert) => ({ ...alert, endsAt: alert.endsAt }));
 

@@ -80,6 +80,7 @@ export function alertCard(card: AlertCard): Content {
     ...card.runs.slice(0, SHOWN_RUNS).map((run) => runLine(run, card.externalUrl)),
     context(
       isUnattended(card, muting) ? ":zzz: nobody is on it yet" : undefined,
+      sourceWords(group),
       ...links(card),
       card.runbook === undefined && card.broken === undefined
         ? "there is no runbook for this alert; see `/vault runbook`"
@@ -90,6 +91,11 @@ export function alertCard(card: AlertCard): Content {
     ...silenceButton(card, state),
   ];
   return { text: alertCardText(group, state), blocks };
+}
+
+function sourceWords({ alerts }: Incident): string | undefined {
+  if (alerts.every(({ own }) => own === undefined)) return undefined;
+  return `reported by sealwatch${alerts.some(({ own }) => own?.isJoined === true) ? " and Alertmanager" : ""}`;
 }
 
 function isUnattended({ group, runbook, runs, notices = [] }: AlertCard, muting: Muting): boolean {

@@ -68,13 +68,16 @@ export function mutingOf(group: Incident, { active, ended, isUnconfirmed }: Grou
   const listed = new Map(group.alerts.map((alert) => [alert.fingerprint, alert]));
   const isReported = (alert: AlertFact | undefined, { startsAt }: Silence): boolean =>
     alert !== undefined &&
-    (alert.status === "resolved" || alert.startsAt > startsAt || group.receivedAt > startsAt + UNDER_WAY_MS);
+    (alert.status === "resolved" ||
+      (alert.own === undefined && (alert.startsAt > startsAt || group.receivedAt > startsAt + UNDER_WAY_MS)));
   const silences = active
     .filter(({ endsAt }) => endsAt > group.receivedAt)
     .map((silence) => ({ ...silence, hides: silence.hides.filter((each) => !isReported(listed.get(each), silence)) }))
     .filter(({ hides }) => hides.length > 0);
   const silenced = new Set(silences.flatMap(({ hides }) => hides));
-  const unheard = Object.entries(ended ?? {}).filter(
+  // No silence keeps sealwatch from seeing the end of its own alerts.
+  const isOwn = group.alerts.some(({ own }) => own !== undefined);
+  const unheard = Object.entries(isOwn ? {} : (ended ?? {})).filter(
     ([each, at]) => at >= group.receivedAt && !silenced.has(each) && listed.get(each)?.status !== "resolved",
   );
   return {

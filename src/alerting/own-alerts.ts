@@ -1,0 +1,156 @@
+/*
+ * The alerts that sealwatch raises itself. They are stored as groups like Alertmanager's, one for each alert name and
+ * cluster, so they get the same cards. Only the diagnosis ends them.
+ */
+import type { FoundProblem, Judgement } from "../diagnosis/judge.ts";
+import { alertOf, isOver } from "../diagnosis/urgency.ts";
+import type { Timestamp } from "../lib/clock.ts";
+import { redact } from "../lib/secret.ts";
+import type { AlertFact, AlertGroup, AlertStore } from "../runs/runner/ports.ts";
+import { nextGroup } from "./alert-group.ts";
+
+/** Alertmanager still reports an alert for a scrape, an evaluation and a `group_interval` after its end. */
+const TRAILS_MS = 120_000;
+
+export type Raising = {
+  readonly store: AlertStore;
+  readonly judgement: Judgement;
+  /** The problems that may get a card. */
+  readonly urgent: readonly FoundProblem[];
+  /** Leaves out the silenced ones. It is not called without a new alert. */
+  readonly unsilenced: (alerts: readonly AlertFact[]) => Promise<readonly AlertFact[]>;
+};
+
+/** Raises, updates and resolves one cluster's own alerts. Returns the groups that have changed. */
+export async function raiseAlerts({ store, judgement, urgent, unsilenced }: Raising): Promise<readonly AlertGroup[]> {
+  const firing = await store.firing();
+  const fresh = urgent.map((found) => toAlert(found, judgement)).filter((alert) => !hasCard(alert, firing));
+  const added = Map.groupBy(fresh.length === 0 ? [] : await unsilenced(fresh), keyOf);
+  const open = firing.filter((group) => isOwnGroup(group, judgement.cluster)).map(({ key }) => key);
+  const changed = new Map<string, AlertGroup>();
+  for (const key of new Set([...added.keys(), ...open])) {
+    await store.put(groupOf(key, added.get(key) ?? [], judgement.at), (known, told) => {
+      const next = followGroup(known, told, judgement);
+      if (next !== known) changed.set(key, next);
+      return next;
+    });
+  }
+  return [...changed.values()];
+}
+
+export function isOwnGroup({ alerts }: AlertGroup, cluster: string): boolean {
+  return alerts.some(({ own, labels }) => own !== undefined && labels["vault_cluster"] === cluster);
+}
+
+/** A group of Alertmanager's from before the problem began does not count: its end may never have been sent. */
+function hasCard(alert: AlertFact, groups: readonly AlertGroup[]): boolean {
+  return groups.some(({ alerts, receivedAt }) =>
+    alerts
+      .filter(({ status }) => status === "firing")
+      .some((each) =>
+        each.own === undefined
+          ? receivedAt >= alert.startsAt && isSameTrouble(each, alert)
+          : each.fingerprint === alert.fingerprint,
+      ),
+  );
+}
+
+function toAlert(found: FoundProblem, judgement: Judgement): AlertFact {
+  const { name, node, severity, runbook = "diagnose", says, helps, since } = found;
+  const place = { vault_cluster: judgement.cluster, ...(node !== undefined && { vault_node: node }) };
+  const labels = { alertname: alertOf(found, judgement), severity, runbook, ...place };
+  return {
+    fingerprint: `${keyOf({ labels })}/${node ?? ""}`,
+    status: "firing",
+    labels,
+    annotations: { summary: redact(says), description: redact(`Next: ${helps}`) },
+    startsAt: since,
+    endsAt: undefined,
+    own: { problem: name },
+  };
+}
+
+function followGroup(known: AlertGroup | undefined, added: AlertGroup, judgement: Judgement): AlertGroup {
+  const before = known?.status === "firing" ? known.alerts : [];
+  const alerts = new Map(before.map((alert) => [alert.fingerprint, followAlert(alert, judgement)]));
+  const endedAt = known?.status === "resolved" ? known.receivedAt : 0;
+  for (const alert of added.alerts)
+    if (alerts.get(alert.fingerprint)?.status !== "firing")
+      alerts.set(alert.fingerprint, { ...alert, startsAt: Math.max(alert.startsAt, endedAt) });
+  const next = groupOf(added.key, [...alerts.values()], judgement.at);
+  const isSame = known !== undefined && JSON.stringify(next.alerts) === JSON.stringify(before);
+  return isSame ? known : nextGroup(known, next, 0);
+}
+
+function followAlert(alert: AlertFact, judgement: Judgement): AlertFact {
+  const { own, labels, annotations, fingerprint, status } = alert;
+  if (own === undefined || status === "resolved") return alert;
+  const now = judgement.problems
+    .filter(({ severity }) => severity === "critical")
+    .map((found) => toAlert(found, judgement))
+    .find((each) => each.fingerprint === fingerprint);
+  if (now !== undefined)
+    return {
+      ...alert,
+      labels: { ...labels, ...now.labels },
+      annotations: { ...annotations, ...now.annotations },
+      own: { ...own, ...now.own },
+    };
+  const hasEnded = isOver({ name: own.problem, node: labels["vault_node"] }, judgement);
+  return hasEnded ? { ...alert, status: "resolved", endsAt: judgement.at } : alert;
+}
+
+/**
+ * Adds a notification's alerts to the cards that sealwatch has posted for them, whatever Alertmanager groups by.
+ * Returns the rest of the notification, or undefined if nothing is left.
+ */
+export async function joinOwnAlerts(store: AlertStore, told: AlertGroup): Promise<AlertGroup | undefined> {
+  // An alert that has a card of its own must also end there.
+  const shown = (await store.get(told.key))?.alerts.filter(({ status }) => status === "firing");
+  const staying = new Set(shown?.map(({ fingerprint }) => fingerprint));
+  const free = told.alerts.filter(({ fingerprint }) => !staying.has(fingerprint));
+  const joined = new Set<AlertFact>();
+  for (const [key, alerts] of Map.groupBy(free, keyOf)) {
+    const group = await store.get(key);
+    if (group === undefined) continue;
+    const recent = group.alerts.filter(({ endsAt = Infinity }) => told.receivedAt - endsAt < TRAILS_MS);
+    for (const alert of alerts) if (recent.some((own) => isSameTrouble(own, alert))) joined.add(alert);
+    await store.put(group, (known = group) => withJoined(known, alerts));
+  }
+  if (joined.size === 0) return told;
+  const rest = told.alerts.filter((alert) => !joined.has(alert));
+  return rest.length === 0 ? undefined : groupOf(told.key, rest, told.receivedAt);
+}
+
+/** Takes over Alertmanager's further labels and its link. */
+function withJoined(group: AlertGroup, told: readonly AlertFact[]): AlertGroup {
+  const alerts = group.alerts.map((alert) => {
+    const { own, status, labels, annotations } = alert;
+    const same = told.find((each) => each.status === "firing" && isSameTrouble(alert, each));
+    if (same === undefined || own === undefined || own.isJoined === true || status === "resolved") return alert;
+    const { vault_node: _node, ...further } = same.labels;
+    return {
+      ...alert,
+      labels: { ...further, ...labels },
+      annotations: { ...same.annotations, ...annotations },
+      own: { ...own, isJoined: true },
+    };
+  });
+  return alerts.every((alert, index) => alert === group.alerts[index]) ? group : { ...group, alerts };
+}
+
+function isSameTrouble(left: AlertFact, right: AlertFact): boolean {
+  const [one, other] = [left, right].map(({ labels }) => labels["vault_node"] ?? "");
+  return keyOf(left) === keyOf(right) && (one === other || one === "" || other === "");
+}
+
+/** An outage keeps its card when it turns from unreachable to sealed. */
+function keyOf({ labels: { alertname = "", vault_cluster: cluster = "" } }: Pick<AlertFact, "labels">): string {
+  const isOutage = alertname === "VaultClusterSealed" || alertname === "VaultClusterUnreachable";
+  return `sealwatch/${cluster}/${isOutage ? "VaultNoActiveNode" : alertname}`;
+}
+
+function groupOf(key: string, alerts: readonly AlertFact[], receivedAt: Timestamp): AlertGroup {
+  const status = alerts.some((alert) => alert.status === "firing") ? "firing" : "resolved";
+  return { key, status, receivedAt, startsAt: Math.min(receivedAt, ...alerts.map(({ startsAt }) => startsAt)), alerts };
+}

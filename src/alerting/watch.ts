@@ -1,0 +1,134 @@
+import type { Judgement } from "../diagnosis/judge.ts";
+import { awaitsAutopilot, followOnsets, urgentProblems, WATCH_EVERY_MS, type Onsets } from "../diagnosis/urgency.ts";
+import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
+import { toFailure } from "../lib/failure.ts";
+import type { Logger } from "../lib/logger.ts";
+import { holdLock, type KeptLock, type TimedLock } from "../lib/timed-lock.ts";
+import type { AlertFact, AlertGroup, AlertStore } from "../runs/runner/ports.ts";
+import type { AlertmanagerClient } from "./alertmanager.ts";
+import { isOwnGroup, raiseAlerts } from "./own-alerts.ts";
+import { coversOwn } from "./silence.ts";
+
+/** The pace when no card depends on it. */
+const QUIET_EVERY_MS = 15_000;
+/** Longer than Prometheus' default scrape interval. */
+const UNSCRAPED_MS = 70_000;
+/** Shorter than it takes to confirm a problem, so that a replica that dies with a node does not delay the card. */
+const LOCK_MS = 15_000;
+
+export type WatchedCluster = {
+  readonly name: string;
+  /** `isFresh`: without the answers that looks share. */
+  readonly look: (options: { readonly signal: AbortSignal; readonly isFresh: boolean }) => Promise<Judgement>;
+  /** When it was last diagnosed, for whomever. */
+  readonly lookedAt: () => Promise<Timestamp | undefined>;
+};
+
+export type WatchOptions = {
+  readonly clusters: () => readonly WatchedCluster[];
+  /** Without it, the alerts that were raised earlier are still resolved. */
+  readonly posts: boolean;
+  readonly store: { readonly alerts: AlertStore; readonly timedLock: TimedLock };
+  readonly silences?: Pick<AlertmanagerClient, "list" | "accepts"> | undefined;
+  readonly onGroup: (group: AlertGroup) => Promise<void>;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+};
+
+/**
+ * Diagnoses the clusters that nothing scrapes, and raises alerts for critical problems. Every replica looks, so that
+ * it can take over at once. Only one writes: two with different views would resolve each other's alerts.
+ */
+export class Watch {
+  readonly #options: WatchOptions;
+  readonly #startedAt: Timestamp;
+  readonly #last = new Map<string, { readonly at: Timestamp; readonly onsets: Onsets }>();
+  readonly #failures = new Map<string, string>();
+  #lock: KeptLock | undefined;
+
+  constructor(options: WatchOptions) {
+    this.#options = options;
+    this.#startedAt = options.clock.now();
+  }
+
+  /** Returns the pause before the next turn. Never throws. */
+  async turn(signal: AbortSignal): Promise<number> {
+    const { clusters, posts, store, clock } = this.#options;
+    const beganAt = clock.now();
+    // The store reports its own failures, and the diagnosis goes on without it.
+    const firing = posts ? [] : await store.alerts.firing().catch(() => []);
+    let writes: Promise<boolean> | undefined;
+    const watch = async (cluster: WatchedCluster): Promise<void> => {
+      const hasCards = posts || firing.some((group) => isOwnGroup(group, cluster.name));
+      if (!hasCards && (await this.#isScraped(cluster))) return;
+      const seen = await this.#look(cluster, signal);
+      if (hasCards && !signal.aborted && (await (writes ??= this.#isWriter()))) await this.#raise(...seen);
+    };
+    await Promise.all(clusters().map(async (cluster) => await this.#logFailure(cluster.name, watch(cluster))));
+    return Math.max(0, (posts ? WATCH_EVERY_MS : QUIET_EVERY_MS) - cacheAge(beganAt, clock.now()));
+  }
+
+  /** Lets another replica take over at once. */
+  async release(): Promise<void> {
+    await this.#lock?.release();
+  }
+
+  async #isScraped({ name, lookedAt }: WatchedCluster): Promise<boolean> {
+    const at = Math.max((await lookedAt()) ?? 0, this.#startedAt);
+    return at !== this.#last.get(name)?.at && cacheAge(at, this.#options.clock.now()) < UNSCRAPED_MS;
+  }
+
+  async #look({ name, look }: WatchedCluster, signal: AbortSignal): Promise<readonly [Judgement, Onsets]> {
+    const { posts, clock } = this.#options;
+    const before = this.#last.get(name)?.onsets;
+    const isFresh = posts && before !== undefined && awaitsAutopilot(before, clock.now());
+    const judgement = await look({ signal, isFresh });
+    const onsets = followOnsets(judgement, before);
+    this.#last.set(name, { at: judgement.at, onsets });
+    return [judgement, onsets];
+  }
+
+  async #isWriter(): Promise<boolean> {
+    const { store, clock, timers } = this.#options;
+    if (this.#lock?.lost.aborted !== false)
+      this.#lock = await holdLock({ lock: store.timedLock, name: "own-alerts", ttlMs: LOCK_MS, clock, timers });
+    return this.#lock !== undefined;
+  }
+
+  async #raise(judgement: Judgement, onsets: Onsets): Promise<void> {
+    const { posts, store, onGroup } = this.#options;
+    const changed = await raiseAlerts({
+      store: store.alerts,
+      judgement,
+      urgent: posts ? urgentProblems(judgement, onsets) : [],
+      unsilenced: async (alerts) => await this.#unsilenced(alerts),
+    });
+    for (const group of changed) await onGroup(group);
+  }
+
+  /** An Alertmanager that is down pages no one, so that is when the card matters most. */
+  async #unsilenced(alerts: readonly AlertFact[]): Promise<readonly AlertFact[]> {
+    const { silences, logger } = this.#options;
+    if (silences === undefined) return alerts;
+    try {
+      const listed = await silences.list();
+      return alerts.filter(({ labels }) => !listed.some((silence) => coversOwn(silence, labels, silences.accepts)));
+    } catch (error) {
+      logger.warn("posting a problem that may be silenced", { why: toFailure(error).message });
+      return alerts;
+    }
+  }
+
+  async #logFailure(cluster: string, work: Promise<void>): Promise<void> {
+    try {
+      await work;
+      this.#failures.delete(cluster);
+    } catch (error) {
+      const why = toFailure(error).message;
+      if (this.#failures.get(cluster) !== why)
+        this.#options.logger.warn("cannot post problems; it is tried again", { vault_cluster: cluster, why });
+      this.#failures.set(cluster, why);
+    }
+  }
+}

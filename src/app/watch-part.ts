@@ -1,0 +1,60 @@
+import type { AlertmanagerClient } from "../alerting/alertmanager.ts";
+import { Watch, type WatchedCluster } from "../alerting/watch.ts";
+import { postsProblems } from "../config/sections/slack.ts";
+import { WATCH_EVERY_MS } from "../diagnosis/urgency.ts";
+import { usedCollectors } from "../exporter/modules.ts";
+import { createPaced } from "../lib/pace.ts";
+import { createLookAtCluster } from "./diagnose.ts";
+import type { Part } from "./parts.ts";
+import { onGroup, type Served } from "./start-server.ts";
+import { systemClock, systemTimers } from "./system.ts";
+
+/** Gives each call 3 s, as a scrape does. */
+const LOOK_MS = 5500;
+/** For all of Alertmanager's addresses together, because a card waits for it. */
+const SILENCES_MS = 1500;
+
+/** Keeps diagnosing when nothing scrapes, and applies `slack.postProblems`. */
+export function watchPart(served: Served): Part {
+  const { config, store, logger } = served;
+  let stop: (() => Promise<void>) | undefined;
+  const start = async (): Promise<void> => {
+    const posts = postsProblems(config);
+    const silences = posts ? await openSilences(served) : undefined;
+    const watch = new Watch({
+      clusters: () => watchedClusters(served),
+      posts,
+      store: store.store,
+      silences,
+      onGroup: async (group) => await onGroup(served, group),
+      clock: systemClock,
+      timers: systemTimers,
+      logger,
+    });
+    const paced = createPaced(async (signal) => await watch.turn(signal), systemTimers, WATCH_EVERY_MS);
+    paced.start();
+    stop = async () => {
+      await paced.stop();
+      await silences?.close();
+      await watch.release();
+    };
+  };
+  return { name: "watch", start, stop: async () => await stop?.() };
+}
+
+function watchedClusters({ config, reloadable, clusters, diagnosis }: Served): readonly WatchedCluster[] {
+  if (!postsProblems(config) && !usedCollectors(reloadable.config.current()).has("problems")) return [];
+  const look = createLookAtCluster(diagnosis.forScrapes, systemClock, LOOK_MS);
+  return clusters.all.map((cluster) => ({
+    name: cluster.name,
+    look: async ({ signal }) => await look(cluster, { signal }),
+    lookedAt: async () => (await diagnosis.memory.load(cluster.name))?.at,
+  }));
+}
+
+async function openSilences({ config, env, logger }: Served): Promise<AlertmanagerClient | undefined> {
+  const api = config.alertmanager?.api;
+  if (api === undefined) return undefined;
+  const { openAlertmanager } = await import("./open-alertmanager.ts");
+  return openAlertmanager({ ...api, timeout: Math.ceil(SILENCES_MS / api.urls.length) }, { env }, logger);
+}

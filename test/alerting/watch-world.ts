@@ -1,0 +1,72 @@
+import { Watch, type WatchOptions } from "../../src/alerting/watch.ts";
+import { judge, type Memory } from "../../src/diagnosis/judge.ts";
+import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
+import { silentLogger } from "../../src/lib/logger.ts";
+import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
+import { member, NOW, seen, type Sketch } from "../diagnosis/seen.ts";
+
+/** What the leader says of its three members. */
+export const membersWithout = (lost?: string) =>
+  ["vault-0", "vault-1", "vault-2"].map((name) => member(name, { healthy: name !== lost }));
+
+export const HEALTHY: Sketch = { facts: { members: membersWithout() } };
+export const ONE_SEALED: Sketch = {
+  nodes: { "vault-2": { state: "sealed" } },
+  facts: { members: membersWithout("vault-2") },
+};
+export const ALL_SEALED: Sketch = {
+  nodes: { "vault-0": { state: "sealed" }, "vault-1": { state: "sealed" }, "vault-2": { state: "sealed" } },
+};
+
+/** Replicas of the watch with one store and one clock, which judge sketches of a cluster. */
+export function watchWorld(options: Partial<WatchOptions> = {}) {
+  const store = createMemoryStore();
+  let now = NOW;
+  const clock = { now: () => now };
+  const told: string[] = [];
+  const replica = (differs: Partial<WatchOptions> = {}) => {
+    let [sketch, memory] = [HEALTHY, undefined as Memory | undefined];
+    const looks: boolean[] = [];
+    const renewals: (() => void)[] = [];
+    const scrape = () => {
+      const judged = judge(PROBLEMS, seen({ ...sketch, at: now, last: memory?.last ?? {} }), memory);
+      ({ memory } = judged);
+      return judged.judgement;
+    };
+    const look = async ({ isFresh }: { isFresh: boolean }) => {
+      looks.push(isFresh);
+      return scrape();
+    };
+    const after = (_ms: number, renew: () => void) => {
+      renewals.push(renew);
+      return () => {};
+    };
+    const watch = new Watch({
+      clusters: () => [{ name: "prod", look, lookedAt: async () => memory?.at }],
+      posts: true,
+      store,
+      onGroup: async ({ status }) => void told.push(status),
+      clock,
+      timers: { after },
+      logger: silentLogger,
+      ...options,
+      ...differs,
+    });
+    const turn = async (shown: Sketch): Promise<number> => {
+      sketch = shown;
+      for (const renew of renewals.splice(0)) renew();
+      return await watch.turn(new AbortController().signal);
+    };
+    const see = async (shown: Sketch, seconds: number): Promise<void> => {
+      const until = now + seconds * 1000;
+      while (clock.now() < until) now += await turn(shown);
+    };
+    return { turn, see, scrape, looks };
+  };
+  const alerts = async (): Promise<readonly string[]> =>
+    (await store.alerts.list())
+      .flatMap((group) => group.alerts)
+      .map(({ status, labels }) => `${status} ${labels["alertname"]} ${labels["vault_node"] ?? "prod"}`)
+      .toSorted();
+  return { ...replica(), replica, store, clock, told, alerts };
+}

@@ -1,0 +1,187 @@
+import { describe, expect, it } from "@jest/globals";
+import { createAccepts, type Silence } from "../../src/alerting/silence.ts";
+import { NOW, type Sketch } from "../diagnosis/seen.ts";
+import { ALL_SEALED, HEALTHY, membersWithout, ONE_SEALED, watchWorld } from "./watch-world.ts";
+
+const ELECTION: Sketch = { nodes: { "vault-0": { state: "standby" } } };
+const JUST_STOPPED: Sketch = { ...HEALTHY, nodes: { "vault-2": "closed" } };
+const STOPPED: Sketch = { ...ONE_SEALED, nodes: { "vault-2": "closed" } };
+const CUT_OFF: Sketch = { nodes: { "vault-0": "unreached", "vault-1": "unreached", "vault-2": "unreached" } };
+const SEALED = "firing VaultNodeSealed vault-2";
+const RUN = { run: "R1", by: "alice", at: NOW };
+
+const during = (operation: object, sketch: Sketch): Sketch => ({
+  ...sketch,
+  facts: { ...sketch.facts, operations: { seals: [], lifted: [], readAt: NOW, ...operation } },
+});
+const upgrading = (sketch: Sketch): Sketch => during({ upgrade: RUN }, sketch);
+
+describe("the watch", () => {
+  it.each([
+    ["VaultNodeSealed vault-2", ONE_SEALED],
+    ["VaultNoActiveNode prod", ELECTION],
+    ["VaultQuorumAtRisk vault-2", STOPPED],
+    ["VaultClusterUnreachable prod", CUT_OFF],
+  ])("raises %s at the fifth look, once, and resolves it", async (alert, sketch) => {
+    const { see, alerts, told } = watchWorld();
+    await see(sketch, 20);
+    expect(await alerts()).toEqual([]);
+    await see(sketch, 5);
+    expect(await alerts()).toEqual([`firing ${alert}`]);
+    await see(sketch, 300);
+    await see(HEALTHY, 60);
+    expect([await alerts(), told]).toEqual([[`resolved ${alert}`], ["firing", "resolved"]]);
+  });
+
+  it("counts from a node's stop, and then asks autopilot afresh", async () => {
+    const { see, alerts, looks } = watchWorld();
+    await see(JUST_STOPPED, 20);
+    await see(STOPPED, 5);
+    expect([await alerts(), looks.at(-1)]).toEqual([["firing VaultQuorumAtRisk vault-2"], true]);
+    await see(STOPPED, 300);
+    expect(looks.filter(Boolean)).toHaveLength(2);
+  });
+
+  it("keeps one clock and one card for an outage whose cause changes", async () => {
+    const { see, alerts } = watchWorld();
+    await see(ELECTION, 15);
+    await see(CUT_OFF, 10);
+    expect(await alerts()).toEqual(["firing VaultClusterUnreachable prod"]);
+    await see(ALL_SEALED, 5);
+    expect(await alerts()).toEqual(["firing VaultClusterSealed prod"]);
+  });
+
+  it.each<[string, [Sketch, number][]]>([
+    [
+      "two elections",
+      [
+        [ELECTION, 20],
+        [HEALTHY, 5],
+        [ELECTION, 20],
+      ],
+    ],
+    [
+      "a restart with auto-unseal",
+      [
+        [JUST_STOPPED, 10],
+        [STOPPED, 10],
+        [ONE_SEALED, 10],
+      ],
+    ],
+    [
+      "an upgrade",
+      [
+        [upgrading(STOPPED), 300],
+        [upgrading(ONE_SEALED), 600],
+        [upgrading(ELECTION), 15],
+      ],
+    ],
+    ["an upgrade of a single server", [[upgrading({ only: [], nodes: { "vault-0": { state: "sealed" } } }), 300]]],
+    ["a rollback", [[during({ upgrade: RUN, seals: [{ ...RUN, until: NOW }] }, CUT_OFF), 300]]],
+  ])("raises nothing for %s", async (_name, phases) => {
+    const { see, alerts } = watchWorld();
+    for (const phase of phases) await see(...phase);
+    expect(await alerts()).toEqual([]);
+  });
+
+  it.each([
+    ["an outage", ALL_SEALED, 25, "firing VaultClusterSealed prod"],
+    ["a node that was forgotten", ONE_SEALED, 1805, SEALED],
+  ])("does not let an upgrade hide %s", async (_name, sketch, seconds, alert) => {
+    const { see, alerts } = watchWorld();
+    await see(upgrading(sketch), seconds);
+    expect(await alerts()).toContain(alert);
+  });
+
+  it("offers only the runbook that reopens a cluster which was sealed on purpose", async () => {
+    const { see, store } = watchWorld();
+    await see(during({ seals: [{ ...RUN, until: NOW }] }, ALL_SEALED), 120);
+    expect(await store.alerts.list()).toMatchObject([{ alerts: [{ labels: { runbook: "reopen-after-seal" } }] }]);
+  });
+
+  it.each<[string, Sketch, Sketch]>([
+    ["the sealed node stops", ONE_SEALED, STOPPED],
+    ["no node answers", ONE_SEALED, CUT_OFF],
+    ["raft cannot be read", STOPPED, {}],
+    ["a new leader's autopilot has not missed the node yet", STOPPED, JUST_STOPPED],
+    ["it is unknown whether there is a leader", ELECTION, CUT_OFF],
+  ])("does not resolve when %s", async (_name, fault, later) => {
+    const { see, told } = watchWorld();
+    await see(fault, 25);
+    await see(later, 300);
+    expect(new Set(told)).toEqual(new Set(["firing"]));
+  });
+
+  it("resolves for a node that was removed from raft", async () => {
+    const { see, alerts } = watchWorld();
+    await see(ONE_SEALED, 25);
+    await see({ ...STOPPED, facts: { members: membersWithout().slice(0, 2) } }, 5);
+    expect(await alerts()).toEqual(["resolved VaultNodeSealed vault-2"]);
+  });
+
+  it("raises a problem again that comes back within a minute", async () => {
+    const { see, told } = watchWorld();
+    for (const sketch of [ONE_SEALED, HEALTHY, ONE_SEALED]) await see(sketch, 25);
+    expect(told).toEqual(["firing", "resolved", "firing"]);
+  });
+
+  it("lets one replica write, and the other when that is gone", async () => {
+    const { see, replica, told } = watchWorld();
+    const other = replica();
+    for (let look = 0; look < 20; look++) {
+      await see(ONE_SEALED, 5);
+      await other.turn(look < 10 ? ONE_SEALED : HEALTHY);
+    }
+    expect(told).toEqual(["firing"]);
+    await other.see(HEALTHY, 20);
+    expect(told).toEqual(["firing", "resolved"]);
+  });
+});
+
+describe("a watch that does not post", () => {
+  it("looks every 15 s, and only while nothing scrapes", async () => {
+    const { see, scrape, looks, alerts } = watchWorld({ posts: false });
+    for (let minute = 0; minute < 5; minute++) {
+      await see(ONE_SEALED, 60);
+      scrape();
+    }
+    await see(ONE_SEALED, 75);
+    expect(looks).toHaveLength(0);
+    await see(ONE_SEALED, 60);
+    expect([looks.length, await alerts()]).toEqual([4, []]);
+  });
+
+  it("resolves what was posted before", async () => {
+    const { see, replica, told } = watchWorld();
+    await see(ONE_SEALED, 25);
+    await replica({ posts: false }).see(HEALTHY, 30);
+    expect(told).toEqual(["firing", "resolved"]);
+  });
+});
+
+describe("a silence", () => {
+  it.each<[Record<string, string>, string[]]>([
+    [{ vault_cluster: "prod" }, []],
+    [{ severity: "critical" }, []],
+    [{ alertname: "VaultNodeSealed", namespace: "vault" }, []],
+    [{ vault_cluster: "prod", vault_node: "vault-1" }, [SEALED]],
+    [{ severity: "critical", team: "databases" }, [SEALED]],
+  ])("of %j leaves %j, until it expires", async (labels, left) => {
+    const matchers = Object.entries(labels).map(([name, value]) => ({ name, value, operator: "=" as const }));
+    let state: Silence["state"] = "active";
+    const list = async () => [{ id: "1", state, matchers, startsAt: 0, endsAt: 0, createdBy: "", comment: "" }];
+    const { see, alerts } = watchWorld({ silences: { list, accepts: createAccepts() } });
+    await see(ONE_SEALED, 60);
+    expect(await alerts()).toEqual(left);
+    state = "expired";
+    await see(ONE_SEALED, 5);
+    expect(await alerts()).toEqual([SEALED]);
+  });
+
+  it("that cannot be read holds nothing back", async () => {
+    const list = async () => await Promise.reject(new Error("down"));
+    const { see, alerts } = watchWorld({ silences: { list, accepts: createAccepts() } });
+    await see(ONE_SEALED, 25);
+    expect(await alerts()).toEqual([SEALED]);
+  });
+});
