@@ -33,7 +33,7 @@ export type Clusters = {
   readonly close: () => Promise<void>;
 };
 
-type ClustersOptions = Pick<ClusterDependencies, "identityMemory" | "observe" | "login"> & {
+type ClustersOptions = Pick<ClusterDependencies, "identityMemory" | "observe" | "login" | "readIntervalMs"> & {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly logger: Logger;
 };

@@ -7,6 +7,7 @@ import { createReads } from "../exporter/cluster-reads.ts";
 import { wait, type Clock } from "../lib/clock.ts";
 import { silentLogger } from "../lib/logger.ts";
 import type { ClusterIdentity, IdentityMemory } from "../vault/cluster.ts";
+import type { Reader } from "../vault/kept-answers.ts";
 import { briefly, openDiagnosis, type DiagnosisOptions } from "./open-diagnosis.ts";
 import { systemClock, systemTimers } from "./system.ts";
 import { peekStore, viewUnopened } from "./view-store.ts";
@@ -15,18 +16,29 @@ import { peekStore, viewUnopened } from "./view-store.ts";
 const LOOK_MS = 3600;
 
 /** Diagnoses a cluster outside a scrape: for runbooks, the terminal, Slack and the web pages. */
-export function createLookAtCluster(diagnosis: Diagnosis, clock: Clock, timeoutMs = LOOK_MS): LookAtCluster {
+export function createLookAtCluster(
+  diagnosis: Diagnosis,
+  clock: Clock,
+  timeoutMs = LOOK_MS,
+  reader: Reader = "view",
+): LookAtCluster {
   return async (cluster, { signal }) =>
-    await diagnosis.look(createReads(cluster, { clock, signal, timeoutMs, native: DIAGNOSIS_NATIVE }));
+    await diagnosis.look(createReads(cluster, { clock, signal, timeoutMs, reader, native: DIAGNOSIS_NATIVE }));
 }
 
-/** What checks and actions use of a diagnosis. */
+/** What checks and actions use of a diagnosis. Gates, probes, goals and guards NEVER get a kept answer. */
 export function diagnosisServices(
   diagnosis: Diagnosis,
   clock: Clock,
 ): ActionServices & { readonly diagnose: LookAtCluster } {
   const { lastProgress, lastLayout, lastProduct, lastServed } = diagnosis;
-  return { diagnose: createLookAtCluster(diagnosis, clock), lastProgress, lastLayout, lastProduct, lastServed };
+  return {
+    diagnose: createLookAtCluster(diagnosis, clock, LOOK_MS, "fresh"),
+    lastProgress,
+    lastLayout,
+    lastProduct,
+    lastServed,
+  };
 }
 
 type TerminalDiagnosis = {

@@ -20,6 +20,7 @@ const RELOADABLE: readonly string[] = [
   "exporter.compatMetrics",
   "exporter.modules",
   "exporter.passthrough",
+  "exporter.readInterval",
   "exporter.timeout",
   "exporter.timeoutOffset",
   "runbooks",

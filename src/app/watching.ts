@@ -78,6 +78,7 @@ export function openWatching(options: WatchingOptions): Watching {
     login: loginDependencies(env, logger),
     logger,
     observe: recorder.observe,
+    readIntervalMs: () => reloadable.config.current().exporter.readInterval,
   });
   const drills = createDrillRecords(store.store.records);
   const watches = createBackupWatches(config.clusters, { env, clusters: clusters.byName }, logger, drills);

@@ -1,4 +1,5 @@
 import type { Timers } from "../lib/clock.ts";
+import { createPaced } from "../lib/pace.ts";
 import type { DrillRecord } from "./drill/record.ts";
 
 /** Undefined if the store cannot be read. */
@@ -21,23 +22,14 @@ const RETRY_MS = 2000;
 /** Nothing is logged: the store reports its own failures. */
 export function createDrillWatch(read: () => Promise<DrillRecord | undefined>, timers: Timers): DrillWatch {
   let last: LastDrill;
-  let isStopped = false;
-  let cancel = (): void => undefined;
-  const look = async (): Promise<void> => {
-    cancel = timers.after(REFRESH_MS, () => (last = undefined));
+  const { start, stop } = createPaced(async () => {
+    const cancel = timers.after(REFRESH_MS, () => (last = undefined));
     last = await read().then(
       (record) => record ?? "never",
       () => undefined,
     );
     cancel();
-    if (!isStopped) cancel = timers.after(last === undefined ? RETRY_MS : REFRESH_MS, () => void look());
-  };
-  return {
-    last: () => last,
-    start: () => void look(),
-    stop: () => {
-      isStopped = true;
-      cancel();
-    },
-  };
+    return last === undefined ? RETRY_MS : REFRESH_MS;
+  }, timers);
+  return { last: () => last, start, stop: () => void stop() };
 }

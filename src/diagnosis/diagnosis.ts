@@ -156,9 +156,14 @@ async function readFact(name: FactName, reads: FactReads, { before, denials }: R
 }
 
 async function tell(fact: Fact<unknown>, reads: FactReads, last: Dated<unknown> | undefined): Promise<Told<unknown>> {
-  const [value, { at }] = [await fact.read(reads, last), reads.look];
+  // In parallel, so that metrics which hang do not take the time of the fact's other reads.
+  const [value, reusedFrom = Infinity] = await Promise.all([
+    fact.read(reads, last),
+    fact.comparesCounters && reads.nativeReusedFrom().catch(() => undefined),
+  ]);
   if (fact.ages === true && last !== undefined && last.value === value) return last;
-  return fact.isFirst?.(value) === true ? { untold: ONE_LOOK, first: { value, at } } : { value, at };
+  const told = last !== undefined && last.at >= reusedFrom ? last : { value, at: reads.look.at };
+  return fact.isFirst?.(told.value) === true ? { untold: ONE_LOOK, first: told } : told;
 }
 
 function whyNotRead({ only, collector }: Fact<unknown>, { look, collectors }: FactReads): Told<never> | undefined {

@@ -40,6 +40,8 @@ export type Fact<T> = {
   readonly policy: readonly PolicyRule[];
   /** The metrics of Vault's own that `reads.native` must return, without their prefix. */
   readonly native?: readonly string[];
+  /** It keeps its value while the metrics are those that it has seen: their counters would seem to stand still. */
+  readonly comparesCounters?: true;
   /** Set if only one product reports the fact. */
   readonly only?: Exclude<Product, "unknown">;
   /** Older versions may not report it, which is then no fault. */

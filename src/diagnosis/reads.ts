@@ -2,6 +2,7 @@ import type { BackupWatch } from "../backup/watch.ts";
 import type { KeyReport } from "../kms/report.ts";
 import type { AlertThresholds } from "../lib/alert-thresholds.ts";
 import type { Clock, Timestamp } from "../lib/clock.ts";
+import type { Failure } from "../lib/failure.ts";
 import type { CallOptions } from "../vault/call.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { VaultNode } from "../vault/node.ts";
@@ -16,6 +17,13 @@ export type NativeSample = {
   readonly host?: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly value: number;
+};
+
+/** How an audited read ended. Only one that failed has a `failure`, and only such a one can have a `sign`. */
+export type AuditedRead = {
+  readonly failure?: Failure;
+  readonly sign?: "refused" | "never" | undefined;
+  readonly ms: number;
 };
 
 /** What a process knows of a cluster without asking its nodes. */
@@ -50,6 +58,10 @@ export type Reads = Deadline &
      * keeps reporting its old values. Throws like any call.
      */
     readonly native: () => Promise<readonly NativeSample[]>;
+    /** When the look began whose metrics `native` returns, if that is another look. Throws like `active`. */
+    readonly nativeReusedFrom: () => Promise<Timestamp | undefined>;
+    /** One small audited read on the active node, with the time that Vault took for it. Throws like `active`. */
+    readonly auditedRead: () => Promise<AuditedRead>;
     /** Like `native`, but with its own timeout and not cached, for an active node that is slower than a look can wait. */
     readonly slowNative: (call: Required<CallOptions>) => Promise<readonly NativeSample[]>;
   };

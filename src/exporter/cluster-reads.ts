@@ -1,36 +1,81 @@
 import { callBudget, type Deadline } from "../diagnosis/call-budget.ts";
+import { readAudited } from "../diagnosis/facts/audit.ts";
 import { maskForeignNodes } from "../diagnosis/picture.ts";
-import { probeBalancers, createSharedReads, probeNodes, type SharedReads } from "../diagnosis/probe-nodes.ts";
+import {
+  probeBalancers,
+  createSharedReads,
+  probeNodes,
+  type NodeProbe,
+  type SharedReads,
+} from "../diagnosis/probe-nodes.ts";
 import type { Reads } from "../diagnosis/reads.ts";
 import type { Clock } from "../lib/clock.ts";
 import { FailureError } from "../lib/failure.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
-import type { Endpoint } from "../vault/endpoint.ts";
+import { sysMetrics } from "../vault/endpoints/server.ts";
+import { tokenLookupSelf } from "../vault/endpoints/tokens.ts";
+import type { Asker, Reader } from "../vault/kept-answers.ts";
 import type { VaultNode } from "../vault/node.ts";
 import type { CollectContext } from "./collector.ts";
+import { readCue, signalsOf } from "./cues.ts";
 import { nativeSamples, samplesWithin } from "./native/samples.ts";
+import { paceNode, readName, type Pacing } from "./paced-node.ts";
 
 /** What several collectors want of one cluster. Each read is made once per scrape, when the first of them asks. */
 export type ClusterReads = Omit<CollectContext, "note">;
 
-type ReadOptions = Deadline &
+export type ReadOptions = Deadline &
   Pick<Reads, "collectors"> & {
     readonly clock: Clock;
     /** Names of Vault's own metrics, without the prefix, that `native` returns. */
     readonly native: readonly string[];
+    /** Supplies `native`, if something else reads the active node's metrics anyway. */
+    readonly samplesOf?: ((cluster: string) => ReturnType<Reads["native"]>) | undefined;
+    /** Default: `fresh`. */
+    readonly reader?: Reader;
   };
 
 /** Creates the reads of one scrape, or of any other look at a cluster. No node is called yet. */
-export function createReads(cluster: VaultCluster, { native: names, ...limits }: ReadOptions): ClusterReads {
+export function createReads(cluster: VaultCluster, wanted: ReadOptions): ClusterReads {
+  const { native: names, samplesOf, reader = "fresh", ...limits } = wanted;
+  const { clock } = limits;
   const options = { ...limits, cluster, ...createSharedReads(limits) };
-  const everyProbe = once(async () => await probeNodes(options));
+  const kept = cluster.keptAnswers?.isOn() === true ? cluster.keptAnswers : undefined;
+  const asker = { reader, clock, at: kept === undefined ? 0 : clock.now() };
+  const pacing: Pacing = { kept, asker, cueOf: async (cue) => await readCue(cue, reads, names), got: new Map() };
+  const paced = (probe: NodeProbe): NodeProbe => ({ ...probe, node: kept ? paceNode(probe.node, pacing) : probe.node });
+  const everyProbe = once(async () => {
+    const all = await probeNodes(options);
+    kept?.follow(signalsOf(cluster, all), clock.now());
+    return all.map(paced);
+  });
   const probes = once(async () => maskForeignNodes(cluster, await everyProbe()));
   const found = once(async () => await activeNode({ ...options, probes }));
-  const active = once(async () => shareReads(await found()));
-  const native = once(async () => await nativeSamples(await found(), names, limits));
-  const slowNative: Reads["slowNative"] = async (call) => await samplesWithin(await found(), names, call);
-  const balancerProbes = once(async () => await probeBalancers(options));
-  return { ...limits, cluster, everyProbe, balancerProbes, probes, active, native, slowNative };
+  const active = once(async () => paceNode(await found(), pacing));
+  const reads: ClusterReads = {
+    ...limits,
+    cluster,
+    everyProbe,
+    probes,
+    active,
+    balancerProbes: once(async () => (await probeBalancers(options)).map(paced)),
+    native: once(async () => await (samplesOf?.(cluster.name) ?? nativeSamples(await active(), names, limits))),
+    slowNative: async (call) => await samplesWithin(await found(), names, call),
+    nativeReusedFrom: async () => {
+      if (kept === undefined) return undefined;
+      const [node] = await Promise.all([active(), reads.native().catch(() => undefined)]);
+      // Passthrough reads the page at the configured address.
+      const pageOf = (name = ""): Asker | undefined => pacing.got.get(readName(name, sysMetrics))?.by;
+      const by = pageOf(node.name) ?? pageOf(cluster.oneAddress?.entry()?.name);
+      return by === asker ? undefined : by?.at;
+    },
+    auditedRead: once(async () => {
+      const node = await active();
+      const ended = await readAudited(node, clock, callBudget(limits, SHARE));
+      return { ...ended, ms: pacing.got.get(readName(node.name, tokenLookupSelf))?.tookMs ?? ended.ms };
+    }),
+  };
+  return reads;
 }
 
 function once<T>(start: () => Promise<T>): () => Promise<T> {
@@ -59,33 +104,4 @@ export async function activeNode(
   const failure = probes.find(({ node }) => node.name === active.name)?.failure;
   if (failure?.reason === "wrong-cluster") throw new FailureError(failure);
   return active;
-}
-
-/**
- * Wraps a node so that each read is made once, however many collectors want it. The first caller's time limit applies
- * to all.
- */
-function shareReads(node: VaultNode): VaultNode {
-  const reads = new Map<string, Map<unknown, Promise<unknown>>>();
-  const once = async <T>(key: string, form: unknown, read: () => Promise<T>): Promise<T> => {
-    const answers = reads.get(key) ?? new Map<unknown, Promise<unknown>>();
-    reads.set(key, answers);
-    const answer = answers.get(form) ?? read();
-    answers.set(form, answer);
-    return (await answer) as T;
-  };
-  return {
-    ...node,
-    // Two endpoints may have the same path and parse the answer differently.
-    read: async <T>(endpoint: Endpoint<T>, options?: Parameters<VaultNode["read"]>[1]) => {
-      const { answer, ...request } = endpoint;
-      return await once(JSON.stringify(request), answer, async () => await node.read(endpoint, options));
-    },
-    raftConfiguration: async (options) =>
-      await once("raft configuration", undefined, async () => await node.raftConfiguration(options)),
-    irrevocableLeases: async (options) =>
-      await once("irrevocable leases", undefined, async () => await node.irrevocableLeases(options)),
-    autopilotState: async (options) =>
-      await once("autopilot state", undefined, async () => await node.autopilotState(options)),
-  };
 }

@@ -4,7 +4,8 @@ import { toFailure, type Failure, type FailureReason } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { isDrSecondary } from "../vault/endpoints/health.ts";
-import { createReads, type ClusterReads } from "./cluster-reads.ts";
+import type { Reader } from "../vault/kept-answers.ts";
+import { createReads, type ClusterReads, type ReadOptions } from "./cluster-reads.ts";
 import type { Collector, Family, Outcome } from "./collector.ts";
 import type { PassthroughConfig } from "./native/family-rules.ts";
 import { createPassthrough, passthroughFamilies } from "./native/passthrough.ts";
@@ -37,7 +38,7 @@ type Scrape = NativePage & {
 
 /** Starts one scrape: runs the collectors of a module on a target, records how that went, and joins their families. */
 export function scrape(
-  { target, module, moduleName }: ProbeRequest,
+  { target, module, moduleName, debug }: ProbeRequest,
   deadline: ScrapeDeadline,
   state: ScrapeState,
 ): Scrape {
@@ -45,7 +46,7 @@ export function scrape(
   const { collectors, passthrough } = module;
   const { signal, timeoutMs, disconnected } = deadline;
   const options = { clusters: target.clusters, collectors, passthrough, clock, rules, signal, timeoutMs };
-  const { reads, ...nativePage } = prepareReads(options);
+  const { reads, ...nativePage } = prepareReads({ ...options, reader: debug ? "fresh" : "scrape" });
   const startedAt = clock.now();
   const recording = recorder.record(async () => await collect(options, reads));
   const scraped = recording.then(({ result: outcomes, calls }) => {
@@ -73,6 +74,8 @@ export type CollectOptions = Deadline & {
   readonly collectors: readonly Collector[];
   readonly clock: Clock;
   readonly rules?: RulesCache;
+  /** Default: `view`. */
+  readonly reader?: Reader;
 };
 
 type NativePage = {
@@ -92,10 +95,16 @@ export function prepareReads(
   const { passthrough: config, collectors, clock, signal, timeoutMs, rules = createRulesCache() } = options;
   const wanted = collectors.flatMap(({ native = [] }) => native);
   const shared = { clock, signal, timeoutMs };
-  const used = { native: wanted, collectors: new Set(collectors.map(({ name }) => name)) };
-  const clusters = options.clusters.map((cluster) => createReads(cluster, { ...shared, ...used }));
+  const used = {
+    reader: options.reader ?? "view",
+    native: wanted,
+    collectors: new Set(collectors.map(({ name }) => name)),
+  };
+  const open = (samplesOf?: ReadOptions["samplesOf"]): readonly ClusterReads[] =>
+    options.clusters.map((cluster) => createReads(cluster, { ...shared, ...used, samplesOf }));
   if (config === undefined || config.mode === "off")
-    return { reads: clusters, native: undefined, nativeFamilies: () => [] };
+    return { reads: open(), native: undefined, nativeFamilies: () => [] };
+  const clusters = open(async (cluster) => await passthrough.native(cluster));
   const reserved = collectors
     .flatMap(({ families }) => families.map(({ name }) => name))
     .filter((name) => !name.startsWith("sealwatch_"));
@@ -109,7 +118,7 @@ export function prepareReads(
     reserved,
   });
   return {
-    reads: clusters.map((reads) => ({ ...reads, native: () => passthrough.native(reads.cluster.name) })),
+    reads: clusters,
     native: passthrough.page,
     nativeFamilies: () => passthroughFamilies(passthrough.outcomes()),
   };

@@ -7,6 +7,10 @@ export type Self = { readonly families: () => Promise<readonly ExposedFamily[]> 
 /** prom-client ends the names of these gauges in `_total`, which is for counters, so promtool refuses them. */
 const MISNAMED = ["nodejs_active_resources_total", "nodejs_active_handles_total", "nodejs_active_requests_total"];
 
+/** How often the event loop's lag is sampled. At prom-client's 10 ms, that takes about as much CPU as the scrapes. */
+const SAMPLING_MS = 500;
+const SAMPLED_LAG = /^nodejs_eventloop_lag_(?:min|max|mean|p\d+)_seconds$/u;
+
 export type SelfGauge = { readonly name: `sealwatch_${string}`; readonly help: string; readonly read: () => number };
 
 /** A gauge with one sample of 1 for each item of the list, which is named in its only label. */
@@ -28,14 +32,23 @@ type SelfOptions = {
 /** The registry is created at the first scrape and lives as long as the process. */
 export function createSelf(options: SelfOptions): Self {
   let opening: Promise<Registry> | undefined;
-  return { families: async () => await readRegistry(await (opening ??= openRegistry(options))) };
+  return { families: async () => (await readRegistry(await (opening ??= openRegistry(options)))).map(asLag) };
+}
+
+/** Node reports the time between two samples, of which only the excess is lag. */
+function asLag(family: ExposedFamily): ExposedFamily {
+  if (!SAMPLED_LAG.test(family.name)) return family;
+  return {
+    ...family,
+    samples: family.samples.map(({ value }) => ({ value: Math.max(0, value - SAMPLING_MS / 1000) })),
+  };
 }
 
 async function openRegistry({ version, nodeVersion, revision = "", gauges = [] }: SelfOptions): Promise<Registry> {
   // Loaded at the first scrape, because it brings OpenTelemetry's API, which would slow down the start.
   const { collectDefaultMetrics, Gauge, Registry } = await import("prom-client");
   const registry = new Registry();
-  collectDefaultMetrics({ register: registry });
+  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: SAMPLING_MS });
   for (const name of MISNAMED) registry.removeSingleMetric(name);
   new Gauge({
     name: "sealwatch_build_info",

@@ -97,6 +97,7 @@ function isWithoutRaft({ collector, families, failure, outOfSight }: Outcome): b
 }
 
 function follow(rule: Rule, { outcome, at }: Pick<Kept, "outcome" | "at">, before: Kept | undefined): Kept {
+  if (before !== undefined && hasSameCount(outcome, before.outcome)) return before;
   const values = rule.read(outcome, before?.outcome);
   const points = (before?.points ?? []).filter(([step]) => step > at - KEPT_MS && step <= at);
   if (values.length === 0)
@@ -106,6 +107,12 @@ function follow(rule: Rule, { outcome, at }: Pick<Kept, "outcome" | "at">, befor
   const earlier = points.at(-1)?.[0] === step ? points.pop()?.[1] : undefined;
   if (rule.unit !== "time") points.push([step, rule.worst(value, earlier ?? value)]);
   return { at, outcome, points, value, why: undefined };
+}
+
+/** Our own reads count as requests, so the same count is a shared answer, with no new mean in it. */
+function hasSameCount(now: Outcome, before: Outcome): boolean {
+  const [later, earlier] = [now, before].map((outcome) => samplesOf(outcome, "sealwatch_requests_total")[0]?.value);
+  return later !== undefined && later === earlier;
 }
 
 const NOTHING = "the last look gave no value";

@@ -83,6 +83,8 @@ export type ListenerProbe = {
   /** 0 for an IP address. */
   readonly resolveMs: number | undefined;
   readonly connectMs: number | undefined;
+  /** The IP address that accepted the connection. */
+  readonly remoteAddress?: string | undefined;
   /** Undefined for plain HTTP, like `certificate`. */
   readonly tlsMs: number | undefined;
   readonly certificate: ListenerCertificate | undefined;

@@ -1,6 +1,7 @@
 import type { AuthStats, CallOptions } from "./call.ts";
 import type { NodeDiscovery } from "./discovery/node-discovery.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";
+import type { KeptAnswers } from "./kept-answers.ts";
 import type { VaultNode } from "./node.ts";
 import type { OneAddress } from "./one-address/one-address.ts";
 
@@ -18,6 +19,8 @@ export type VaultCluster = {
   readonly discovery?: Pick<NodeDiscovery, "kind" | "nodes" | "status" | "recall">;
   /** Only if the configuration has one address and no discovery. */
   readonly oneAddress?: OneAddress | undefined;
+  /** Only in the server. Looks use them; a call on one of `nodes` always reaches Vault. */
+  readonly keptAnswers?: KeptAnswers | undefined;
   readonly runsInPods?: boolean;
   /** Also gives a node that discovery expects back. Throws `not-found`, suggesting the nearest name. */
   readonly node: (name: string) => VaultNode;

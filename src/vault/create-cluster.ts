@@ -1,13 +1,14 @@
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import type { Clock, Timers } from "../lib/clock.ts";
 import { FailureError, type Failure } from "../lib/failure.ts";
-import type { Logger } from "../lib/logger.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { findActiveNode } from "./active-node.ts";
 import type { CallOptions, VaultTransport } from "./call.ts";
 import type { IdentityMemory, Product, VaultCluster } from "./cluster.ts";
 import { readClusterIdentity } from "./cluster-identity.ts";
 import { createClusterTokens, type ClusterTokens, type LoginDependencies } from "./cluster-tokens.ts";
+import { createKeptAnswers } from "./kept-answers.ts";
+import { keepConnections } from "./kept-connections.ts";
 import type { NodeAddress } from "./live-nodes.ts";
 import { createLiveNodes } from "./live-nodes.ts";
 import { metricsAddressOf, withMetricsListener } from "./metrics-listener.ts";
@@ -39,6 +40,8 @@ export type ClusterDependencies = {
   readonly observe?: ObserveCall;
   /** With it, reads are slowed down after a rate limit has refused one. */
   readonly time?: { readonly clock: Clock; readonly timers: Timers };
+  /** For a process that reads the cluster again and again: it keeps answers and, with `time`, connections. */
+  readonly readIntervalMs?: () => number;
 };
 
 /** Opens no connection yet. */
@@ -75,6 +78,7 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
     },
     ...(discovery === undefined ? {} : { discovery }),
     oneAddress: lone?.oneAddress,
+    keptAnswers: dependencies.readIntervalMs && createKeptAnswers(dependencies.readIntervalMs),
     runsInPods: config.kubernetes !== undefined || discovery?.kind === "kubernetes",
     node: (name) => live.named(name) ?? noSuchNode(config.name, live.current(), name),
     activeNode: async (options) =>
@@ -107,7 +111,7 @@ function createOpener(
   tokens: ClusterTokens,
   dependencies: ClusterDependencies,
 ): (node: NodeAddress) => VaultTransport {
-  const { discovery, observe, time, login, transportFor = transportsOf(config, tokens, login?.logger) } = dependencies;
+  const { discovery, observe, time, transportFor = transportsOf(config, tokens, dependencies) } = dependencies;
   const observed = (node: NodeAddress): VaultTransport =>
     observe === undefined ? transportFor(node) : observeTransport(transportFor(node), observe);
   return (node) => {
@@ -123,16 +127,23 @@ function createOpener(
 function transportsOf(
   config: ClusterAddress,
   tokens: ClusterTokens,
-  logger: Logger | undefined,
+  { login, time, readIntervalMs }: ClusterDependencies,
 ): (node: NodeAddress) => VaultTransport {
-  return (node) =>
+  const open = (node: NodeAddress, idleMs?: number): VaultTransport =>
     createVaultTransport({
       node,
       tls: { ...config.tls, serverName: node.serverName ?? config.tls.serverName },
       tokens,
-      logger,
+      logger: login?.logger,
       namespace: config.namespace,
+      idleMs,
     });
+  return (node) => {
+    // A kept connection would tie a load balancer's address to one node behind it.
+    const mayBeBalancer = config.nodes.length === 1 && config.nodes[0]?.name === node.name;
+    if (time === undefined || readIntervalMs === undefined || mayBeBalancer) return open(node);
+    return keepConnections((idleMs) => open(node, idleMs), time);
+  };
 }
 
 function noSuchNode(cluster: string, nodes: readonly VaultNode[], name: string): never {

@@ -8,9 +8,25 @@ import type { VaultRequest } from "./call.ts";
  * capabilities that its token needs.
  */
 
+/**
+ * What shows that a setting may have changed: autopilot's members, or one of Vault's own metrics, by its value or by
+ * which of its series grow.
+ */
+export type Cue = "members" | { readonly metric: string; readonly by: "value" | "growth" };
+
+/**
+ * For how many times `exporter.readInterval` scrapes, pages and the bot share an answer, unless its cue changes. A read
+ * without a pace is made at every look. Of two endpoints with the same request, only one may have a pace.
+ */
+export type Pace = { readonly intervals: number; readonly cue?: Cue };
+
+/** By default 15 seconds, 5 minutes and 10 minutes. */
+export const PACE = { state: { intervals: 1 }, setting: { intervals: 20 }, rare: { intervals: 40 } } as const;
+
 /** A read, for `node.read`. It must never change anything: no guard is asked before it is sent. */
 export type Endpoint<T> = Pick<VaultRequest, "path" | "query" | "accept" | "maxBytes" | "namespace"> & {
   readonly token: "none" | "read";
+  readonly pace?: Pace;
   /** Makes the read a POST with this body. Only for paths that change nothing, such as `sys/capabilities-self`. */
   readonly question?: Json;
   /** Lists only the fields that sealwatch needs, so that it fits all versions of both products. */
@@ -18,7 +34,8 @@ export type Endpoint<T> = Pick<VaultRequest, "path" | "query" | "accept" | "maxB
 };
 
 /** A read whose answer may be too large to hold in memory, for `node.stream`. */
-export type StreamedEndpoint = Pick<VaultRequest, "path" | "query" | "maxBytes"> & { readonly token: "none" | "read" };
+export type StreamedEndpoint = Pick<VaultRequest, "path" | "query" | "maxBytes"> &
+  Pick<Endpoint<unknown>, "token" | "pace">;
 
 /**
  * A call that changes the cluster, for `node.change`. That method sends it with the token for actions, and in a run it

@@ -36,9 +36,10 @@ export async function probeListener(listener: Listener, options: CallOptions = {
   socket.once("error", ({ code }: NodeJS.ErrnoException) => (refused = code === "ECONNREFUSED"));
   await readyOrClosed(socket, options);
   const certificate = socket instanceof TLSSocket ? readCertificate(socket, expected) : undefined;
+  const { remoteAddress } = socket;
   // Flushes the end of the handshake first. A server that misses it would log a line at every scrape.
   socket.destroySoon();
-  return { ...laps(), certificate, ...(refused ? { refused } : {}) };
+  return { ...laps(), remoteAddress, certificate, ...(refused ? { refused } : {}) };
 }
 
 function openTls(target: TcpNetConnectOpts, { secureContext }: NodeTls, expected: string): TLSSocket {

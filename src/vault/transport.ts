@@ -40,6 +40,7 @@ export type TransportOptions = {
   readonly namespace?: string | undefined;
   readonly timeouts?: { readonly connectMs?: number; readonly responseMs?: number };
   readonly maxBytes?: number;
+  readonly idleMs?: ConnectOptions["idleMs"];
   /** By default the transport makes its own pool from `tls`, and closes it. */
   readonly dispatcher?: Dispatcher;
 };
@@ -115,7 +116,14 @@ function createConnections(options: TransportOptions, connectMs: number): Connec
   const pool = async (): Promise<Dispatcher> => {
     // A transport that was closed before its first call fails like any closed pool.
     if (isClosed && opening === undefined) throw Object.assign(new Error("closed"), { code: "UND_ERR_CLOSED" });
-    return await (opening ??= openDispatcher({ tls, serverName, checkName: checkNodeName, connectMs, lookup }));
+    return await (opening ??= openDispatcher({
+      tls,
+      serverName,
+      checkName: checkNodeName,
+      connectMs,
+      lookup,
+      idleMs: options.idleMs,
+    }));
   };
   return {
     dispatcher: async () => options.dispatcher ?? (await pool()),

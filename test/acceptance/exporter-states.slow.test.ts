@@ -66,6 +66,7 @@ describeWith(["openbao", "openssl", "prometheus"], "the exporter through the sta
     exporter: {
       // The hardening is read too seldom to follow these states; test/diagnosis/hardening has its real servers.
       collectors: COLLECTORS.filter((name) => name !== "hardening"),
+      readInterval: "0s",
       leaseWalk: { interval: "5s", requestsPerSecond: 50 },
       timeoutOffset: `${500 * SCRAPE_S}ms`,
     },

@@ -41,7 +41,7 @@ describe("a day in twelve minutes,", () => {
         await using world = await startTroubledWorld(
           { product, nodes: 3, tls: false, multiplier: 5 },
           await compressedRules(),
-          { scrapeMs: SCRAPE_MS, entry: () => ({ backups: [destination] }) },
+          { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms`, entry: () => ({ backups: [destination] }) },
         );
         const { cluster, prometheus } = world;
         const backUp = async (name: string) => await saveSnapshot(cluster, join(backups.path, `${name}.snap`));

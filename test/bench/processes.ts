@@ -37,7 +37,7 @@ export async function startServer(file: string, ...args: readonly Argument[]) {
 }
 
 /** Starts the built `sealwatch serve` for clusters with these addresses. `more` replaces keys of its configuration. */
-export async function serveWith(clusters: readonly (readonly string[])[], more: object = {}): Promise<ServedProcess> {
+export async function serveWith(clusters: readonly (readonly string[])[], more: { readonly exporter?: object } = {}): Promise<ServedProcess> {
   await buildProgram();
   await using stack = new AsyncDisposableStack();
   const { path } = stack.use(await temporaryDirectory());
@@ -50,6 +50,8 @@ export async function serveWith(clusters: readonly (readonly string[])[], more: 
       nodes: addresses.map((address, node) => ({ name: `vault-${node}`, address })),
     })),
     ...more,
+    // Otherwise scrapes without a pause would time only the kept answers.
+    exporter: { readInterval: "0s", ...more.exporter },
   };
   await writeFile(join(path, "sealwatch.json"), JSON.stringify(config));
   const served = stack.use(

@@ -65,7 +65,7 @@ export async function liveHealthily(life: HealthyLife): Promise<LifeSeen> {
   await using world = await startTroubledWorld(
     { binary, nodes: 3, links: true, tls: false, ...place },
     {},
-    { scrapeMs: USUAL_SCRAPE_MS },
+    { scrapeMs: USUAL_SCRAPE_MS, readInterval: `${USUAL_SCRAPE_MS}ms` },
   );
   const { cluster, prometheus, stopApp } = world;
   await write(cluster, "sys/mounts/load", { type: "kv" });

@@ -31,10 +31,11 @@ export function playTroubles(product: ServerProduct, troubles: readonly Trouble[
       async () => {
         const { extraConfig = "", rules = "impatient" } = trouble;
         const isShipped = rules === "shipped";
+        const scrapeMs = isShipped ? USUAL_SCRAPE_MS : HANGING_SCRAPE_MS;
         await using world = await startTroubledWorld(
           { product, nodes: 3, tls, extraConfig },
           isShipped ? {} : await impatient(),
-          { scrapeMs: isShipped ? USUAL_SCRAPE_MS : HANGING_SCRAPE_MS },
+          { scrapeMs, readInterval: `${scrapeMs}ms` },
         );
         world.hold(await startApplication(world.cluster));
         await play(world, trouble);

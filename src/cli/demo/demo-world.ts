@@ -163,6 +163,7 @@ async function writeConfig({ directory, cluster, second, slack, port, externalUr
       },
       await clusterEntry(directory, SECOND_CLUSTER, second.nodes),
     ],
+    exporter: { readInterval: "0s" },
     externalUrl,
     signIn: {
       sessionKey: { env: "SIGN_IN" },

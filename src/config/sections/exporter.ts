@@ -84,6 +84,9 @@ const Module = z.strictObject({
 export const Exporter = z.strictObject({
   timeout: Interval.prefault("9s").describe("Timeout of a scrape if Prometheus does not send one."),
   timeoutOffset: Duration.prefault("500ms").describe("How long before Prometheus' timeout sealwatch answers."),
+  readInterval: Duration.prefault("15s").describe(
+    "How long scrapes, pages and the bot share a read that Vault audits. Settings are shared for a multiple of it. `0s` reads everything at every scrape.",
+  ),
   collectors: Collectors.default(DEFAULT_COLLECTORS).describe("Collectors that `/metrics` runs on every cluster."),
   passthrough: Passthrough.prefault({}),
   modules: z

@@ -7,7 +7,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, followSurge, type Dated, type FactReads, type Surge } from "../fact.ts";
 import { SLOW_REQUEST_MS } from "../limits.ts";
-import type { NativeSample } from "../reads.ts";
+import type { AuditedRead, NativeSample } from "../reads.ts";
 
 /** How the leader answers a small read that it must audit first. */
 export type Auditing = {
@@ -35,9 +35,8 @@ export const auditing = defineFact<Auditing>({
   policy: [{ path: "auth/token/lookup-self", capabilities: ["read"] }],
   read: async (reads, before) => {
     const { cluster, clock, slowly } = reads;
-    const active = await reads.active();
-    const { name: leader } = active;
-    const ended = await readAudited(active, clock, callBudget(reads, SHARE));
+    const { name: leader } = await reads.active();
+    const ended = await reads.auditedRead();
     if (ended.failure?.reason !== "timeout") return { leader, answer: answerOf(ended) };
     const told = slowly("audited read", async (call) => await readAudited(cluster.node(leader), clock, call));
     if (told !== undefined && "value" in told) return { leader, answer: answerOf(told.value) };
@@ -63,13 +62,6 @@ export function auditSign(error: unknown): "refused" | "never" | undefined {
   if (error.reason === "timeout" || statusCode === 504) return "never";
   return error.reason === "server-error" && statusCode === 500 ? "refused" : undefined;
 }
-
-/** How an audited read ended. Only one that failed has a `failure`, and only such a one can have a `sign`. */
-export type AuditedRead = {
-  readonly failure?: Failure;
-  readonly sign?: ReturnType<typeof auditSign>;
-  readonly ms: number;
-};
 
 export async function readAudited(node: VaultNode, clock: Clock, call: CallOptions): Promise<AuditedRead> {
   const begunAt = clock.now();
@@ -110,7 +102,7 @@ export type AuditDevices = {
 
 const FAILURES = "audit_sink_failure";
 
-/** More requests than are in flight at once in a quiet cluster, and fewer than two scrapes make. */
+/** More requests than are in flight at once in a quiet cluster, and fewer than three scrapes make. */
 const MANY_REQUESTS = 10;
 
 /** Every look is itself audited, so a device that still fails shows up again at the next look. */
@@ -123,6 +115,7 @@ export const auditDevices = defineFact<AuditDevices>({
     { path: "sys/metrics", capabilities: ["read"] },
   ],
   native: ["audit_*__log_request_count", FAILURES],
+  comparesCounters: true,
   read: async (reads, before) => {
     const { name: leader } = await reads.active();
     const [listed, samples] = await Promise.all([listDevices(reads, before), readCounters(reads)]);

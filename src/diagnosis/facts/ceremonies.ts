@@ -2,7 +2,7 @@ import { FailureError } from "../../lib/failure.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { Product } from "../../vault/cluster.ts";
-import type { Endpoint } from "../../vault/endpoint.ts";
+import { PACE, type Endpoint } from "../../vault/endpoint.ts";
 import {
   recoveryRekeyStatus,
   recoveryRotationStatus,
@@ -73,7 +73,7 @@ export async function readCeremony(
   const endpoints = endpointsOf(name, server);
   for (const endpoint of endpoints) {
     try {
-      return await node.read(endpoint, call);
+      return await node.read(withPace(name, endpoint), call);
     } catch (error) {
       if (!isAbsent(error)) throw error;
     }
@@ -96,6 +96,12 @@ function endpointsOf(name: CeremonyName, { product, version }: Server): readonly
   // OpenBao's older versions have the older path only.
   if (product !== "vault") return [openbao, vault];
   return /^1[.]/u.test(version) ? [vault] : [{ ...vault, token: "read" }];
+}
+
+/** Vault audits the status of a root token even without a token, and that of a rekey only with one. */
+function withPace(name: CeremonyName, endpoint: Ceremony): Ceremony {
+  if (name === "root-token") return { ...endpoint, pace: PACE.state };
+  return endpoint.token === "none" ? endpoint : { ...endpoint, pace: { intervals: 8 } };
 }
 
 /** 404 if the path does not exist, 405 if it is disabled. */

@@ -27,6 +27,7 @@ const ANSWERS_GAP_MS = 600_000;
 export const answers = defineFact<Answers>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: [CODES],
+  comparesCounters: true,
   only: "vault",
   since: "1.21.0",
   read: async ({ active, native, look }, before) => {
@@ -73,6 +74,7 @@ export const limits = defineFact<Limits>({
     { path: "sys/metrics", capabilities: ["read"] },
   ],
   native: [VIOLATIONS],
+  comparesCounters: true,
   read: async (reads, before) => {
     const { at } = reads.look;
     const { name: leader, read } = await reads.active();
@@ -121,6 +123,7 @@ const REVOCATION_GAP_MS = 600_000;
 export const revocations = defineFact<Revocations>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: [ENDED, ...ALONE, LEASES],
+  comparesCounters: true,
   read: async ({ active, native, look }, before) => {
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
     const { children, leases } = countRevocations(samples);

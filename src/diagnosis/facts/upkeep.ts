@@ -29,6 +29,7 @@ export const leaseCount = defineFact<number>({
 /** How many irrevocable leases each affected mount has. */
 export const irrevocable = defineFact<readonly number[]>({
   policy: [],
+  native: ["expire_num_irrevocable_leases"],
   collector: "leases",
   read: async (reads) =>
     Object.values((await (await reads.active()).irrevocableLeases(callBudget(reads, SHARE))).byMountAccessor),

@@ -45,6 +45,7 @@ const UNDER_WAY = "core_in_flight_requests";
 export const writes = defineFact<Writes | null>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: [BEGUN, ENDED, ENDED_JUST_NOW, UNDER_WAY],
+  comparesCounters: true,
   read: async (reads, last) => {
     if ((storageOf(reads.look.nodes) ?? "raft") !== "raft") return null;
     const before = last?.value == null ? undefined : { ...last, value: last.value };

@@ -1,6 +1,6 @@
 import { callBudget } from "../../diagnosis/call-budget.ts";
-import { readAudited, type AuditedRead } from "../../diagnosis/facts/audit.ts";
 import { SLOW_REQUEST_MS } from "../../diagnosis/limits.ts";
+import type { AuditedRead } from "../../diagnosis/reads.ts";
 import { sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
 import { gauge, orNoted, withSamples, withValue, type Collector, type Family } from "../collector.ts";
 
@@ -30,10 +30,7 @@ export const audit: Collector = {
   async collect(context) {
     const active = await context.active();
     const budget = callBudget(context, SHARE);
-    const [list, check] = await Promise.all([
-      orNoted(context, active.read(sysAudit, budget)),
-      readAudited(active, context.clock, budget),
-    ]);
+    const [list, check] = await Promise.all([orNoted(context, active.read(sysAudit, budget)), context.auditedRead()]);
     if (check.failure !== undefined && isSuspected(check) === undefined) context.note(check.failure);
     return [...(list ? deviceFamilies(list) : []), ...checkFamilies(check)];
   },

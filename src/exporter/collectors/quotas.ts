@@ -1,6 +1,7 @@
 import { callBudget } from "../../diagnosis/call-budget.ts";
 import { LEASE_NATIVE, leaseQuotasIn } from "../../diagnosis/facts/enterprise.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
+import { PACE } from "../../vault/endpoint.ts";
 import { exemptPaths, rateLimitQuota, rateLimitQuotas, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import {
@@ -16,6 +17,8 @@ import {
 /** The share of the deadline for each call, and also for reading all single quotas together. */
 const SHARE = 0.25;
 const MAX_QUOTAS = 100;
+/** The more quotas, the more rarely each is read, so that together they cost the same. */
+const INTERVALS_PER_QUOTA = 5;
 const NATIVE = "quota_rate_limit_violation";
 
 const count = gauge("sealwatch_quota_rate_limits", "Rate-limit quotas that exist.");
@@ -108,10 +111,11 @@ async function readQuotas(
   context: CollectContext,
 ): Promise<readonly Named[]> {
   const endsAt = context.clock.now() + context.timeoutMs * SHARE;
+  const pace = { intervals: Math.max(PACE.setting.intervals, INTERVALS_PER_QUOTA * names.length) };
   const read: Named[] = [];
   for (const name of names) {
     if (context.clock.now() >= endsAt) break;
-    const quota = await orNoted(context, active.read(rateLimitQuota(name), callBudget(context, SHARE)));
+    const quota = await orNoted(context, active.read({ ...rateLimitQuota(name), pace }, callBudget(context, SHARE)));
     if (quota === undefined) break;
     read.push({ name, quota });
   }

@@ -12,6 +12,8 @@ export type { Dispatcher };
 
 export type ConnectOptions = {
   readonly connectMs: number;
+  /** How long a pool keeps an unused connection; default 4 s. */
+  readonly idleMs?: number | undefined;
   /** Default: the authorities of Node and of the system, and no client certificate. */
   readonly tls?: CurrentTls | undefined;
   /** Name to expect in the server's certificate instead of its host. */
@@ -35,6 +37,7 @@ export function createDispatcher(options: ConnectOptions): Dispatcher {
   return new Agent({
     // Vault offers HTTP/2, and undici would take it; one stalled connection would then stall every probe of the node.
     allowH2: false,
+    keepAliveTimeout: options.idleMs ?? 4000,
     // send.ts has one time limit for the whole call, which covers these two.
     headersTimeout: 0,
     bodyTimeout: 0,

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { camel, enveloped, parseGoTime, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
+import { camel, enveloped, parseGoTime, PACE, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
 
 const KeyStatus = z
   .object({ term: z.number(), install_time: z.string(), encryptions: z.number().optional() })
@@ -19,6 +19,7 @@ type KeyStatus = Parsed<typeof KeyStatus>;
 export const sysKeyStatus: Endpoint<KeyStatus> = {
   path: "sys/key-status",
   token: "read",
+  pace: PACE.rare,
   answer: enveloped(KeyStatus),
 };
 

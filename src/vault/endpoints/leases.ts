@@ -1,5 +1,13 @@
 import { z } from "zod";
-import { enveloped, escapePath, type Change, type Endpoint, type Parsed, type StreamedEndpoint } from "../endpoint.ts";
+import {
+  enveloped,
+  escapePath,
+  PACE,
+  type Change,
+  type Endpoint,
+  type Parsed,
+  type StreamedEndpoint,
+} from "../endpoint.ts";
 
 /** More than ten million leases. The answer is streamed, so this limit only stops one that never ends. */
 const MAX_LIST_BYTES = 1024 * 1024 * 1024;
@@ -55,6 +63,7 @@ export const irrevocableLeases: Endpoint<IrrevocableLeases> = {
   path: "sys/leases/count",
   query: { type: "irrevocable" },
   token: "read",
+  pace: { ...PACE.rare, cue: { metric: "expire_num_irrevocable_leases", by: "value" } },
   answer: enveloped(IrrevocableLeases),
 };
 

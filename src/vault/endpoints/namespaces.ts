@@ -2,7 +2,7 @@ import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
 import { withChildNamespaces, type PolicyRule } from "../../lib/vault-policy.ts";
 import type { CallOptions } from "../call.ts";
-import { enveloped, escapePath, type Endpoint } from "../endpoint.ts";
+import { enveloped, escapePath, PACE, type Endpoint } from "../endpoint.ts";
 import type { SysHealth } from "./health.ts";
 
 /** The part of `VaultNode` that is used here. That type imports this folder. */
@@ -27,6 +27,7 @@ export const childNamespaces: Endpoint<readonly string[]> = {
   path: "sys/namespaces",
   query: { list: "true" },
   token: "read",
+  pace: PACE.state,
   answer: enveloped(z.object({ keys: z.array(z.string()).default([]) })).transform(({ keys }) => keys),
 };
 

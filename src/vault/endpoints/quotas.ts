@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { enveloped, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
+import { enveloped, PACE, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
 
 const RateLimitQuota = z
   .object({ rate: z.number(), interval: z.number(), path: z.string().default("") })
@@ -17,6 +17,7 @@ export const rateLimitQuotas: Endpoint<readonly string[]> = {
   path: "sys/quotas/rate-limit",
   query: { list: "true" },
   token: "read",
+  pace: { ...PACE.setting, cue: { metric: "quota_rate_limit_violation", by: "growth" } },
   accept: [404],
   answer: z.union([
     enveloped(z.object({ keys: z.array(z.string()) })).transform(({ keys }) => keys),
@@ -33,6 +34,7 @@ export function rateLimitQuota(name: string): Endpoint<RateLimitQuota> {
 export const exemptPaths: Endpoint<readonly string[]> = {
   path: "sys/quotas/config",
   token: "read",
+  pace: PACE.rare,
   answer: enveloped(z.object({ rate_limit_exempt_paths: z.array(z.string()).nullish() })).transform(
     (config) => config.rate_limit_exempt_paths ?? [],
   ),

@@ -8,6 +8,7 @@ import {
   enveloped,
   parseGoDuration,
   parseGoTime,
+  PACE,
   type Change,
   type Endpoint,
   type Parsed,
@@ -34,6 +35,7 @@ export type RaftConfiguration = Parsed<typeof RaftConfiguration>;
 export const raftConfiguration: Endpoint<RaftConfiguration> = {
   path: "sys/storage/raft/configuration",
   token: "read",
+  pace: { ...PACE.rare, cue: "members" },
   answer: enveloped(z.object({ config: RaftConfiguration }).transform(({ config }) => config)),
 };
 
@@ -84,6 +86,7 @@ export type AutopilotState = Parsed<typeof AutopilotState>;
 export const autopilotState: Endpoint<AutopilotState> = {
   path: "sys/storage/raft/autopilot/state",
   token: "read",
+  pace: PACE.state,
   answer: enveloped(AutopilotState),
 };
 

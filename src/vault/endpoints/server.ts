@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { enveloped, parseGoTime, type Endpoint, type Parsed, type StreamedEndpoint } from "../endpoint.ts";
+import { enveloped, parseGoTime, PACE, type Endpoint, type Parsed, type StreamedEndpoint } from "../endpoint.ts";
 
 /**
  * `GET sys/metrics?format=prometheus` (`read`): Vault's own metrics; a plain standby redirects (`standby`). The limit
@@ -9,6 +9,7 @@ export const sysMetrics: StreamedEndpoint = {
   path: "sys/metrics",
   query: { format: "prometheus" },
   token: "read",
+  pace: PACE.state,
   maxBytes: 32 * 1024 * 1024,
 };
 
@@ -143,4 +144,9 @@ export function disksForData(info: HostInfo): HostInfo["disks"] {
 }
 
 /** `GET sys/host-info` (`read`): the machine of this very node. A sealed node answers 503. */
-export const sysHostInfo: Endpoint<HostInfo> = { path: "sys/host-info", token: "read", answer: enveloped(HostInfo) };
+export const sysHostInfo: Endpoint<HostInfo> = {
+  path: "sys/host-info",
+  token: "read",
+  pace: PACE.state,
+  answer: enveloped(HostInfo),
+};

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
 import { parseAnswer, type CallOptions, type VaultTransport } from "../call.ts";
-import { enveloped, parseGoTime, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
+import { enveloped, parseGoTime, PACE, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
 import { isRootOnly, namespacePath } from "./namespaces.ts";
 
 /** Leaves out the token itself, its accessor and its policies. */
@@ -35,6 +35,7 @@ export type OwnToken = Parsed<typeof OwnToken>;
 export const tokenLookupSelf: Endpoint<OwnToken> = {
   path: "auth/token/lookup-self",
   token: "read",
+  pace: PACE.state,
   answer: enveloped(OwnToken),
 };
 

@@ -22,6 +22,8 @@ export type DrillOptions = {
   readonly addresses?: (cluster: OpenBaoCluster) => Readonly<Record<string, string>>;
   /** The only runbooks that are offered, and so permitted; default: all, which take longer to load. */
   readonly runbooks?: readonly string[];
+  /** Default `0s`, because a drill scrapes whenever it wants to see something. */
+  readonly readInterval?: string;
   /** More keys of the configuration file's top level. */
   readonly config?: (place: { readonly directory: string; readonly cluster: OpenBaoCluster }) => object;
   /** More keys of the cluster's entry. */
@@ -151,11 +153,13 @@ async function waitForReadiness({ address }: WholeApp): Promise<void> {
 
 type Place = { readonly directory: string; readonly cluster: OpenBaoCluster; readonly slack: SlackStandIn };
 
-async function writeConfig(place: Place, { addresses, runbooks, config, entry }: DrillOptions): Promise<string> {
+async function writeConfig(place: Place, options: DrillOptions): Promise<string> {
+  const { addresses, runbooks, config, entry, readInterval = "0s" } = options;
   const { directory, cluster, slack } = place;
   const elsewhere = addresses?.(cluster) ?? {};
   await mkdir(join(directory, "backups"));
   const file = join(directory, "sealwatch.yaml");
+  const more: { readonly exporter?: object } = config?.(place) ?? {};
   const text = stringify({
     listen: ANY_PORT,
     store: { path: join(directory, "sealwatch.db") },
@@ -175,7 +179,8 @@ async function writeConfig(place: Place, { addresses, runbooks, config, entry }:
     access: {
       people: ACCESS,
     },
-    ...config?.(place),
+    ...more,
+    exporter: { readInterval, ...more.exporter },
   });
   await writeFile(file, text);
   return file;

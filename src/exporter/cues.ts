@@ -1,0 +1,63 @@
+import { callBudget } from "../diagnosis/call-budget.ts";
+import type { NodeProbe } from "../diagnosis/probe-nodes.ts";
+import type { NativeSample, Reads } from "../diagnosis/reads.ts";
+import type { Timestamp } from "../lib/clock.ts";
+import { toFailure } from "../lib/failure.ts";
+import type { VaultCluster } from "../vault/cluster.ts";
+import type { Cue } from "../vault/endpoint.ts";
+import { fitsAny } from "./native/family-rules.ts";
+
+/** What each node says without a token, as far as it stays the same while nothing happens. */
+export function signalsOf({ oneAddress }: VaultCluster, probes: readonly NodeProbe[]): ReadonlyMap<string, string> {
+  const entry = oneAddress?.entry();
+  const signalOf = ({ node, state, health, seal, leader }: NodeProbe): unknown => {
+    const ofCluster = [health?.clusterId, seal?.sealed, leader?.leaderClusterAddress];
+    if (entry?.rotates === true && entry.name === node.name) return ofCluster;
+    return [ofCluster, node.address, state, health?.version, health?.removedFromCluster, leader?.activeTime];
+  };
+  return new Map(probes.map((probe) => [probe.node.name, JSON.stringify(signalOf(probe))]));
+}
+
+const SHARE = 0.4;
+
+/**
+ * The present value of a cue, from what the look reads anyway: `names` are those that `native` returns. Undefined if
+ * it cannot be had. Throws only `timeout`.
+ */
+export async function readCue(cue: Cue, reads: Reads, names: readonly string[]): Promise<string | undefined> {
+  try {
+    if (cue === "members") {
+      const { servers } = await (await reads.active()).autopilotState(callBudget(reads, SHARE));
+      return inOrder(servers.map(({ id, address, status }) => [id, address, status]));
+    }
+    if (!names.includes(cue.metric)) return undefined;
+    const fits = fitsAny([cue.metric]);
+    const samples = (await reads.native()).filter(({ name }) => fits(name));
+    if (cue.by === "growth") return await growingSeries(cue.metric, samples, reads);
+    return inOrder(samples.map(({ value }) => value));
+  } catch (error) {
+    if (toFailure(error).reason === "timeout") throw error;
+    return undefined;
+  }
+}
+
+type Growth = { readonly at: Timestamp; readonly values: ReadonlyMap<string, number>; readonly growing: string };
+
+/** By a cluster's kept answers, and then by metric. */
+const growths = new WeakMap<object, Map<string, Growth>>();
+
+async function growingSeries(metric: string, samples: readonly NativeSample[], reads: Reads): Promise<string> {
+  const reusedFrom = await reads.nativeReusedFrom();
+  const owner = reads.cluster.keptAnswers ?? reads.cluster;
+  const known = growths.get(owner) ?? new Map<string, Growth>();
+  const before = known.get(metric);
+  if (before !== undefined && before.at >= (reusedFrom ?? Infinity)) return before.growing;
+  const values = new Map(samples.map(({ name, labels, value }) => [name + JSON.stringify(labels), value]));
+  const growing = inOrder([...values.keys()].filter((series) => values.get(series) !== before?.values.get(series)));
+  growths.set(owner, known.set(metric, { at: reads.clock.now(), values, growing }));
+  return growing;
+}
+
+function inOrder(parts: readonly unknown[]): string {
+  return parts.map(String).toSorted().join(" ");
+}

@@ -1,0 +1,97 @@
+import type { CallOptions, VaultStream } from "../vault/call.ts";
+import type { Cue, Endpoint, StreamedEndpoint } from "../vault/endpoint.ts";
+import { irrevocableLeases } from "../vault/endpoints/leases.ts";
+import { autopilotState, raftConfiguration } from "../vault/endpoints/raft.ts";
+import type { Answer, Asker, KeptAnswers } from "../vault/kept-answers.ts";
+import type { VaultNode } from "../vault/node.ts";
+
+export type Pacing = {
+  /** Without them, reads are shared only within the look. */
+  readonly kept: KeptAnswers | undefined;
+  readonly asker: Asker;
+  readonly cueOf: (cue: Cue) => Promise<string | undefined>;
+  /** Filled with the shared answers that this look got, by `readName`. */
+  readonly got: Map<string, Answer<unknown>>;
+};
+
+export function readName(node: string, { path }: Pick<StreamedEndpoint, "path">): string {
+  return `${path} on ${node}`;
+}
+
+/**
+ * A node for one look. Each read is made once, however many collectors want it, within the first one's time limit. A
+ * read that declares a pace may get the answer of an earlier look.
+ */
+export function paceNode(node: VaultNode, { kept, asker, cueOf, got }: Pacing): VaultNode {
+  const reads = new Map<string, Map<unknown, Promise<unknown>>>();
+  const paced = async <T>({ pace, ...request }: StreamedEndpoint, read: () => Promise<T>, call: CallOptions = {}) => {
+    if (kept === undefined || pace === undefined) return await read();
+    const [key, what] = [JSON.stringify([node.name, request]), readName(node.name, request)];
+    const cue = pace.cue && cueOf(pace.cue);
+    // A first read does not wait for it.
+    cue?.catch(() => undefined);
+    const answer = await kept.get({ key, what, intervals: pace.intervals, cue, call, read }, asker);
+    got.set(what, answer);
+    return answer.value;
+  };
+  const once = async <T>({ answer: form, ...request }: Endpoint<T>, read: () => Promise<T>, call?: CallOptions) => {
+    // Two endpoints may have the same path and parse the answer differently.
+    const key = JSON.stringify(request);
+    const answers = reads.get(key) ?? new Map<unknown, Promise<unknown>>();
+    const answer = answers.get(form) ?? paced(request, read, call);
+    reads.set(key, answers.set(form, answer));
+    return (await answer) as T;
+  };
+  return {
+    ...node,
+    read: async (endpoint, call) => await once(endpoint, () => node.read(endpoint, call), call),
+    raftConfiguration: async (call) => await once(raftConfiguration, () => node.raftConfiguration(call), call),
+    irrevocableLeases: async (call) => await once(irrevocableLeases, () => node.irrevocableLeases(call), call),
+    autopilotState: async (call) => await once(autopilotState, () => node.autopilotState(call), call),
+    stream: async (endpoint, call) => {
+      if (kept === undefined || endpoint.pace === undefined) return await node.stream(endpoint, call);
+      let own: VaultStream | undefined;
+      const read = async (): Promise<Page | undefined> => {
+        const page = await readAhead(await node.stream(endpoint, call));
+        own = replay(page);
+        return page.rest === undefined ? page : undefined;
+      };
+      const page = await paced(endpoint, read, call);
+      if (page !== undefined) return replay(page);
+      got.delete(readName(node.name, endpoint));
+      return own ?? (await node.stream(endpoint, call));
+    },
+  };
+}
+
+/** Limits the memory for one node's metrics, which have 0.5 MB with 300 mounts. Each reader streams a longer page. */
+const KEPT_BYTES = 4 * 1024 * 1024;
+
+type Page = Pick<VaultStream, "headers"> & {
+  readonly chunks: readonly Uint8Array[];
+  readonly rest?: AsyncIterator<Uint8Array>;
+};
+
+async function readAhead({ headers, body }: VaultStream): Promise<Page> {
+  const rest = body[Symbol.asyncIterator]();
+  const chunks: Uint8Array[] = [];
+  for (let bytes = 0; bytes <= KEPT_BYTES;) {
+    const next = await rest.next();
+    if (next.done === true) return { headers, chunks };
+    chunks.push(next.value);
+    bytes += next.value.length;
+  }
+  return { headers, chunks, rest };
+}
+
+function replay({ headers, chunks, rest }: Page): VaultStream {
+  async function* body(): AsyncGenerator<Uint8Array> {
+    try {
+      yield* chunks;
+      if (rest !== undefined) yield* { [Symbol.asyncIterator]: () => rest };
+    } finally {
+      await rest?.return?.();
+    }
+  }
+  return { headers, body: body() };
+}

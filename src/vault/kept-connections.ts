@@ -1,0 +1,123 @@
+import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
+import { toFailure, type FailureReason } from "../lib/failure.ts";
+import type { CallOptions, ListenerProbe, VaultRequest, VaultTransport } from "./call.ts";
+
+/** Longer than a scrape interval of a minute, and shorter than the five minutes after which Vault closes a connection. */
+const IDLE_MS = 70_000;
+
+/** Limits how long a connection hides what no probe shows, such as our own expired client certificate. */
+const LIFE_MS = 600_000;
+
+/** How long a read waits for the probe of the listener. */
+const PROBE_MS = 300;
+
+/** How long a status request may go unanswered before a new connection is tried beside the old one. */
+const SILENCE_MS = 500;
+
+const UNANSWERED = ["unreachable", "timeout", "aborted"];
+
+type Time = { readonly clock: Clock; readonly timers: Timers };
+type Asked = Parameters<VaultTransport["stream"]>[0] & Partial<Pick<VaultRequest, "method">>;
+type Send<T> = (transport: VaultTransport, call: CallOptions) => Promise<T>;
+
+/** `since` is the time of its first answer. */
+type Pool = { readonly transport: VaultTransport; since?: Timestamp };
+
+/**
+ * Keeps a node's connections from scrape to scrape, while reporting what a new client would meet. Only reads use them:
+ * a change that is lost on a dead connection could not be repeated.
+ */
+export function keepConnections(open: (idleMs?: number) => VaultTransport, time: Time): VaultTransport {
+  const brief = open();
+  let pool: Pool = { transport: open(IDLE_MS) };
+  let probed = Promise.resolve();
+  let listener: string | undefined;
+
+  const retire = (used: Pool): void => {
+    if (used !== pool || used.since === undefined) return;
+    pool = { transport: open(IDLE_MS) };
+    used.transport.close("idle").catch(() => undefined);
+  };
+  const heed = async (probe: Promise<ListenerProbe>): Promise<void> => {
+    const [used, before] = [pool, listener];
+    const seen = probe.then((found) => (listener = identify(found, brief.address))).catch(() => undefined);
+    if (used.since === undefined) return;
+    const now = await within(PROBE_MS, seen, time.timers);
+    if (now === undefined || now !== before) retire(used);
+  };
+  const route = async <T>(asked: Asked, send: Send<T>): Promise<T> => {
+    if (!isRead(asked)) return await send(brief, {});
+    // A look begins its probe in the same tick as its reads.
+    await Promise.resolve().then(async () => await probed);
+    if (pool.since !== undefined && cacheAge(pool.since, time.clock.now()) > LIFE_MS) retire(pool);
+    const used = pool;
+    if (used.since === undefined) {
+      const answer = send(used.transport, {});
+      if (!UNANSWERED.includes(await outcomeOf(answer))) used.since ??= time.clock.now();
+      return await answer;
+    }
+    return await sendOnOld(send, { ...time, asked, old: used.transport, brief, retire: () => retire(used) });
+  };
+  return {
+    ...brief,
+    request: async (asked) =>
+      await route(asked, ({ request }, call) => request({ ...asked, ...call })),
+    stream: async (asked) => await route(asked, ({ stream }, call) => stream({ ...asked, ...call })),
+    probeListener: async (call) => {
+      const probe = brief.probeListener(call);
+      probed = heed(probe);
+      return await probe;
+    },
+    close: async (when) => {
+      pool = { transport: pool.transport };
+      await Promise.all([brief.close(when), pool.transport.close(when)]);
+    },
+  };
+}
+
+function isRead({ method = "GET", token }: Asked): boolean {
+  return method === "GET" && (token === "none" || token === "read");
+}
+
+/** Who answers a new connection, and with which verdict on its certificate; undefined if none can be made. */
+function identify({ remoteAddress, certificate }: ListenerProbe, address: string): string | undefined {
+  if (remoteAddress === undefined || (address.startsWith("https:") && certificate === undefined)) return undefined;
+  return JSON.stringify([remoteAddress, certificate]);
+}
+
+type Attempt = Time & {
+  readonly asked: Asked;
+  readonly old: VaultTransport;
+  readonly brief: VaultTransport;
+  readonly retire: () => void;
+};
+
+/** A firewall may have dropped the connection, with a reset or without. Neither says anything about the node. */
+async function sendOnOld<T>(send: Send<T>, attempt: Attempt): Promise<T> {
+  const { asked, old, brief, retire, clock, timers } = attempt;
+  const { timeoutMs } = asked;
+  // A read without a token is quick and cheap, so its silence is suspect and a second one does no harm.
+  const isStatus = asked.token === "none";
+  const begunAt = clock.now();
+  const first = send(old, {});
+  const ended = outcomeOf(first);
+  const outcome = await (isStatus ? within(Math.min(SILENCE_MS, (timeoutMs ?? Infinity) / 2), ended, timers) : ended);
+  if (outcome === "timeout") retire();
+  if (outcome !== undefined && outcome !== "unreachable") return await first;
+  retire();
+  const left = timeoutMs === undefined ? {} : { timeoutMs: Math.max(1, Math.round(begunAt + timeoutMs - clock.now())) };
+  const second = send(brief, left);
+  return await Promise.race([second, first.catch(async () => await second)]);
+}
+
+async function outcomeOf(answer: Promise<unknown>): Promise<FailureReason | "answered"> {
+  return await answer.then(
+    () => "answered" as const,
+    (error: unknown) => toFailure(error).reason,
+  );
+}
+
+async function within<T>(milliseconds: number, work: Promise<T>, timers: Timers): Promise<T | undefined> {
+  const { promise: late, resolve } = Promise.withResolvers<undefined>();
+  return await Promise.race([work, late]).finally(timers.after(milliseconds, () => resolve(undefined)));
+}

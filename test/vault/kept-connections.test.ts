@@ -1,0 +1,60 @@
+import { describe, expect, it } from "@jest/globals";
+import { systemClock, systemTimers } from "../../src/app/system.ts";
+import { askNode } from "../../src/diagnosis/probe-nodes.ts";
+import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
+import { keepConnections } from "../../src/vault/kept-connections.ts";
+import { createVaultNode } from "../../src/vault/node.ts";
+import { createVaultTransport } from "../../src/vault/transport.ts";
+import { startRelay } from "../support/relay.ts";
+
+/** After one look. Unless it is impatient, no timer fires, however slow the machine is. */
+async function start({ isImpatient = false } = {}) {
+  const held = new AsyncDisposableStack();
+  const vault = held.use(await startSimulatedCluster({ clock: systemClock, nodes: 1 }));
+  const relay = held.use(await startRelay(vault.nodes[0]?.address ?? ""));
+  const time = { now: 0 };
+  const clock = { now: () => time.now };
+  const transport = keepConnections(
+    (idleMs) => createVaultTransport({ node: { name: "vault-0", address: relay.address }, tokens: {}, idleMs }),
+    { clock, timers: isImpatient ? systemTimers : { after: () => () => undefined } },
+  );
+  held.defer(transport.close);
+  const look = async () => await askNode(createVaultNode(transport, "vault-0"), { clock, call: { timeoutMs: 20_000 } });
+  await look();
+  return { relay, transport, time, look, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
+}
+
+describe("kept connections", () => {
+  it("leave a look only the new connection of its probe, until they are ten minutes old", async () => {
+    await using world = await start();
+    await world.look();
+    expect(world.relay.connections()).toBe(4 + 1);
+    world.time.now = 601_000;
+    await world.look();
+    expect(world.relay.connections()).toBe(4 + 1 + 4);
+  });
+
+  it.each(["silently", "with a reset"] as const)("are no fault of the node when they are dropped %s", async (how) => {
+    await using world = await start({ isImpatient: how === "silently" });
+    world.relay.forget(how);
+    expect(await world.look()).toMatchObject({ state: "active", refusals: [] });
+  });
+
+  it("do not hide that a node refuses new ones", async () => {
+    await using world = await start();
+    world.relay.refuseNew();
+    expect(await world.look()).toMatchObject({ state: "unreachable" });
+  });
+
+  it("carry no change", async () => {
+    await using world = await start();
+    await world.transport.request({
+      method: "PUT",
+      path: "sys/unseal",
+      token: "none",
+      body: { reset: true },
+      accept: [400],
+    });
+    expect(world.relay.connections()).toBe(4 + 1);
+  });
+});
