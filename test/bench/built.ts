@@ -1,5 +1,7 @@
 /* Node's reader of TypeScript costs a process about 20 MB and slows its start. People run the built program, so the benches do too. */
 import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
+import { mkdir, realpath, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { packageRoot } from "../../src/lib/package/files.ts";
@@ -22,4 +24,24 @@ export async function buildSide(file: string): Promise<string> {
   const outdir = join(packageRoot, ".cache/bench");
   await build(join(import.meta.dirname, file), outdir);
   return join(outdir, file.replace(/[.]ts$/u, ".js"));
+}
+
+/** Builds an earlier commit with today's packages, once. Returns its program's path below the package. */
+export async function buildRelease(commit: string): Promise<string> {
+  const folder = join(".cache/bench-releases", commit);
+  const [cwd, run] = [join(packageRoot, folder), promisify(execFile)];
+  if (!existsSync(join(cwd, "built"))) {
+    await rm(cwd, { recursive: true, force: true });
+    await mkdir(cwd, { recursive: true });
+    await run("git", ["archive", "-o", join(cwd, "source.tar"), commit], { cwd: packageRoot }).catch(
+      (cause: unknown) => {
+        throw new Error(`cannot build ${commit}: git does not have it; run git fetch --unshallow`, { cause });
+      },
+    );
+    await run("tar", ["-xf", "source.tar", "--exclude=test"], { cwd });
+    await symlink(await realpath(join(packageRoot, "node_modules")), join(cwd, "node_modules"));
+    await run(process.execPath, ["build.js"], { cwd });
+    await writeFile(join(cwd, "built"), "");
+  }
+  return join(folder, "dist/main.js");
 }

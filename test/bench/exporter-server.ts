@@ -1,6 +1,6 @@
 /*
  * The nodes of test/bench/exporter.ts: `node exporter-server.ts BYTES` serves five fake nodes from memory, each with a recorded page of metrics
- * made so large, prints their addresses as JSON, and goes on until it is killed. `/requests` tells what was asked since it was last read.
+ * made so large, prints their addresses as JSON, and goes on until it is killed.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -16,7 +16,6 @@ const READS_OF_A_PAGE = 3;
 const pages = changingPages(Number(process.argv[2]));
 const names = pages.map((_page, index) => `vault-${index}`);
 const reads = names.map(() => 0);
-let requests: { readonly url: string; readonly token: boolean }[] = [];
 
 const servers = names.map((id, index) => ({
   id,
@@ -83,12 +82,7 @@ function answer(index: number, path: string): readonly [number, unknown] {
 
 function serve(index: number, request: IncomingMessage, response: ServerResponse): void {
   const { pathname, searchParams } = new URL(request.url ?? "", "http://node");
-  if (pathname === "/requests") {
-    response.end(JSON.stringify(requests));
-    requests = [];
-    return;
-  }
-  requests.push({ url: `${addresses[index]}${request.url}`, token: request.headers["x-vault-token"] !== undefined });
+
   const path = pathname.replace("/v1/", "") + (searchParams.get("list") === "true" ? "?list=true" : "");
   if (path === "sys/metrics") {
     const versions = pages[index] ?? [];

@@ -10,7 +10,7 @@ import { median, tell } from "./report.ts";
 type Side = { readonly rounds: readonly number[]; readonly rssMb: number; readonly growthMb: number };
 
 const MEGABYTE = 1_000_000;
-const TARGET = { atLeast: 200, of: "ours" } as const;
+const TARGET = { atLeast: 0.25 } as const;
 
 async function measure(side: "look" | "parse" | "merge", bytes: number): Promise<Side> {
   const file = fileURLToPath(new URL("passthrough-side.ts", import.meta.url));

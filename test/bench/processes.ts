@@ -1,7 +1,7 @@
 /* The processes that benches measure, and the servers that they ask. Each is a process of its own, so that no work counts as another's. */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFile, writeFile } from "node:fs/promises";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
@@ -12,9 +12,6 @@ import { POD_SETTINGS } from "./pod-settings.ts";
 import type { Measured } from "./report.ts";
 
 export const TOKEN = "a token of the bench";
-
-/** Of the kernel's clock in /proc, in milliseconds. */
-const TICK_MS = 10;
 
 type Argument = string | number;
 type Running = { readonly pid: number | undefined };
@@ -37,7 +34,10 @@ export async function startServer(file: string, ...args: readonly Argument[]) {
 }
 
 /** Starts the built `sealwatch serve` for clusters with these addresses. `more` replaces keys of its configuration. */
-export async function serveWith(clusters: readonly (readonly string[])[], more: { readonly exporter?: object } = {}): Promise<ServedProcess> {
+export async function serveWith(
+  clusters: readonly (readonly string[])[],
+  more: { readonly exporter?: object } = {},
+): Promise<ServedProcess> {
   await buildProgram();
   await using stack = new AsyncDisposableStack();
   const { path } = stack.use(await temporaryDirectory());
@@ -61,10 +61,13 @@ export async function serveWith(clusters: readonly (readonly string[])[], more: 
   return { ...served, [Symbol.asyncDispose]: async () => await owned.disposeAsync() };
 }
 
+/** Of all threads, until now. */
 export async function processorMs({ pid }: Running): Promise<number> {
-  const [, behindName = ""] = (await readFile(`/proc/${pid}/stat`, "utf8")).split(") ");
-  const [user, system] = behindName.split(" ").slice(11, 13);
-  return (Number(user) + Number(system)) * TICK_MS;
+  const threads = await readdir(`/proc/${pid}/task`);
+  const texts = threads.map(
+    async (thread) => await readFile(`/proc/${pid}/task/${thread}/schedstat`, "utf8").catch(() => "0"),
+  );
+  return (await Promise.all(texts)).reduce((sum, text) => sum + Number(text.split(" ")[0]) / 1e6, 0);
 }
 
 export async function rssMbOf({ pid }: Running): Promise<number> {

@@ -19,7 +19,7 @@ export type Row = {
   readonly floor?: number;
   /** What is demanded; of the ratio, unless it is `ours` itself that must reach it. */
   readonly target?:
-    { readonly atMost: number; readonly of?: "ours" } | { readonly atLeast: number; readonly of: "ours" };
+    { readonly atMost: number; readonly of?: "ours" } | { readonly atLeast: number; readonly of?: "ours" };
 };
 
 /** Tells the table's next line to whoever started the bench, and writes it. */
@@ -76,7 +76,7 @@ export function percentile(numbers: readonly number[], part: number): number {
 }
 
 function digits(value: number): string {
-  return value < 10 ? value.toFixed(1) : value.toFixed(0);
+  return value < 10 ? value.toFixed(2) : value.toFixed(0);
 }
 
 function figures({ rounds, rssMb }: Measured): string {

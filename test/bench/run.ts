@@ -8,7 +8,7 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { isMet, lineOf, type Row } from "./report.ts";
 
-const EXPORTER = ["exporter", "passthrough", "lease-walk", "backup-listing", "start"];
+const EXPORTER = ["cost", "passthrough", "lease-walk", "backup-listing", "start"];
 const SLACK = ["slack-ack", "alert-card", "time-to-know", "open-runs"];
 
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
@@ -40,7 +40,10 @@ for (const name of names) {
   process.stderr.write(`== ${name}\n`);
   // What a bench says besides its lines of the table goes where it does not disturb the JSON.
   const bench = spawn(process.execPath, [fileOf(name)], { stdio: ["ignore", process.stderr, process.stderr, "ipc"] });
-  bench.on("message", (row) => rows.push(row as Row));
+  bench.on("message", (row: Row) => {
+    rows.push(row);
+    process.stderr.write(`${lineOf(row).join("  ")}\n`);
+  });
   const [code] = (await once(bench, "exit")) as [number | null];
   failed ||= code !== 0;
 }

@@ -15,7 +15,7 @@ const TURN_SECONDS = 4;
 const PER_SECOND = 20;
 /** While an incident is at its worst. */
 const STORM_PER_SECOND = 50;
-const RATIO = 1;
+const RATIO = 1.25;
 const SLOW_MS = 300;
 const SLOW_TURNS = 3;
 

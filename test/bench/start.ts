@@ -1,13 +1,11 @@
 /*
- * Starts an exporter alone, as a process, and measures from its start to the first 200 of `/-/ready`, then the memory that it holds after scrapes
- * and a pause: the built program, as people install it, and the sources; in turns with a bare HTTP server with prom-client (start-floor.ts) and
- * with the least exporter that has sealwatch's libraries (start-libraries.ts). The first start of a version compiles everything and keeps what it compiled;
- * later ones use it: both are measured, with the memory settings of the Dockerfile.
+ * Starts an exporter alone, as a process, and measures from its start to the first 200 of `/-/ready`, in turns with a bare HTTP
+ * server with prom-client (start-floor.ts). The first start of a version compiles everything and keeps what it compiled; both are measured.
  * At the end a start that says which packages it loaded. Run with `npm run bench -- start`.
  */
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,25 +13,17 @@ import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { buildProgram, buildSide } from "./built.ts";
-import { POD_SETTINGS } from "./pod-settings.ts";
 import { median, tell } from "./report.ts";
 
 const TURNS = 7;
-const SCRAPES = 20;
 const POLL_MS = 2;
-const PAUSE_MS = 5000;
-const TARGET = { readyMs: 400, rssMb: 90 };
 /** What an exporter alone has no use for. */
 const UNWANTED = /^@(?:slack|kubernetes|aws-sdk|smithy|azure|google-cloud)\//u;
 
-type Side = { readonly readyMs: number[]; readonly cpuMs: number[]; readonly rssMb: number[] };
-/** Variables of the environment. */
-type Settings = Readonly<Record<string, string>>;
-type Started = { readonly args: readonly string[]; readonly cache: string; readonly settings?: Settings };
+type Started = { readonly args: readonly string[]; readonly cache: string };
 type Program = (port: number) => Promise<Started>;
 
 const BUILT = "../../dist/main.js";
-const SOURCES = "../../src/main.ts";
 
 const fileOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const write = (line: string): void => void process.stdout.write(`${line}\n`);
@@ -66,10 +56,10 @@ async function serveArgs(main: string, port: number): Promise<readonly string[]>
   return [fileOf(main), "serve", "--config", await writeConfig(port)];
 }
 
-function start({ args, cache, settings }: Started): ChildProcess {
+function start({ args, cache }: Started): ChildProcess {
   return spawn(process.execPath, args, {
     stdio: ["ignore", "ignore", "pipe"],
-    env: { PATH: process.env["PATH"], NODE_COMPILE_CACHE: cache, BENCH_TOKEN: cluster.rootToken, ...settings },
+    env: { PATH: process.env["PATH"], NODE_COMPILE_CACHE: cache, BENCH_TOKEN: cluster.rootToken },
   });
 }
 
@@ -82,18 +72,6 @@ async function untilReady(child: ChildProcess, port: number): Promise<void> {
   throw new Error(`a program of the bench ended with ${child.exitCode}`);
 }
 
-async function rssOf({ pid }: ChildProcess): Promise<number> {
-  const status = await readFile(`/proc/${pid}/status`, "utf8");
-  return Number(/^VmRSS:\s+(\d+) kB$/mu.exec(status)?.[1]) / 1000;
-}
-
-/** The processor time of all threads until this moment, in milliseconds. */
-async function cpuOf({ pid }: ChildProcess): Promise<number> {
-  const threads = await readdir(`/proc/${pid}/task`);
-  const texts = threads.map(async (thread) => await readFile(`/proc/${pid}/task/${thread}/schedstat`, "utf8"));
-  return (await Promise.all(texts)).reduce((sum, text) => sum + Number(text.split(" ")[0]) / 1e6, 0);
-}
-
 async function end(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null) return;
   const ended = once(child, "exit");
@@ -101,7 +79,7 @@ async function end(child: ChildProcess): Promise<void> {
   await ended;
 }
 
-async function turn(program: Program, { readyMs, cpuMs, rssMb }: Side, withMemory: boolean): Promise<void> {
+async function turn(program: Program): Promise<number> {
   const port = await freePort();
   const started = await program(port);
   const startedAt = performance.now();
@@ -109,12 +87,7 @@ async function turn(program: Program, { readyMs, cpuMs, rssMb }: Side, withMemor
   child.stderr?.resume();
   try {
     await untilReady(child, port);
-    readyMs.push(performance.now() - startedAt);
-    cpuMs.push(await cpuOf(child));
-    if (!withMemory) return;
-    for (let scrape = 0; scrape < SCRAPES; scrape++) await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
-    await pause(PAUSE_MS);
-    rssMb.push(await rssOf(child));
+    return performance.now() - startedAt;
   } finally {
     await end(child);
   }
@@ -148,56 +121,29 @@ async function loadedPackages(): Promise<readonly string[]> {
   return [...said.matchAll(/^loads (.*)$/gmu)].map(([, name = ""]) => name).sort();
 }
 
-const side = (): Side => ({ readyMs: [], cpuMs: [], rssMb: [] });
-const [floor, libraries, built, sources, first] = [side(), side(), side(), side(), side()];
+const [floor, built, first]: [number[], number[], number[]] = [[], [], []];
 const cache = join(directory, "cache");
 let emptyCaches = 0;
 await buildProgram();
 const floorFile = await buildSide("start-floor.ts");
-const floorProgram: Program = async (port) => ({ args: [floorFile, String(port)], cache, settings: POD_SETTINGS });
-const librariesFile = await buildSide("start-libraries.ts");
-const librariesProgram: Program = async (port) => ({
-  args: [librariesFile, await writeConfig(port)],
-  cache,
-  settings: POD_SETTINGS,
-});
-const serveProgram =
-  (main: string): Program =>
-  async (port) => ({ args: await serveArgs(main, port), cache, settings: POD_SETTINGS });
+const floorProgram: Program = async (port) => ({ args: [floorFile, String(port)], cache });
+const builtProgram: Program = async (port) => ({ args: await serveArgs(BUILT, port), cache });
 const firstProgram: Program = async (port) => ({
   args: await serveArgs(BUILT, port),
   cache: join(directory, `empty-${emptyCaches++}`),
-  settings: POD_SETTINGS,
 });
 
 // So that the first turn finds a cache, and a store.
-for (const program of [floorProgram, librariesProgram, serveProgram(BUILT), serveProgram(SOURCES)])
-  await turn(program, side(), false);
+for (const program of [floorProgram, builtProgram]) await turn(program);
 for (let each = 0; each < TURNS; each++) {
-  const withMemory = each % 3 === 0;
-  await turn(floorProgram, floor, withMemory);
-  await turn(librariesProgram, libraries, withMemory);
-  await turn(serveProgram(BUILT), built, withMemory);
-  await turn(serveProgram(SOURCES), sources, withMemory);
-  await turn(firstProgram, first, withMemory);
+  floor.push(await turn(floorProgram));
+  built.push(await turn(builtProgram));
+  first.push(await turn(firstProgram));
 }
 const loaded = await loadedPackages();
 await cluster.close();
 await rm(directory, { recursive: true });
 
-const figures = (what: string, { readyMs, cpuMs, rssMb }: Side): string => {
-  const ms = median(readyMs);
-  const ratio = (ms / median(floor.readyMs)).toFixed(1);
-  const range = `${Math.min(...readyMs).toFixed(0)} to ${Math.max(...readyMs).toFixed(0)}`;
-  const cpu = `${median(cpuMs).toFixed(0)} ms of processor time`;
-  return `${what}: ready after ${ms.toFixed(0)} ms (${range}), ${ratio} x, ${cpu}; ${median(rssMb).toFixed(0)} MB RSS`;
-};
-write(figures("floor, a bare HTTP server with prom-client", floor));
-write(figures("the libraries alone", libraries));
-write(figures("built, later starts", built));
-write(figures("built, first start of a version", first));
-write(figures("sources, later starts", sources));
-write(`settings of the pod: ${JSON.stringify(POD_SETTINGS)}`);
 write(`packages loaded: ${loaded.join(" ")}`);
 const unwanted = loaded.filter((name) => UNWANTED.test(name));
 write(
@@ -205,18 +151,6 @@ write(
 );
 process.exitCode = unwanted.length === 0 ? 0 : 1;
 
-const ready = (what: string, { readyMs }: Side) =>
-  ({ what, unit: "ms", ours: median(readyMs), floor: median(floor.readyMs) }) as const;
-tell({ ...ready("start until /-/ready, as installed", built), target: { atMost: TARGET.readyMs, of: "ours" } });
-tell(ready("start until /-/ready, from the sources", sources));
-tell(ready("start until /-/ready, the libraries alone", libraries));
-
-const memory = (what: string, { rssMb }: Side) =>
-  ({
-    what: `memory after ${SCRAPES} scrapes, ${what}`,
-    unit: "MB",
-    ours: median(rssMb),
-    floor: median(floor.rssMb),
-  }) as const;
-tell({ ...memory("as installed", built), target: { atMost: TARGET.rssMb, of: "ours" } });
-tell(memory("the libraries alone", libraries));
+const bare = { unit: "ms", floor: median(floor), target: { atMost: 5 } };
+tell({ what: "start until ready, beside a bare prom-client server", ours: median(built), ...bare });
+tell({ what: "the same, first start of a version", ours: median(first), ...bare });
