@@ -81,7 +81,8 @@ export function createVitals(clock: Clock): Vitals {
       for (const outcome of outcomes)
         for (const rule of RULES.filter(({ collector }) => collector === outcome.collector)) {
           const key = `${outcome.cluster} ${rule.name}`;
-          kept.set(key, follow(rule, { outcome, at: clock.now() }, kept.get(key)));
+          if (!hasSameCount(outcome, kept.get(key)?.outcome))
+            kept.set(key, follow(rule, { outcome, at: clock.now() }, kept.get(key)));
         }
     },
     of: (cluster) =>
@@ -97,7 +98,6 @@ function isWithoutRaft({ collector, families, failure, outOfSight }: Outcome): b
 }
 
 function follow(rule: Rule, { outcome, at }: Pick<Kept, "outcome" | "at">, before: Kept | undefined): Kept {
-  if (before !== undefined && hasSameCount(outcome, before.outcome)) return before;
   const values = rule.read(outcome, before?.outcome);
   const points = (before?.points ?? []).filter(([step]) => step > at - KEPT_MS && step <= at);
   if (values.length === 0)
@@ -110,7 +110,7 @@ function follow(rule: Rule, { outcome, at }: Pick<Kept, "outcome" | "at">, befor
 }
 
 /** Our own reads count as requests, so the same count is a shared answer, with no new mean in it. */
-function hasSameCount(now: Outcome, before: Outcome): boolean {
+function hasSameCount(now: Outcome, before: Outcome | undefined): boolean {
   const [later, earlier] = [now, before].map((outcome) => samplesOf(outcome, "sealwatch_requests_total")[0]?.value);
   return later !== undefined && later === earlier;
 }

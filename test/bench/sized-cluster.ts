@@ -1,4 +1,5 @@
-import { appendFile } from "node:fs/promises";
+import { appendFile, readFile } from "node:fs/promises";
+import { Agent } from "undici";
 import type { OpenBaoCluster, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import { configFile } from "../../src/sandbox/openbao/server-node.ts";
 import { openBaoForTest } from "../support/openbao.ts";
@@ -39,9 +40,13 @@ export async function startBenchCluster(product: ServerProduct): Promise<OpenBao
 
 /** Each mount is used, because Vault has metrics only for those. */
 export async function grow(cluster: OpenBaoCluster, from: Size, to: Size): Promise<void> {
-  const leader = await cluster.activeNode();
+  const { address: origin } = await cluster.activeNode();
+  const agent = new Agent({ allowH2: false, connect: { ca: await readFile(cluster.caFile) } });
+  const headers = { "x-vault-token": cluster.rootToken };
   const send = async (method: string, path: string, body?: object): Promise<void> => {
-    const { statusCode } = await cluster.call(leader, method, path, body);
+    const request = { origin, method, headers, path: `/v1/${path}`, body: body ? JSON.stringify(body) : null };
+    const { statusCode, body: answer } = await agent.request(request);
+    await answer.dump();
     if (statusCode >= 300) throw new Error(`cannot fill the cluster: ${path} answered ${statusCode}`);
   };
   for (let mount = from.mounts; mount < to.mounts; mount++) {
@@ -56,4 +61,5 @@ export async function grow(cluster: OpenBaoCluster, from: Size, to: Size): Promi
   const lease = async () => await send("POST", "auth/token/create-orphan", { policies: ["default"], ttl: "24h" });
   for (let made = from.leases; made < to.leases; made += AT_ONCE)
     await Promise.all(Array.from({ length: AT_ONCE }, lease));
+  await agent.close();
 }

@@ -17,7 +17,7 @@ const DAY_MS = 86_400_000;
 /** Certificates know whole seconds. */
 const day = (days: number): Date => new Date(Math.floor(Date.now() / 1000) * 1000 + days * DAY_MS);
 const phase = expect.any(Number);
-const MADE = { resolveMs: 0, connectMs: phase, tlsMs: phase };
+const MADE = { resolveMs: 0, connectMs: phase, tlsMs: phase, remoteAddress: "127.0.0.1" };
 const NOTHING = { resolveMs: 0, connectMs: undefined, tlsMs: undefined, certificate: undefined };
 
 /** A listener that keeps its connections, and what came over them (inside of TLS, if it is a TLS one). */
@@ -243,7 +243,7 @@ describe("probing a plain listener", () => {
   it("connects, sends nothing and leaves", async () => {
     await using listener = await listen(createServer(), "connection");
 
-    expect(await probe(`http://127.0.0.1:${listener.port}`)).toEqual({ ...NOTHING, connectMs: phase });
+    expect(await probe(`http://127.0.0.1:${listener.port}`)).toEqual({ ...MADE, tlsMs: undefined });
 
     await listener.ended;
     expect(listener.received).toEqual([]);

@@ -1,8 +1,9 @@
 import { expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/fact.ts";
-import { auditing, auditSign, type Auditing } from "../../../src/diagnosis/facts/audit.ts";
+import { auditing, auditSign, readAudited, type Auditing } from "../../../src/diagnosis/facts/audit.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { answerFailure } from "../../../src/vault/answer-failure.ts";
+import type { VaultNode } from "../../../src/vault/node.ts";
 
 /** Looks at a leader whose audited read takes so long, and waits 3 s for it. */
 async function answerAfter(tookMs: number, before?: Omit<Auditing, "leader">) {
@@ -12,10 +13,11 @@ async function answerAfter(tookMs: number, before?: Omit<Auditing, "leader">) {
     if (tookMs > timeoutMs) throw new FailureError({ reason: "timeout", retryable: true, message: "no answer" });
   };
   const reads = {
-    timeoutMs: 10_000,
     look: { at: 0 },
     clock: { now: () => now },
-    active: async () => ({ name: "vault-0", read }),
+    active: async () => ({ name: "vault-0" }),
+    auditedRead: async () =>
+      await readAudited({ read } as unknown as VaultNode, { now: () => now }, { timeoutMs: 3000 }),
     slowly: () => undefined,
   } as unknown as FactReads;
   return (await auditing.read(reads, before && { at: 0, value: { leader: "vault-0", ...before } })).answer;
