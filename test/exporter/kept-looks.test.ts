@@ -11,7 +11,7 @@ import { fakeCluster } from "./fake-cluster.ts";
 /** Looks at a cluster whose active node has these methods. */
 function looksAt(methods: Partial<VaultNode>, time = { now: 0 }) {
   const fake = fakeCluster({ nodes: [{ name: "vault-0", state: "active" }] });
-  const activeNode = async () => ({ ...(await fake.activeNode()), ...methods });
+  const activeNode = async () => ({ ...(await fake.activeNode(limits)), ...methods });
   const cluster = { ...fake, activeNode, keptAnswers: createKeptAnswers(() => 15_000) };
   const limits = { clock: { now: () => time.now }, signal: new AbortController().signal, timeoutMs: 9000 };
   return (reader: Reader) => createReads(cluster, { ...limits, reader, native: DIAGNOSIS_NATIVE });

@@ -2,7 +2,7 @@ import { FailureError } from "../../lib/failure.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { Product } from "../../vault/cluster.ts";
-import { PACE, type Endpoint } from "../../vault/endpoint.ts";
+import type { Endpoint } from "../../vault/endpoint.ts";
 import {
   recoveryRekeyStatus,
   recoveryRotationStatus,
@@ -100,7 +100,7 @@ function endpointsOf(name: CeremonyName, { product, version }: Server): readonly
 
 /** Vault audits the status of a root token even without a token, and that of a rekey only with one. */
 function withPace(name: CeremonyName, endpoint: Ceremony): Ceremony {
-  if (name === "root-token") return { ...endpoint, pace: PACE.state };
+  if (name === "root-token") return { ...endpoint, pace: { intervals: 1 } };
   return endpoint.token === "none" ? endpoint : { ...endpoint, pace: { intervals: 8 } };
 }
 

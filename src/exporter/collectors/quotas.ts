@@ -1,7 +1,6 @@
 import { callBudget } from "../../diagnosis/call-budget.ts";
 import { LEASE_NATIVE, leaseQuotasIn } from "../../diagnosis/facts/enterprise.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
-import { PACE } from "../../vault/endpoint.ts";
 import { exemptPaths, rateLimitQuota, rateLimitQuotas, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import {
@@ -18,7 +17,7 @@ import {
 const SHARE = 0.25;
 const MAX_QUOTAS = 100;
 /** The more quotas, the more rarely each is read, so that together they cost the same. */
-const INTERVALS_PER_QUOTA = 5;
+const INTERVALS = { least: 20, perQuota: 5 };
 const NATIVE = "quota_rate_limit_violation";
 
 const count = gauge("sealwatch_quota_rate_limits", "Rate-limit quotas that exist.");
@@ -111,7 +110,7 @@ async function readQuotas(
   context: CollectContext,
 ): Promise<readonly Named[]> {
   const endsAt = context.clock.now() + context.timeoutMs * SHARE;
-  const pace = { intervals: Math.max(PACE.setting.intervals, INTERVALS_PER_QUOTA * names.length) };
+  const pace = { intervals: Math.max(INTERVALS.least, INTERVALS.perQuota * names.length) };
   const read: Named[] = [];
   for (const name of names) {
     if (context.clock.now() >= endsAt) break;
