@@ -44,10 +44,11 @@ export function watchPart(served: Served): Part {
 
 function watchedClusters({ config, reloadable, clusters, diagnosis }: Served): readonly WatchedCluster[] {
   if (!postsProblems(config) && !usedCollectors(reloadable.config.current()).has("problems")) return [];
-  const look = createLookAtCluster(diagnosis.forScrapes, systemClock, LOOK_MS);
+  const shared = createLookAtCluster(diagnosis.forScrapes, systemClock, LOOK_MS);
+  const fresh = createLookAtCluster(diagnosis.forScrapes, systemClock, LOOK_MS, "fresh");
   return clusters.all.map((cluster) => ({
     name: cluster.name,
-    look: async ({ signal }) => await look(cluster, { signal }),
+    look: async ({ signal, isFresh }) => await (isFresh ? fresh : shared)(cluster, { signal }),
     lookedAt: async () => (await diagnosis.memory.load(cluster.name))?.at,
   }));
 }
