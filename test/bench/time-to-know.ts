@@ -4,6 +4,7 @@
  */
 import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { ALERTS_OF_A_SEAL } from "../../src/diagnosis/on-purpose.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { reconfigure, startSurroundings } from "../acceptance/night-world.ts";
 import { serveProcess } from "../acceptance/served-process.ts";
@@ -34,8 +35,8 @@ await leader.start();
 await leader.unseal();
 await waitUntilSettled(cluster);
 await secondsUntil(() => hasCard("Resolved: VaultQuorumAtRisk"));
-if (hasCard("NoActiveNode") || alertmanager.paged().some(({ receiver }) => receiver === "pager"))
-  throw new Error("an election or a restart was reported as an outage");
+const pages = alertmanager.paged().filter(({ labels }) => ALERTS_OF_A_SEAL.has(labels["alertname"]));
+const needless = pages.length + Number(hasCard("VaultNoActiveNode"));
 
 // Just after a scrape is the worst moment.
 const before = await lastScrape();
@@ -51,6 +52,7 @@ process.stderr.write(
 );
 tellLimit("fault to page, cluster sealed", page, 45, "s");
 tellLimit("fault to Slack card, without Prometheus", Math.max(card, node, lost), 30, "s");
+tellLimit("pages and outage cards for an election and a restart", needless, 0, "");
 
 function hasCard(words: string): boolean {
   return slack.messages().some(({ text }) => text.includes(words));
