@@ -39,6 +39,8 @@ async function count(cluster: OpenBaoCluster, { name, intervals, auditMb }: type
       writes.push((await raftIndex(cluster)) - before);
     }
   });
+  if (paths.length < intervals)
+    throw new Error("cannot count audited requests: the log lacks scrapes; run it again if the leader changed");
   const what = `${cluster.product}, ${name}, two scrapers`;
   tellLimit(`${what}: audited requests in 15 s, mean`, paths.length / intervals, 5, "");
   tellLimit(`${what}: audit log in a day`, ((bytes / 1e6) * 86_400_000) / (intervals * INTERVAL_MS), auditMb, "MB");

@@ -114,7 +114,6 @@ describe("a command of sealwatch that a Markdown file names", () => {
       "--ipc", // docker
       "--kubelet-certificate-authority", // kube-apiserver
       "--label", // docker
-      "--optimize-for-size", // Node.js
     ]);
   });
 });
