@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { systemClock } from "../../src/app/system.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
+import { startRelay } from "../support/relay.ts";
 import { startPacedWatch, valuesOf } from "./paced-watch.ts";
 
 const UNAUDITED = ["sys/health", "sys/seal-status", "sys/leader", "sys/rekey/init"];
@@ -97,6 +98,17 @@ describe("audited reads", () => {
 });
 
 describe("a kept setting", () => {
+  it("is not read again for a node that is reached at another address than it advertises", async () => {
+    await using vault = await startSimulatedCluster({ clock: systemClock });
+    using relay = await startRelay(vault.nodes[0]?.address ?? "");
+    await using watch = await startPacedWatch({
+      ...vault,
+      nodes: vault.nodes.with(0, { name: "vault-0", raftNodeId: "vault-0", address: relay.address }),
+    });
+    for (let beat = 0; beat < 3; beat++) await watch.scrape();
+    expect(vault.calls.filter(({ path }) => path === "sys/ha-status")).toHaveLength(1);
+  });
+
   it("is read at once when its cue changes", async () => {
     await using world = await start();
     world.vault.setLeases({ total: 9, irrevocable: { database_1: 4 } });

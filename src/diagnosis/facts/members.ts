@@ -151,6 +151,8 @@ function hasCaughtUp({ lag }: AutopilotReport, own: NodeProgress | undefined): b
 type Addresses = {
   /** Host and port by node name. */
   readonly own: Readonly<Record<string, string>>;
+  /** All that the leader listed, also of nodes that we reach at another address and so cannot name. */
+  readonly heard?: readonly string[];
   readonly askedAt: Timestamp;
 };
 
@@ -170,13 +172,20 @@ export const addresses = defineFact<Addresses>({
     const last = before?.value;
     if (last !== undefined && at - last.askedAt < ASK_AGAIN_MS && areWhereTheyWere(nodes, servers, last)) return last;
     const told = await active.read(sysHaStatus, callBudget(reads, SHARE));
-    return { own: { ...last?.own, ...nameAddresses(nodes, told) }, askedAt: at };
+    const heard = told.map(({ clusterAddress }) => hostAndPort(clusterAddress));
+    return { heard, own: { ...last?.own, ...nameAddresses(nodes, told) }, askedAt: at };
   },
 });
 
-function areWhereTheyWere(nodes: readonly NodeView[], servers: readonly RaftServer[], { own }: Addresses): boolean {
+function areWhereTheyWere(
+  nodes: readonly NodeView[],
+  servers: readonly RaftServer[],
+  { own, heard = [] }: Addresses,
+): boolean {
   const { pairs } = matchRaftMembers(nodes, servers);
-  return pairs.every(({ node, member }) => own[node.name] === hostAndPort(member.address));
+  return pairs.every(({ node, member }) =>
+    (node.name in own ? [own[node.name]] : heard).includes(hostAndPort(member.address)),
+  );
 }
 
 /** Matches nodes by their API address, or else by host: on Kubernetes a node reports its pod's address. */
