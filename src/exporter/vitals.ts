@@ -81,7 +81,8 @@ export function createVitals(clock: Clock): Vitals {
       for (const outcome of outcomes)
         for (const rule of RULES.filter(({ collector }) => collector === outcome.collector)) {
           const key = `${outcome.cluster} ${rule.name}`;
-          kept.set(key, follow(rule, { outcome, at: clock.now() }, kept.get(key)));
+          if (!hasSameCount(outcome, kept.get(key)?.outcome))
+            kept.set(key, follow(rule, { outcome, at: clock.now() }, kept.get(key)));
         }
     },
     of: (cluster) =>
@@ -106,6 +107,12 @@ function follow(rule: Rule, { outcome, at }: Pick<Kept, "outcome" | "at">, befor
   const earlier = points.at(-1)?.[0] === step ? points.pop()?.[1] : undefined;
   if (rule.unit !== "time") points.push([step, rule.worst(value, earlier ?? value)]);
   return { at, outcome, points, value, why: undefined };
+}
+
+/** Our own reads count as requests, so the same count is a shared answer, with no new mean in it. */
+function hasSameCount(now: Outcome, before: Outcome | undefined): boolean {
+  const [later, earlier] = [now, before].map((outcome) => samplesOf(outcome, "sealwatch_requests_total")[0]?.value);
+  return later !== undefined && later === earlier;
 }
 
 const NOTHING = "the last look gave no value";

@@ -16,6 +16,8 @@ import {
 /** The share of the deadline for each call, and also for reading all single quotas together. */
 const SHARE = 0.25;
 const MAX_QUOTAS = 100;
+/** The more quotas, the more rarely each is read, so that together they cost the same. */
+const INTERVALS = { least: 20, perQuota: 5 };
 const NATIVE = "quota_rate_limit_violation";
 
 const count = gauge("sealwatch_quota_rate_limits", "Rate-limit quotas that exist.");
@@ -108,10 +110,11 @@ async function readQuotas(
   context: CollectContext,
 ): Promise<readonly Named[]> {
   const endsAt = context.clock.now() + context.timeoutMs * SHARE;
+  const pace = { intervals: Math.max(INTERVALS.least, INTERVALS.perQuota * names.length) };
   const read: Named[] = [];
   for (const name of names) {
     if (context.clock.now() >= endsAt) break;
-    const quota = await orNoted(context, active.read(rateLimitQuota(name), callBudget(context, SHARE)));
+    const quota = await orNoted(context, active.read({ ...rateLimitQuota(name), pace }, callBudget(context, SHARE)));
     if (quota === undefined) break;
     read.push({ name, quota });
   }
