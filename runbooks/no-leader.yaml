@@ -305,7 +305,10 @@ steps:
             say: Replace each <…> with that node's `node_id`, or its `cluster_addr` without https://, in quotes.
           - elseWhen: steps.alive.members_minutes > 0
             say: These IDs and addresses are from ${steps.alive.members_minutes} min ago.
-          - { when: kube.configured, say: Use a temporary pod that mounts the survivor's claim. }
+          - when: kube.configured
+            say: >-
+              Use a temporary pod that mounts the survivor's claim. Scaling up also recreates the pods of ${lost}: make
+              sure that they cannot mount their old data.
           - { when: shamir, say: "Then start each survivor, and have the key holders unseal it." }
           - else: Then start each survivor.
           - If its log says "not part of stable configuration", an ID or address is wrong. Write the file again and restart.

@@ -51,7 +51,11 @@ goal:
     with: *node
     expect: result.caught_up
     timeout: 10s
-    shows: { yes: It has caught up., no: "${inputs.node} is unsealed, but has not caught up with the active node." }
+    shows:
+      {
+        yes: "${inputs.node} has caught up.",
+        no: "${inputs.node} is unsealed, but has not caught up with the active node.",
+      }
 steps:
   - { id: look, phase: Diagnose, title: Take a first look, include: first-look }
   - id: deliberate

@@ -23,7 +23,7 @@ export function demoPage(page: Page) {
       await chat.getByText("operator unseal").filter({ visible: true }).first().waitFor();
       await step(3);
       await pressMarked();
-      await chat.getByText("1 of 2 key shares").filter({ visible: true }).first().waitFor();
+      await chat.getByText("Unseal progress 1/2").filter({ visible: true }).first().waitFor();
       await pressMarked();
       await step(4);
     },
