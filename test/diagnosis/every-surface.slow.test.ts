@@ -172,6 +172,8 @@ describeWith(["openbao", "alertmanager"], "what alerts", () => {
     await seeEverywhere(world, /^(?=.*KMS key of prod is disabled)(?=.*VaultLeaderFlapping)/su);
 
     await kms.call(active, "POST", "transit/keys/unseal-prod/soft-delete-restore", {});
-    expect(await world.terminal("status")).toMatch(/^prod: serves(?=.*out of memory)(?=.*due for rotation)/su);
+    expect(await world.terminal("status")).toMatch(
+      /^prod: Degraded(?=.*out\s+of\s+memory)(?=.*due\s+for\s+rotation)/su,
+    );
   }, 300_000);
 });

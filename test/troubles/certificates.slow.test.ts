@@ -5,7 +5,7 @@ import { reload } from "./operator.ts";
 import { playTroubles } from "./play.ts";
 import type { Trouble } from "./trouble.ts";
 
-const ADVICE = "Is a new certificate in the listener's `tls_cert_file` already?";
+const ADVICE = "The listener's `tls_cert_file` may be renewed already.";
 
 const TROUBLES: readonly Trouble[] = [
   {
