@@ -60,8 +60,7 @@ export function keepConnections(open: (idleMs?: number) => VaultTransport, time:
   };
   return {
     ...brief,
-    request: async (asked) =>
-      await route(asked, ({ request }, call) => request({ ...asked, ...call })),
+    request: async (asked) => await route(asked, ({ request }, call) => request({ ...asked, ...call })),
     stream: async (asked) => await route(asked, ({ stream }, call) => stream({ ...asked, ...call })),
     probeListener: async (call) => {
       const probe = brief.probeListener(call);

@@ -197,7 +197,8 @@ type Written = {
 async function writeConfig({ directory, cluster, slack, addresses }: Written): Promise<string> {
   const file = join(directory, "sealwatch.yaml");
   const config = {
-    listen: "127.0.0.1:0",exporter: { readInterval: "0s" },
+    listen: "127.0.0.1:0",
+    exporter: { readInterval: "0s" },
     store: { path: join(directory, "sealwatch.db") },
     clusters: [
       {

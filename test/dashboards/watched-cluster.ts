@@ -36,7 +36,11 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
     stringify({
       ...config,
       clusters: config.clusters.map((each) => ({ ...each, backups })),
-      exporter: { readInterval: "0s", collectors: COLLECTORS, leaseWalk: { interval: "10s", requestsPerSecond: 20, maxLatency: 1000 } },
+      exporter: {
+        readInterval: "0s",
+        collectors: COLLECTORS,
+        leaseWalk: { interval: "10s", requestsPerSecond: 20, maxLatency: 1000 },
+      },
       schedule: [{ name: "yearly-look", runbook: "first-look", inputs: { cluster: "prod" }, when: "0 9 1 7 *" }],
     }),
   );

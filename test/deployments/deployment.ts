@@ -48,7 +48,15 @@ export async function watch(deployment: Pick<Deployment, "nodes" | "caFile" | "t
   const file = join(directory.path, "sealwatch.yaml");
   const nodes = deployment.nodes.map(({ name, address }) => ({ name, address }));
   const cluster = { name: "prod", nodes, tls: { caFile: deployment.caFile }, token: { env: "VAULT" }, ...entry };
-  await writeFile(file, stringify({ listen: "127.0.0.1:0", store: { path: "sealwatch.db" }, exporter: { readInterval: "0s" }, clusters: [cluster] }));
+  await writeFile(
+    file,
+    stringify({
+      listen: "127.0.0.1:0",
+      store: { path: "sealwatch.db" },
+      exporter: { readInterval: "0s" },
+      clusters: [cluster],
+    }),
+  );
   const env = { VAULT: "none yet" };
   const terminal = async (...args: string[]) => await call([...args, "--config", file], env);
   env.VAULT = await deployment.tokenFor((await terminal("policy", "exporter")).out);

@@ -71,7 +71,12 @@ async function serve(cluster: OpenBaoCluster, directory: string, port: number): 
   const clusters = [{ name: "prod", nodes, token: { env: "VAULT" } }];
   await writeFile(
     file,
-    JSON.stringify({ listen: `127.0.0.1:${port}`, store: { path: join(directory, "db") }, exporter: { readInterval: "0s" }, clusters }),
+    JSON.stringify({
+      listen: `127.0.0.1:${port}`,
+      store: { path: join(directory, "db") },
+      exporter: { readInterval: "0s" },
+      clusters,
+    }),
   );
   const { out: policy } = await call(["policy", "exporter", "--config", file], {});
   const args = [join(packageRoot, "src", "main.ts"), "serve", "--config", file];
