@@ -17,6 +17,10 @@ const ONLY_OPENBAO = [
   "the audit hangs, the server's metrics with it",
   "the network between the nodes is slow",
   "a node leads again before anybody looks",
+  // Only OpenBao restarts for a root token, and only its removed nodes stay unsealed.
+  "OpenBao is not restarted while that would cost the quorum",
+  "a single OpenBao node restarts in an announced outage",
+  "it is unsealed, but no member",
   "the lost nodes are gone for good",
   "enough nodes are unsealed, and the network between them is cut",
   "a disk is full and processors are busy",
