@@ -180,7 +180,7 @@ function isAtGate({ run }: LoadedRun): boolean {
 }
 
 function showsProgress(message: StandInMessage, entered: number, threshold: number): boolean {
-  return message.threadTs !== undefined && JSON.stringify(message.blocks).includes(`${entered} of ${threshold}`);
+  return message.threadTs !== undefined && JSON.stringify(message.blocks).includes(`progress ${entered}/${threshold}`);
 }
 
 function hasAction(message: StandInMessage, action: string): boolean {
