@@ -10,6 +10,7 @@ aliases:
     compromised,
     hacked,
     attack,
+    intrusion,
     token leaked,
     root token leaked,
     panic,

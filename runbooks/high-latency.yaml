@@ -14,6 +14,8 @@ aliases:
     laggy,
     hanging,
     overloaded,
+    slowdown,
+    deadline exceeded,
   ]
 title: High latency
 alerts: []

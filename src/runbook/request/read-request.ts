@@ -1,5 +1,5 @@
 import { ASSIGNMENT, readInputs, type ReadInputs } from "./read-inputs.ts";
-import { isAbout, searchRunbooks, termsOf, type Findable } from "./search.ts";
+import { isAbout, joinHalves, searchRunbooks, termsOf, type Findable } from "./search.ts";
 import { findTarget, type KnownCluster } from "./targets.ts";
 
 /** What can be started, and where. */
@@ -28,7 +28,7 @@ const MOST_WORDS = 60;
 /** Reads what a person typed to start a runbook, in Slack or in a terminal. */
 export function readRequest<R extends Findable>(typed: readonly string[], offer: Offer<R>): RunbookRequest<R> {
   const { runbooks, clusters } = offer;
-  const words = tidy(typed.slice(0, MOST_WORDS), clusters);
+  const words = joinHalves(tidy(typed.slice(0, MOST_WORDS), clusters), runbooks);
   const isUntouched = words.join(" ") === typed.join(" ");
   const candidate = (runbook: R): Candidate<R> => {
     const at = words.findIndex((word) => word.toLowerCase() === runbook.id);

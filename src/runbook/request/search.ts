@@ -42,7 +42,7 @@ function namesOf({ id, title, aliases = [], alerts }: Findable): readonly (reado
 }
 
 function stem(term: string): string {
-  return term.replace(/(?<=.{3})(?:ing|ness|ure|ion|ed|es|ly|e|s|y)$/u, "");
+  return term.replace(/(?<=.{3})(?:ing|ness|ure|ion|ies|ed|es|ly|e|s|y)$/u, "");
 }
 
 /** From 0 to 1. Another form of a word counts less than the word itself, because "seal" and "sealed" are opposites. */
@@ -51,6 +51,28 @@ function likeness(typed: string, term: string, mayBeTypo: boolean): number {
   if (stem(typed) === stem(term)) return 0.75;
   if (!mayBeTypo) return 0;
   return isTypo(typed, term) || (typed.length >= 3 && term.startsWith(typed)) ? 0.6 : 0;
+}
+
+function vocabularyOf(runbooks: readonly Findable[]): ReadonlySet<string> {
+  return new Set(runbooks.flatMap((runbook) => namesOf(runbook).flat()));
+}
+
+/** Rejoins a word that was typed in halves. Apart, "un-seal" and "un seal" would ask for their opposite. */
+export function joinHalves(words: readonly string[], runbooks: readonly Findable[]): readonly string[] {
+  const vocabulary = vocabularyOf(runbooks);
+  const stems = new Set([...vocabulary].map(stem));
+  const whole = (text: string): string | undefined => {
+    const [, first = "", second = ""] = /^(\p{L}+)[ -](\p{L}+)$/u.exec(text.toLowerCase()) ?? [];
+    const isHalf = termsOf(first).length > 0 && !(vocabulary.has(first) && vocabulary.has(second));
+    return isHalf && stems.has(stem(first + second)) ? first + second : undefined;
+  };
+  const joined: string[] = [];
+  for (const word of words) {
+    const pair = whole(`${joined.at(-1) ?? ""} ${word}`);
+    if (pair === undefined) joined.push(whole(word) ?? word);
+    else joined[joined.length - 1] = pair;
+  }
+  return joined;
 }
 
 /** Whether the word is a filler, or a part of what the runbook is called. */
@@ -79,7 +101,7 @@ export function searchRunbooks<R extends Findable>(
   implied: readonly string[] = [],
 ): Search<R> {
   const typed = [...new Set(termsOf(text))].slice(0, MOST_TERMS);
-  const vocabulary = new Set(runbooks.flatMap((runbook) => namesOf(runbook).flat()));
+  const vocabulary = vocabularyOf(runbooks);
   const ranked = usualFirst(runbooks)
     .map((runbook) => ({ runbook, ...rate(runbook, typed, vocabulary, implied) }))
     .sort((left, right) => right.score - left.score);
