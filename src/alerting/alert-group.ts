@@ -29,9 +29,12 @@ const Alert = z.object({
 /** More than fit into the largest body as Alertmanager writes them. */
 const MOST_ALERTS = 50_000;
 
-/** Version 4 of https://prometheus.io/docs/alerting/latest/configuration/#webhook_config. */
+/**
+ * Version 4 of https://prometheus.io/docs/alerting/latest/configuration/#webhook_config. Grafana Alerting sends the
+ * same fields and calls that version 1.
+ */
 export const Payload = z.object({
-  version: z.literal("4"),
+  version: z.literal(["4", "1"]),
   groupKey: z.string().min(1).pipe(Clean),
   status: Status,
   /** How many alerts of the group are not in this payload (`max_alerts` of the receiver). */

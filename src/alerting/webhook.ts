@@ -14,7 +14,7 @@ const MAX_BODY_BYTES = 8 * 1024 * 1024;
 /** Each kind of refusal is logged at most this often: anyone who reaches the port can cause one. */
 const LOG_EVERY_MS = 60_000;
 
-const ONLY_ALERTMANAGER = "point only Alertmanager's webhook here";
+const ONLY_ALERTMANAGER = "point only the webhook of Alertmanager or Grafana Alerting here";
 const NOT_JSON = `the body is not JSON; ${ONLY_ALERTMANAGER}`;
 const TOO_LARGE = "the body is above 8 MiB; make the groups smaller with more labels in the route's group_by";
 

@@ -269,6 +269,20 @@ describe("a webhook without any credentials", () => {
   });
 });
 
+describe("Grafana Alerting's payload", () => {
+  it("fires and resolves a group", async () => {
+    const { alerts, post } = await start();
+    const own = { silenceURL: "https://grafana.example.org/silence", dashboardURL: "", values: { A: 1 } };
+    const grafana = (status: string, endsAt: string) =>
+      payload({ version: "1", orgId: 1, state: "alerting", status, alerts: [alert({ ...own, status, endsAt })] });
+
+    expect((await post(grafana("firing", "0001-01-01T00:00:00Z"))).status).toBe(200);
+    expect(await alerts.get(KEY)).toMatchObject({ status: "firing" });
+    await post(grafana("resolved", new Date(NOW).toISOString()));
+    expect(await alerts.get(KEY)).toMatchObject({ status: "resolved" });
+  });
+});
+
 describe("a payload that is not Alertmanager's", () => {
   it.each([
     { name: "text", body: "hello", why: "the body is not JSON" },
