@@ -52,29 +52,25 @@ receivers:
       - routing_key_file: /etc/alertmanager/secrets/pagerduty-routing-key
         severity: critical
         # The alerts of a group have no common summary when they name different nodes.
-        description: "{{ range or .Alerts.Firing .Alerts }}{{ .Annotations.summary }} {{ end }}"
-        links:
+        description: &summaries "{{ range or .Alerts.Firing .Alerts }}{{ .Annotations.summary }} {{ end }}"
+        links: &runbook
           - href: "{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.runbook_url }}"
             text: Runbook
 
+  # A second PagerDuty service, whose incidents have low urgency and wake nobody.
   - name: tickets
-    opsgenie_configs:
-      - api_key_file: /etc/alertmanager/secrets/opsgenie-api-key
-        priority: P3
-        message: &summary "{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary }}"
-        description: &details |-
-          {{ range .Alerts.Firing }}{{ .Annotations.summary }}
-          {{ .Annotations.description }}
-          {{ .Annotations.runbook_url }}
-
-          {{ end }}
+    pagerduty_configs:
+      - routing_key_file: /etc/alertmanager/secrets/pagerduty-low-urgency-key
+        severity: warning
+        description: *summaries
+        links: *runbook
 
   - name: notes
-    opsgenie_configs:
-      - api_key_file: /etc/alertmanager/secrets/opsgenie-api-key
-        priority: P5
-        message: *summary
-        description: *details
+    pagerduty_configs:
+      - routing_key_file: /etc/alertmanager/secrets/pagerduty-low-urgency-key
+        severity: info
+        description: *summaries
+        links: *runbook
 
   - name: sealwatch
     webhook_configs:

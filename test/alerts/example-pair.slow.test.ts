@@ -31,13 +31,15 @@ const RULES = [
 
 const LINK = "https://sealwatch.example.org/";
 
-/** The real webhook, stand-ins for PagerDuty and Opsgenie that note what they are sent, and the metric that `RULES` wait for. */
+/** The real webhook, a stand-in for PagerDuty that notes what it is sent, and the metric that `RULES` wait for. */
 async function startReceivers() {
   const { alerts } = createMemoryStore();
-  const sent: Record<"pagerduty" | "opsgenie", unknown[]> = { pagerduty: [], opsgenie: [] };
+  const sent: Record<"pages" | "others", unknown[]> = { pages: [], others: [] };
   const others = express.Router().use(express.json());
-  others.post("/pagerduty", ({ body }, response) => void response.json(sent.pagerduty.push(body)));
-  others.post("/opsgenie/v2/alerts", ({ body }, response) => void response.json(sent.opsgenie.push(body)));
+  others.post("/pagerduty", ({ body }, response) => {
+    const { payload } = body as { payload: { severity: string } };
+    response.json(sent[payload.severity === "critical" ? "pages" : "others"].push(body));
+  });
   let trouble = 0;
   others.get("/metrics", (_request, response) => void response.type("text/plain").send(`trouble ${trouble}\n`));
   const webhook = createAlertmanagerRouter({
@@ -58,7 +60,7 @@ async function alertmanagerConfig(directory: string, receivers: string): Promise
     .replace("http://sealwatch.example.org:9410", receivers)
     // Alertmanager does not wait for the rest of a group if its first alert arrives later than this after it began.
     .replaceAll(/group_wait: \w+/gu, "group_wait: 6s");
-  const global = { pagerduty_url: `${receivers}/pagerduty`, opsgenie_api_url: `${receivers}/opsgenie/` };
+  const global = { pagerduty_url: `${receivers}/pagerduty` };
   return { ...(parse(text) as object), global };
 }
 
@@ -164,21 +166,22 @@ describeWith(
           links: [{ href: LINK, text: "Runbook" }],
         });
 
-      expect(receivers.sent.pagerduty).toHaveLength(2);
-      expect(receivers.sent.pagerduty).toEqual(
+      expect(receivers.sent.pages).toHaveLength(2);
+      expect(receivers.sent.pages).toEqual(
         expect.arrayContaining([page(/^vault-1 is sealed. vault-2 is sealed. $/u), page(/^sealwatch is down. $/u)]),
       );
     });
 
     it("make one ticket of a warning, and one note of an info", () => {
-      const description = `The backup has shrunk.\nNext: look.\n${LINK}\n\n`;
+      const event = (severity: string, summary: string) =>
+        expect.objectContaining({
+          payload: expect.objectContaining({ severity, summary }),
+          links: [{ href: LINK, text: "Runbook" }],
+        });
 
-      expect(receivers.sent.opsgenie).toHaveLength(2);
-      expect(receivers.sent.opsgenie).toEqual(
-        expect.arrayContaining([
-          expect.objectContaining({ priority: "P3", message: "The backup has shrunk.", description }),
-          expect.objectContaining({ priority: "P5", message: "A drill is overdue." }),
-        ]),
+      expect(receivers.sent.others).toHaveLength(2);
+      expect(receivers.sent.others).toEqual(
+        expect.arrayContaining([event("warning", "The backup has shrunk. "), event("info", "A drill is overdue. ")]),
       );
     });
 
@@ -199,7 +202,7 @@ describeWith(
       await postAlerts(left?.address ?? "", [{ labels, annotations: { summary: "prod is sealed." } }]);
 
       await waitFor("the third card", async () => (await receivers.alerts.list())[2]);
-      expect(await waitFor("the third page", async () => receivers.sent.pagerduty[2])).toMatchObject({
+      expect(await waitFor("the third page", async () => receivers.sent.pages[2])).toMatchObject({
         payload: { summary: "prod is sealed. " },
       });
     });
