@@ -9,8 +9,9 @@
 # - severity: critical wakes somebody, warning is for working hours.
 # - No page goes on for more than an hour on old knowledge. A ticket then says what is still known: VaultNodeUnreachable
 #   or VaultProblemUnconfirmed.
-# - The links need Prometheus to know where people reach sealwatch: its external label `sealwatch_url`, for instance
-#   `global: { external_labels: { sealwatch_url: "https://sealwatch.example.org" } }`.
+# - The links begin with Prometheus' external label `sealwatch_url`. `sealwatch alerts` and the chart write `externalUrl` in,
+#   for a Prometheus without that label.
+# - Evaluate them more often than every 5m: a rule that reads ALERTS must still find its last result.
 # - The label `runbook` names the runbook that answers the alert; only these alerts are routed to sealwatch. One without it is about
 #   sealwatch itself.
 # - Without sealwatch these rules say nothing. SealwatchDown tells of that.

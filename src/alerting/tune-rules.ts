@@ -9,6 +9,8 @@ export type Tuning = {
   readonly alerts?: Readonly<Record<string, AlertTuning>>;
   /** Divides every `for`, interval, range and offset, to see alerts fire on a test cluster without waiting for hours. */
   readonly speed?: number;
+  /** The base of every link, unless Prometheus has the external label `sealwatch_url`. */
+  readonly externalUrl?: string | undefined;
 };
 
 export type AlertTuning = { readonly for?: string; readonly severity?: Severity; readonly enabled?: boolean };
@@ -21,6 +23,8 @@ const SHORTEST_RANGE_MS = 10_000;
 /** The times of a PromQL expression: `[5m]`, `[1h:1m]` and `offset 1d`. */
 const TIMES = /(?<=\[|offset )\d+(?:ms|[smhd])(?=[\]:\s)]|$)/gu;
 const SUBQUERY_STEPS = /(?<=\[\w+:)\d+(?:ms|[smhd])(?=\])/gu;
+
+const LINK_BASE = "{{ $externalLabels.sealwatch_url }}";
 
 /** A copy of the files with the changes, and with their comments. Throws if `tuning` has an unknown name. */
 export function tuneRules(files: readonly RuleFile[], tuning: Tuning): readonly RuleFile[] {
@@ -58,7 +62,7 @@ function tuneGroup(group: YAMLMap, { speed = 1 }: Tuning): void {
   if (group.has("interval")) group.set("interval", faster(String(group.get("interval")), speed, SHORTEST_FOR_MS));
 }
 
-function tuneRule(rule: YAMLMap, { thresholds = {}, alerts = {}, speed = 1 }: Tuning): symbol {
+function tuneRule(rule: YAMLMap, { thresholds = {}, alerts = {}, speed = 1, externalUrl }: Tuning): symbol {
   const { enabled = true, severity, for: wait = String(rule.get("for")) } = alerts[String(rule.get("alert"))] ?? {};
   if (!enabled) return visit.REMOVE;
   const expr = String(rule.get("expr"))
@@ -70,7 +74,18 @@ function tuneRule(rule: YAMLMap, { thresholds = {}, alerts = {}, speed = 1 }: Tu
   rule.set("expr", expr);
   rule.set("for", faster(wait, speed, SHORTEST_FOR_MS));
   if (severity !== undefined) rule.setIn(["labels", "severity"], severity);
+  if (externalUrl !== undefined) setLinkBase(rule, externalUrl);
   return visit.SKIP;
+}
+
+/** The chart's template writes the same text. A string of JSON is also one of Go's templates. */
+function setLinkBase(rule: YAMLMap, externalUrl: string): void {
+  const path = ["annotations", "runbook_url"];
+  const base = `{{ or $externalLabels.sealwatch_url ${JSON.stringify(externalUrl.replace(/\/+$/u, ""))} }}`;
+  rule.setIn(
+    path,
+    String(rule.getIn(path)).replace(LINK_BASE, () => base),
+  );
 }
 
 function faster(time: string, speed: number, shortestMs: number): string {

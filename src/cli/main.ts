@@ -161,7 +161,7 @@ function addSetupCommands(program: Command, { io, env, done }: Cli): void {
     });
 }
 
-function addAlertsCommand(program: Command, { io, done }: Cli): void {
+function addAlertsCommand(program: Command, { io, env, done }: Cli): void {
   program
     .command("alerts")
     .description("print the alert rules for Prometheus, with your changes")
@@ -170,13 +170,15 @@ function addAlertsCommand(program: Command, { io, done }: Cli): void {
       "change a threshold, or ALERT.for, ALERT.severity or ALERT.enabled; repeatable",
       collect,
     )
+    .option("--url <address>", "where people reach sealwatch, for the alerts' links; default: externalUrl")
+    .option("-c, --config <file>", "configuration with externalUrl (default: sealwatch.yaml, if it is there)")
     .option("--speed <factor>", "for a test cluster: divide every waiting time and range by this", "1")
     .option("--out <directory>", "write one file for each subject there, instead of printing one for all")
     .addOption(new Option("--list", "list the alerts with their thresholds").default(false).conflicts("out"))
     .addOption(jsonOption().conflicts("out"))
     .action(async (flags: AlertsFlags) => {
       const { alerts } = await import("./subcommands/alerts.ts");
-      done(await alerts(io, flags));
+      done(await alerts({ io, env }, flags));
     });
 }
 

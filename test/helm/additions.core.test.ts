@@ -115,6 +115,19 @@ describeWith(["helm"], "what the chart adds on request", () => {
     expect(maps.map(({ data }) => data)).toEqual(await Promise.all(names.map(read)));
   });
 
+  it("puts externalUrl into every link of the dashboards, without its login", async () => {
+    const config = { externalUrl: "https://user:password@tools.example.org/watch/", clusters: [cluster()] };
+    const release = await render({ config, dashboards: { enabled: true } });
+    const maps = release.of("ConfigMap").filter(({ metadata }) => metadata.labels?.["grafana_dashboard"] === "1");
+    const dashboards = maps.flatMap(({ data }) => Object.values(data ?? {}));
+
+    expect(dashboards).not.toHaveLength(0);
+    for (const text of dashboards) {
+      expect(JSON.stringify(JSON.parse(text))).toContain('"query":"https://tools.example.org/watch"');
+      expect(text).not.toMatch(/sealwatch[.]example[.]org|password@/u);
+    }
+  });
+
   describe("an Ingress or an HTTPRoute", () => {
     it("leads only to the pages by default, at the host and below the path of externalUrl", async () => {
       const release = await render({

@@ -402,11 +402,15 @@ describeWith(["helm"], "the chart under the real helm", () => {
       full = await render("--values", FULL);
     });
 
-    it("prometheusRule.enabled brings every rule of alerts/, unchanged", async () => {
+    it("prometheusRule.enabled brings every rule of alerts/, with externalUrl in its link", async () => {
       const files = Object.entries(await texts("alerts", ".rules.yaml")).sort(([left], [right]) =>
         left < right ? -1 : 1,
       );
-      const groups = files.flatMap(([, text]) => (parse(text) as { groups: unknown[] }).groups);
+      const base = String.raw`{{ or $externalLabels.sealwatch_url \"https://sealwatch.example.org\" }}`;
+      const groups = files.flatMap(
+        ([, text]) =>
+          (parse(text.replaceAll("{{ $externalLabels.sealwatch_url }}", base)) as { groups: unknown[] }).groups,
+      );
 
       expect(groups.length).toBeGreaterThan(0);
       expect(full.one("PrometheusRule").spec.groups).toEqual(groups);

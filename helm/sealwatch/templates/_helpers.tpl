@@ -268,3 +268,8 @@ The paths that an Ingress or an HTTPRoute leads to, as a JSON list of `path` and
 {{- fail "the chart finds no alerts: files/alerts must be a symbolic link; clone with `git clone -c core.symlinks=true`, or install what `helm package` made" -}}
 {{- end -}}
 {{- end -}}
+
+{{/* config.externalUrl as the base of links: without a login or a slash at its end. Empty if it is not set. */}}
+{{- define "sealwatch.linkBase" -}}
+{{- regexReplaceAll "^(\\w+://)[^/]*@|/+$" (default "" .Values.config.externalUrl | trim) "${1}" -}}
+{{- end -}}

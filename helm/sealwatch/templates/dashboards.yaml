@@ -6,6 +6,8 @@
   "namespace" (default .Release.Namespace $dashboards.namespace)
   "labels" (default (dict "grafana_dashboard" "1") $dashboards.labels)
   "annotations" $dashboards.annotations }}
+{{- $example := "https://sealwatch.example.org" }}
+{{- $linkBase := include "sealwatch.linkBase" . | default $example }}
 {{- range $path, $_ := .Files.Glob "files/alerts/dashboards/*.json" }}
 {{- $name := base $path | trimSuffix ".json" }}
 ---
@@ -16,6 +18,6 @@ metadata:
 data:
   {{- /* The sidecar writes the keys of all ConfigMaps into one folder. */}}
   sealwatch-{{ $name }}.json: |
-    {{- $.Files.Get $path | trim | nindent 4 }}
+    {{- $.Files.Get $path | replace (toJson $example) (toJson $linkBase) | trim | nindent 4 }}
 {{- end }}
 {{- end }}

@@ -8,6 +8,7 @@
   {{- /* The operator applies an AlertmanagerConfig only to alerts with its namespace, and the rules drop that label. */}}
   {{- $_ := set $labels "namespace" .Release.Namespace }}
 {{- end }}
+{{- $linkBase := include "sealwatch.linkBase" . }}
 {{- $groups := list }}
 {{- $knownAlerts := list }}
 {{- $knownThresholds := list }}
@@ -25,6 +26,10 @@
         {{- $_ := set $rule "expr" (regexReplaceAllLiteral (print "\\d[\\d.]*" (regexQuoteMeta $mark)) $rule.expr (print $number $mark)) }}
       {{- end }}
       {{- $_ := set $rule "labels" (merge $rule.labels $labels) }}
+      {{- with $linkBase }}
+        {{- $label := "$externalLabels.sealwatch_url" }}
+        {{- $_ := set $rule.annotations "runbook_url" (replace $label (printf "or %s %q" $label .) $rule.annotations.runbook_url) }}
+      {{- end }}
       {{- $change := get $changes $rule.alert | default dict }}
       {{- with $change.for }}{{ $_ := set $rule "for" . }}{{ end }}
       {{- with $change.severity }}{{ $_ := set $rule.labels "severity" . }}{{ end }}

@@ -30,7 +30,7 @@ ${markdownTable(["threshold", "default", "what it is", "alert"], thresholdRows(s
 
 ## Changing them
 
-\`sealwatch alerts\` prints the rules as one file, with your changes. Run the same command after an upgrade: it stands in the file's first line.
+\`sealwatch alerts\` prints the rules as one file, with your changes. Run the same command after an upgrade: it stands in the file's first line. The links begin with \`--url\`, or else with the configuration's \`externalUrl\`. Prometheus' external label \`sealwatch_url\` wins over both.
 
 \`\`\`sh
 sealwatch alerts --set leases=80000 --set VaultNodeSealed.for=5m > sealwatch.rules.yaml

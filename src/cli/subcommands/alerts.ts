@@ -3,13 +3,18 @@ import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { rulesOf, SEVERITIES, shippedRuleFiles, type RuleFile } from "../../alerting/rule-files.ts";
 import { tuneRules, unknownNames, type AlertTuning, type Tuning } from "../../alerting/tune-rules.ts";
+import { loadExternalUrl } from "../../config/load-external-url.ts";
+import { BaseUrl } from "../../config/sections/values.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { suggestion } from "../../lib/nearest.ts";
-import { EXIT, table, type Io } from "../io.ts";
+import { EXIT, reportFindings, table } from "../io.ts";
+import { defaultConfigFile, type Cli } from "../options.ts";
 
 export type AlertsFlags = {
   readonly set?: readonly string[];
   readonly speed: string;
+  readonly url?: string;
+  readonly config?: string;
   readonly out?: string;
   readonly list: boolean;
   readonly json?: boolean;
@@ -22,7 +27,7 @@ const DURATION = /^(?=.)(?:\d+d)?(?:\d+h)?(?:\d+m)?(?:\d+s)?$/u;
 const SETTING = /^\s*(?<name>[^.=\s]+)(?:[.](?<field>[^=\s]+))?\s*=\s*(?<value>.*?)\s*$/u;
 
 /** Prints or writes the shipped alert rules, with the changes that the flags name. */
-export async function alerts(io: Io, flags: AlertsFlags): Promise<number> {
+export async function alerts({ io, env }: Pick<Cli, "io" | "env">, flags: AlertsFlags): Promise<number> {
   const shipped = await shippedRuleFiles();
   const { tuning, mistakes } = readFlags(flags);
   const refusals = [...mistakes, ...unknownNames(shipped, tuning)];
@@ -31,19 +36,28 @@ export async function alerts(io: Io, flags: AlertsFlags): Promise<number> {
     io.err("`sealwatch alerts --list` shows all alerts and thresholds.");
     return EXIT.badInput;
   }
-  const files = tuneRules(shipped, tuning);
+  const isNamed = flags.config !== undefined;
+  const { externalUrl, findings } =
+    flags.url === undefined
+      ? await loadExternalUrl(flags.config ?? defaultConfigFile(env), { isNamed })
+      : { externalUrl: flags.url.trim(), findings: [] };
+  reportFindings(io, findings, false);
+  if (isNamed && findings.length > 0) return EXIT.badInput;
+  if (findings.length > 0) io.err("sealwatch alerts: continuing without externalUrl; give --url for the links");
+  const files = tuneRules(shipped, { ...tuning, externalUrl });
+  const head = headOf(flags, externalUrl);
   if (flags.json === true)
     io.exact(`${JSON.stringify(flags.list ? listedAlerts(files) : { groups: groupsOf(files) }, undefined, 2)}\n`);
   else if (flags.list) for (const line of listOf(files)) io.out(line);
-  else if (flags.out === undefined) io.exact(headOf(flags) + asOneFile(files));
+  else if (flags.out === undefined) io.exact(head + asOneFile(files));
   else {
-    await writeFiles(flags.out, files, headOf(flags));
+    await writeFiles(flags.out, files, head);
     io.out(`${files.flatMap(rulesOf).length} alerts in ${files.length} files written to ${flags.out}`);
   }
   return EXIT.fine;
 }
 
-function readFlags({ set = [], speed }: AlertsFlags): { tuning: Tuning; mistakes: readonly string[] } {
+function readFlags({ set = [], speed, url }: AlertsFlags): { tuning: Tuning; mistakes: readonly string[] } {
   const thresholds = new Map<string, number>();
   const byAlert = new Map<string, AlertTuning>();
   const mistakes: string[] = [];
@@ -59,6 +73,8 @@ function readFlags({ set = [], speed }: AlertsFlags): { tuning: Tuning; mistakes
     else refuse("a threshold is a plain number such as 80000 or 0.5, in the unit that its name says");
   }
   if (!NUMBER.test(speed) || Number(speed) < 1) mistakes.push(`cannot use --speed ${speed}: give a number from 1 up`);
+  if (url !== undefined && !BaseUrl.safeParse(url).success)
+    mistakes.push("cannot use --url: give an address like https://sealwatch.example.org, without a password, ? or #");
   const tuning = { thresholds: Object.fromEntries(thresholds), alerts: Object.fromEntries(byAlert) };
   return { tuning: { ...tuning, speed: Number(speed) }, mistakes };
 }
@@ -88,8 +104,9 @@ function listOf(files: readonly RuleFile[]): readonly string[] {
 }
 
 /** The command that makes the same copy from a later version. */
-function headOf({ set = [], speed }: AlertsFlags): string {
+function headOf({ set = [], speed }: AlertsFlags, externalUrl: string | undefined): string {
   const flags = set.map((setting) => `--set ${setting.replaceAll(/\s/gu, "")}`);
+  if (externalUrl !== undefined) flags.push(`--url ${externalUrl.replaceAll(/\s/gu, "")}`);
   return `# Made by: ${["sealwatch alerts", ...flags, ...(speed === "1" ? [] : [`--speed ${speed}`])].join(" ")}\n`;
 }
 

@@ -114,9 +114,11 @@ describeWith(["helm", "promtool"], "sealwatch alerts and the chart", () => {
   it("make the same rules from the same changes, and Prometheus reads them", async () => {
     await using directory = await temporaryDirectory();
     const file = join(directory.path, "rules.yaml");
-    await writeFile(file, await printed(...settings));
+    await writeFile(file, await printed(...settings, "--url", "https://tools.example.org/watch/"));
 
     const { stdout } = await chart(
+      "--set",
+      "config.externalUrl=https://tools.example.org/watch/",
       "--set-json",
       `prometheusRule=${JSON.stringify({ enabled: true, thresholds, alerts })}`,
     );
@@ -141,5 +143,60 @@ describeWith(["helm", "promtool"], "sealwatch alerts and the chart", () => {
     const { exitCode, stderr } = await chart("--set", `prometheusRule.enabled=true,prometheusRule.${value}`);
 
     expect([exitCode, stderr]).toEqual([1, expect.stringContaining(why)]);
+  });
+});
+
+describe("the links of sealwatch alerts", () => {
+  const linksIn = (text: string) => text.match(/runbook_url: .*/gu) ?? [];
+
+  it("begin with externalUrl, whatever else the configuration lacks, or with --url", async () => {
+    await using directory = await temporaryDirectory();
+    const file = join(directory.path, "sealwatch.yaml");
+    await writeFile(file, "externalUrl: https://user:password@one.example.org/\nclusters: 7\n");
+
+    const configured = await printed("--config", file);
+    const typed = await printed("--config", file, "--url", "https://two.example.org");
+
+    expect(linksIn(configured)).toEqual(shipped.map(() => expect.stringMatching(/"https:..one.example.org\\?" /u)));
+    expect(linksIn(typed)).toEqual(shipped.map(() => expect.stringContaining("https://two.example.org")));
+    expect(configured).toMatch(/^# Made by: sealwatch alerts --url https:..one.example.org\n/u);
+  });
+
+  it.each([
+    [["--url", "sealwatch.example.org"], "cannot use --url"],
+    [["--url", "https://user:password@sealwatch.example.org"], "cannot use --url"],
+    [["--config", "missing.yaml"], "missing.yaml"],
+  ])("are refused with %j", async (args, why) => {
+    expect(await call(["alerts", ...args])).toMatchObject({ code: 2, out: "", err: expect.stringContaining(why) });
+  });
+});
+
+describeWith(["promtool"], "a link that Prometheus makes of sealwatch alerts --url", () => {
+  it.each([
+    [{}, "https://tools.example.org/$&watch/"],
+    [{ sealwatch_url: "https://label.example.org" }, "https://label.example.org/"],
+  ])("with the external labels %j is %s", async (external_labels, runbook_url) => {
+    await using directory = await temporaryDirectory();
+    const text = await printed("--url", "https://tools.example.org/$&watch/");
+    const { groups } = parse(text) as {
+      groups: { rules: { alert: string; annotations: { runbook_url: string } }[] }[];
+    };
+    const down = groups.flatMap(({ rules }) => rules).find(({ alert }) => alert === "SealwatchDown");
+    const rule = { alert: "Always", expr: "vector(1)", annotations: { runbook_url: down?.annotations.runbook_url } };
+    const expected = { eval_time: "1m", alertname: "Always", exp_alerts: [{ exp_annotations: { runbook_url } }] };
+    const cases = {
+      rule_files: ["rules.json"],
+      tests: [{ interval: "1m", external_labels, alert_rule_test: [expected] }],
+    };
+    await writeFile(join(directory.path, "rules.json"), JSON.stringify({ groups: [{ name: "one", rules: [rule] }] }));
+    await writeFile(join(directory.path, "cases.json"), JSON.stringify(cases));
+
+    const played = promisify(execFile)(requireBinary("promtool"), [
+      "test",
+      "rules",
+      join(directory.path, "cases.json"),
+    ]);
+
+    expect((await played).stdout).toContain("SUCCESS");
   });
 });
