@@ -41,19 +41,76 @@ tests:
                 differ: restart no node until you know that they can use the key.
               runbook_url: "https://sealwatch.example.org/runbooks/exporter-token?cluster=prod"
 
-  - name: "fires: once for each collector that fails, and once for two replicas of sealwatch"
+  - name: "fires: for a collector of Vault and for one that needs no token, and once for two replicas of sealwatch"
     interval: 30s
     input_series:
       - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="raft",instance="a"}', values: "0x60" }
       - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="raft",instance="b"}', values: "0x60" }
-      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="leases",instance="a"}', values: "0x60" }
-      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="leases",instance="b"}', values: "0x60" }
+      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="backup",instance="a"}', values: "0x60" }
+      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="backup",instance="b"}', values: "0x60" }
     promql_expr_test:
       - expr: sum by (collector) (ALERTS{alertname="SealwatchCollectorFailing",alertstate="firing"})
         eval_time: 20m
         exp_samples:
           - { labels: '{collector="raft"}', value: 1 }
-          - { labels: '{collector="leases"}', value: 1 }
+          - { labels: '{collector="backup"}', value: 1 }
+
+  - name: "fires: once for a token that fails many collectors, also if they notice one after the other"
+    interval: 30s
+    external_labels: { sealwatch_url: "https://sealwatch.example.org" }
+    input_series:
+      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="node"}', values: "1x80" }
+      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="raft"}', values: "1 0x79" }
+      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="leases"}', values: "1 1 0x78" }
+      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="keyring"}', values: "1x20 0x59" }
+      - { series: 'sealwatch_collector_success{vault_cluster="stage",collector="audit"}', values: "1x79 0" }
+    promql_expr_test:
+      - expr: count(count_over_time(ALERTS{alertname="SealwatchCollectorFailing",alertstate="firing"}[40m]))
+        eval_time: 40m
+        exp_samples: [{ labels: "{}", value: 1 }]
+    alert_rule_test:
+      - eval_time: 40m
+        alertname: SealwatchCollectorFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, runbook: exporter-token, vault_cluster: prod }
+            exp_annotations:
+              summary: "sealwatch cannot read several parts of prod"
+              description: >-
+                These collectors fail: keyring, leases, raft, so their alerts cannot fire. Usually sealwatch's token is
+                missing, has expired or lacks its policy. Next: run `sealwatch doctor`, which names the cause.
+              runbook_url: "https://sealwatch.example.org/runbooks/exporter-token?cluster=prod"
+
+  - name: "fires: on time for one collector through an election, and stays when the token expires too"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="audit"}', values: "0x90" }
+      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="raft"}', values: "1x10 0 0 1x27 0x49" }
+      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="backup"}', values: "1x40 0x49" }
+    promql_expr_test:
+      - expr: sum by (collector) (ALERTS{alertname="SealwatchCollectorFailing",alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{ labels: '{collector="audit"}', value: 1 }]
+      - expr: sum by (collector) (ALERTS{alertname="SealwatchCollectorFailing",alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - { labels: "{}", value: 1 }
+          - { labels: '{collector="audit"}', value: 1 }
+          - { labels: '{collector="backup"}', value: 1 }
+
+  - name: "does not fire: for what VaultTelemetryOff tells, but for another collector and another cluster"
+    interval: 30s
+    input_series:
+      - { series: 'ALERTS{alertname="VaultTelemetryOff",alertstate="firing",vault_cluster="prod"}', values: "_ 1x59" }
+      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="leases"}', values: "0x60" }
+      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="quotas"}', values: "0x60" }
+      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="audit"}', values: "0x60" }
+      - { series: 'sealwatch_collector_success{vault_cluster="stage",collector="leases"}', values: "0x60" }
+    promql_expr_test:
+      - expr: sum by (vault_cluster, collector) (ALERTS{alertname="SealwatchCollectorFailing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{vault_cluster="prod",collector="audit"}', value: 1 }
+          - { labels: '{vault_cluster="stage",collector="leases"}', value: 1 }
 
   - name: "does not fire: an election, or a token that is renewed within the quarter of an hour"
     interval: 30s

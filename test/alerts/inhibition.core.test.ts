@@ -20,6 +20,7 @@ const FOLLOWING = [
   "VaultRequestsSlow",
   "VaultBackupStale destination=nfs",
   "VaultSnapshotFailing destination=gcs",
+  "SealwatchCollectorFailing",
   "SealwatchCollectorFailing collector=raft",
 ];
 

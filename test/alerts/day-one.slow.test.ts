@@ -1,0 +1,73 @@
+import { expect, it } from "@jest/globals";
+import { createCollectors } from "../../src/exporter/registry.ts";
+import { mergePolicy, renderPolicy } from "../../src/lib/vault-policy.ts";
+import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { createVaultCluster } from "../../src/vault/create-cluster.ts";
+import { serve } from "../exporter/serve.ts";
+import { openBaoForTest } from "../support/openbao.ts";
+import { startPrometheus } from "../support/prometheus.ts";
+import { describeOnBoth } from "../support/real.ts";
+import { PROBLEM_ALERTS, impatient, writeRules } from "../support/rules.ts";
+import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { editConfig, restart } from "../troubles/operator.ts";
+
+const collectors = createCollectors({ backups: [] });
+const POLICY = renderPolicy(mergePolicy(collectors.flatMap(({ policy }) => policy)));
+
+/** Watches the server once with each token, as clusters of these names, and gives the alerts that Prometheus settles on. */
+async function expectAlerts(server: OpenBaoCluster, tokens: Record<string, string | undefined>, alerts: string[]) {
+  await using directory = await temporaryDirectory();
+  await using stack = new AsyncDisposableStack();
+  const clusters = Object.entries(tokens).map(([name, token]) => {
+    const cluster = createVaultCluster(
+      {
+        name,
+        product: server.product,
+        clusterId: undefined,
+        nodes: server.nodes.map(({ name: node, address }) => ({ name: node, address })),
+        tls: { caFile: server.caFile },
+        token: token === undefined ? undefined : { env: "TOKEN" },
+        operatorToken: undefined,
+      },
+      { identityMemory: { load: () => undefined, save: () => {} }, env: { TOKEN: token } },
+    );
+    stack.defer(() => cluster.close());
+    return cluster;
+  });
+  const { url } = stack.use(await serve({ clusters, collectors, clock: { now: () => Date.now() } }));
+  const tuning = await impatient([...PROBLEM_ALERTS, "SealwatchCollectorFailing", "SealwatchTokenEndsSoon"]);
+  const prometheus = stack.use(
+    await startPrometheus({
+      directory: directory.path,
+      scrape: [{ job: "sealwatch", targets: [new URL(url).host], intervalMs: 4000 }],
+      rules: await writeRules(directory.path, {
+        alerts: { ...tuning.alerts, SealwatchCollectorFailing: { for: "10s" } },
+      }),
+    }),
+  );
+  const scrapes = async () => (await prometheus.query("count_over_time(up[5m])"))[0]?.value ?? 0;
+  await waitFor("six scrapes", async () => (await scrapes()) >= 6 || undefined);
+  const fired = await prometheus.query('count_over_time(ALERTS{alertstate="firing"}[5m])');
+  expect(fired.map(({ labels }) => `${labels["vault_cluster"]} ${labels["alertname"]}`).toSorted()).toEqual(alerts);
+}
+
+describeOnBoth(["vault", "openbao", "openssl", "prometheus"], "on the first day, without Alertmanager,", (product) => {
+  it("each mistake of the set-up gives one alert", async () => {
+    await using server = await openBaoForTest({ product, nodes: 1 });
+    const good = await server.createToken(POLICY);
+    const narrow = await server.createToken('path "secret/*" { capabilities = ["read"] }');
+
+    await expectAlerts(server, { good, missing: undefined, narrow, wrong: "not-a-token" }, [
+      "missing SealwatchCollectorFailing",
+      "narrow SealwatchCollectorFailing",
+      "wrong SealwatchCollectorFailing",
+    ]);
+
+    const node = await server.activeNode();
+    await editConfig(node, (config) => config.replace('_time = "24h"', '_time = "0s"'));
+    await restart(node);
+    await server.activeNode();
+    await expectAlerts(server, { good }, ["good VaultTelemetryOff"]);
+  }, 240_000);
+});
