@@ -1,5 +1,5 @@
 rule_files: [backup.rules.yaml]
-evaluation_interval: 5m
+evaluation_interval: 150s
 
 # Time begins at 0, so an object "of time 0" that should be none is told from one that was just made only after two intervals.
 tests:

@@ -51,7 +51,7 @@ tests:
           values: "_x9 1x20",
         }
     promql_expr_test:
-      - expr: count_over_time(ALERTS{alertname="VaultNodeSealed",alertstate="firing"}[6m])
+      - expr: count_over_time(ALERTS{alertname="VaultNodeSealed",alertstate="firing"}[6m1s])
         eval_time: 7m
         exp_samples:
           - labels: '{alertname="VaultNodeSealed",alertstate="firing",severity="critical",runbook="sealed-node",vault_cluster="prod",vault_node="vault-2"}'

@@ -3,7 +3,7 @@ import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
 import { rulesOf, shippedRuleFiles, type Rule } from "../../src/alerting/rule-files.ts";
-import { requireBinary } from "../support/binaries.ts";
+import { requireBinary, type Tool } from "../support/binaries.ts";
 import { describeWith } from "../support/real.ts";
 import { FULL_RUN } from "../support/tiers.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
@@ -19,7 +19,7 @@ const examples = modules.flatMap((module) => module.examples);
 const rules = (await shippedRuleFiles()).flatMap(rulesOf);
 
 /** Runs an example's cases on this rule, and gives what promtool says. */
-async function play(rule: Rule, example: Example): Promise<string> {
+async function play(rule: Rule, example: Example, tool: Tool = "promtool"): Promise<string> {
   await using directory = await temporaryDirectory();
   const { alert, expr, labels } = rule;
   const groups = [{ name: alert, rules: [{ alert, expr, for: rule.for, labels }] }];
@@ -27,7 +27,7 @@ async function play(rule: Rule, example: Example): Promise<string> {
   await writeFile(join(directory.path, "cases.json"), JSON.stringify(promtoolCases(rule, example, "rules.json")));
   return await new Promise((resolve) => {
     const args = ["test", "rules", join(directory.path, "cases.json")];
-    execFile(requireBinary("promtool"), args, (_error, stdout, stderr) => resolve(stdout + stderr));
+    execFile(requireBinary(tool), args, (_error, stdout, stderr) => resolve(stdout + stderr));
   });
 }
 
@@ -59,5 +59,11 @@ describeWith(["promtool"], "every alert, in every kind of case", () => {
     const said = await play({ ...named(rules, "VaultNodeSealed"), ...wrong }, named(examples, "VaultNodeSealed"));
 
     expect(said).toContain(`# ${kind}: `);
+  });
+});
+
+describeWith(["promtool-3"], "every alert, in every kind of case, on Prometheus 3", () => {
+  (FULL_RUN ? it : it.skip).each(alerts)("%s", async (alert) => {
+    expect(await play(named(rules, alert), named(examples, alert), "promtool-3")).toMatch(/^\s+SUCCESS$/mu);
   });
 });

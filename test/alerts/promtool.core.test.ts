@@ -9,7 +9,10 @@ import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { ALERTS, SUBJECTS } from "./read-alerts.ts";
 
 /** Runs a tool to its end: its exit code, and everything that it said. */
-async function run(tool: "promtool" | "amtool", ...args: readonly string[]): Promise<{ code: number; said: string }> {
+async function run(
+  tool: "promtool" | "promtool-3" | "amtool",
+  ...args: readonly string[]
+): Promise<{ code: number; said: string }> {
   return new Promise((resolve) => {
     execFile(requireBinary(tool), args, (error, stdout, stderr) => {
       resolve({ code: error === null ? 0 : 1, said: stdout + stderr });
@@ -286,6 +289,9 @@ const MISTAKES = [
     from: "(sealwatch_collector_success) == 0",
     to: "(sealwatch_collector_success) == 0 or sealwatch_node_up == 0",
   },
+  { name: "one alert for each collector of a token", subject: "collector", from: ") > 1", to: ") > 99" },
+  { name: "an election that restarts the wait", subject: "collector", from: "[2m]", to: "[1s]" },
+  { name: "telemetry told twice", subject: "collector", from: '"VaultTelemetryOff"', to: '"None"' },
   { name: "a half-written file as an incident", subject: "misconfigured", from: "for: 5m", to: "for: 1m" },
   { name: "waiting too long", subject: "misconfigured", from: "for: 5m", to: "for: 30m" },
   {
@@ -323,6 +329,24 @@ describeWith(["promtool"], "the alert rules", () => {
 
     expect(check).toMatchObject({ code: 0 });
     expect([code, said]).toEqual([1, expect.stringMatching(/\bexp:|Annotations/u)]);
+  });
+});
+
+describeWith(["promtool-3"], "on Prometheus 3", () => {
+  it("is played by that version", async () => {
+    expect((await run("promtool-3", "--version")).said).toContain("promtool, version 3.");
+  });
+
+  it.each(SUBJECTS)("the rules of %s do what their cases say", async (subject) => {
+    const { code, said } = await run("promtool-3", "test", "rules", `${ALERTS}${subject}.test.yaml`);
+
+    expect([code, said]).toEqual([0, expect.stringContaining("SUCCESS")]);
+  });
+
+  it("prometheus.example.yaml loads every file of rules", async () => {
+    const { code, said } = await run("promtool-3", "check", "config", `${ALERTS}prometheus.example.yaml`);
+
+    expect([code, said]).toEqual([0, expect.stringContaining(`SUCCESS: ${SUBJECTS.length} rule files found`)]);
   });
 });
 

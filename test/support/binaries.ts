@@ -86,6 +86,13 @@ export const TOOLS = {
     get: "apt-get install prometheus-blackbox-exporter",
   },
   promtool: { paths: [], names: ["promtool"], versionArgs: ["--version"], get: "apt-get install prometheus" },
+  "promtool-3": {
+    variable: "PROMTOOL_3_BIN",
+    paths: [".cache/promtool-3/promtool"],
+    names: [],
+    versionArgs: ["--version"],
+    get: "test/support/fetch-promtool (it needs apt), or set PROMTOOL_3_BIN",
+  },
   alertmanager: {
     paths: [],
     names: ["prometheus-alertmanager", "alertmanager"],
