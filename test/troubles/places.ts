@@ -2,6 +2,7 @@ import type { StatusReport } from "../../src/cli/subcommands/status.ts";
 import type { Problem, Remedy } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { textsOf } from "../../src/rehearsal/judge.ts";
+import { isWithdrawn } from "../../src/runs/engine/guard.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { line } from "../../src/slack/draw/mrkdwn.ts";
@@ -86,8 +87,12 @@ export async function openAndRead(
   };
 }
 
+/** A watched task may have its advice in its first line of progress. */
 function isWaiting(run: LoadedRun["run"]): boolean {
-  return run.status === "finished" || ["gate", "manual", "asking", "stuck", "unknown", "held"].includes(run.phase.name);
+  if (run.status === "finished") return true;
+  const { phase } = run;
+  if (phase.name === "manual") return phase.watch === undefined || phase.progress !== undefined || isWithdrawn(phase);
+  return ["gate", "asking", "stuck", "unknown", "held"].includes(phase.name);
 }
 
 /** By what a call or a command is known that does it. */
