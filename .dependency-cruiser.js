@@ -105,7 +105,7 @@ export const parts = {
     ],
     ["express", "zod"],
   ),
-  "web/server": edge(["lib/files", "lib/package"], ["bcryptjs", "express"]),
+  "web/server": edge(["lib/files", "lib/package", "lib/wire"], ["bcryptjs", "express"]),
   assistant: edge(
     ["lib/package", "runbook", "people/access", "runs/engine", "web"],
     ["@modelcontextprotocol/server", "express", "zod"],

@@ -8,6 +8,7 @@ import type { KeyReport } from "../kms/report.ts";
 import type { Workload } from "../kubernetes/workload.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { FailureError } from "../lib/failure.ts";
+import type { HeaderValue, HttpSettings } from "../lib/http-settings.ts";
 import type { Json } from "../lib/json.ts";
 import type { CallOptions } from "../vault/call.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -98,19 +99,14 @@ export type ExecCommands = {
   ) => Promise<ProcessEnd>;
 };
 
-/** A fixed text, or a secret that is read from `file` or `env` for each request. */
-type HeaderValue =
-  string | { readonly file?: string | undefined; readonly env?: string | undefined; readonly prefix: string };
-
 /** An HTTP request of a configured call, with its values filled in. THE BODY OF A DELIVERY HOLDS A SECRET. */
-export type HttpRequest = {
+export type HttpRequest = HttpSettings & {
   readonly call: string;
   readonly part: "call" | "proof" | "deliver";
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly url: string;
   readonly headers: Readonly<Record<string, HeaderValue>>;
   readonly body?: Json;
-  readonly caFile: string | undefined;
   readonly timeoutMs: number;
 };
 

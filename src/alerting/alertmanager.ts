@@ -1,14 +1,17 @@
 import { z } from "zod";
-import { formatDuration } from "../lib/duration.ts";
 import { FailureError, type FailureReason } from "../lib/failure.ts";
-import { followTlsFiles, type TlsFiles } from "../lib/files/tls-files.ts";
+import type { HttpSettings } from "../lib/http-settings.ts";
 import { parseJson } from "../lib/json.ts";
-import type { Logger } from "../lib/logger.ts";
 import { parseUntrusted } from "../lib/parse-untrusted.ts";
-import { redact, type Secret } from "../lib/secret.ts";
-import type { Dispatcher } from "../lib/wire/dispatcher.ts";
-import { CutOff, send, type WireRequest, type WireResponse } from "../lib/wire/send.ts";
-import { explainConnection, shorten } from "./explain-connection.ts";
+import { redact } from "../lib/secret.ts";
+import { explainStatus } from "../lib/wire/explain-status.ts";
+import {
+  createServiceClient,
+  type RequestFailure,
+  type ServiceClient,
+  type ServiceOptions,
+  type ServiceRequest,
+} from "../lib/wire/service-client.ts";
 import { createAccepts, type Accepts, type Matcher, type Silence } from "./silence.ts";
 
 const SECTION = "alertmanager.api";
@@ -16,16 +19,13 @@ const CONNECT_MS = 2000;
 /** The list includes the expired silences of five days; this is room for about 30,000. */
 const MAX_BYTES = 16 * 1024 * 1024;
 
-export type AlertmanagerClientOptions = {
-  /** The members of ONE Alertmanager cluster, which share their silences. Each includes any path before `/api`. */
-  readonly urls: readonly string[];
-  /** Called for every request, because the secret's file may change. With `username` it is a password, else a token. */
-  readonly credentials?: { readonly username?: string; readonly read: () => Promise<Secret> } | undefined;
-  readonly tls?: TlsFiles;
-  /** For one request to one address. */
-  readonly timeoutMs: number;
-  readonly logger?: Logger | undefined;
-};
+export type AlertmanagerClientOptions = HttpSettings &
+  Pick<ServiceOptions, "environment" | "logger"> & {
+    /** The members of ONE Alertmanager cluster, which share their silences. Each includes any path before `/api`. */
+    readonly urls: readonly string[];
+    /** For one request to one address. */
+    readonly timeoutMs: number;
+  };
 
 /** `unknown`: the request may have arrived, but no clear answer came back. */
 type Creation =
@@ -42,13 +42,16 @@ export type AlertmanagerClient = {
   /** Includes silenced and inhibited alerts. */
   readonly alerts: (matcher: string) => Promise<z.infer<typeof Alerts>>;
   readonly accepts: Accepts;
-  readonly close: () => Promise<void>;
+  readonly close: () => void;
 };
 
-/** Opens no connection before the first request. */
 export function createAlertmanagerClient(options: AlertmanagerClientOptions): AlertmanagerClient {
-  let opening: Promise<Dispatcher> | undefined;
-  const ask = createFailover(options, async () => await (opening ??= openDispatcher(options)));
+  const { environment, logger, timeoutMs } = options;
+  // A member that is unreachable should not use up the caller's time.
+  const connectMs = Math.min(CONNECT_MS, timeoutMs / 2);
+  const advice = { "too-large": "lower its --data.retention" };
+  const client = createServiceClient(options, { section: SECTION, environment, logger, connectMs, advice });
+  const ask = createFailover(options, client);
   const demand = async <T>(call: Call<T>): Promise<T> => {
     const result = await ask(call);
     if ("value" in result) return result.value;
@@ -71,20 +74,11 @@ export function createAlertmanagerClient(options: AlertmanagerClientOptions): Al
       await demand({ what: "remove the silence", method: "DELETE", path, answer: z.unknown() });
     },
     accepts: createAccepts(),
-    close: async () => {
-      await (await opening)?.destroy();
-    },
+    close: client.close,
   };
 }
 
-async function openDispatcher({ tls = {}, logger, timeoutMs }: AlertmanagerClientOptions): Promise<Dispatcher> {
-  const { createDispatcher } = await import("../lib/wire/dispatcher.ts");
-  // Connecting must time out first: only then is it known that nothing was sent.
-  const connectMs = Math.min(CONNECT_MS, timeoutMs / 2);
-  return createDispatcher({ connectMs, tls: followTlsFiles(tls, { section: SECTION, logger }) });
-}
-
-type Call<T> = Pick<WireRequest, "method" | "body"> & {
+type Call<T> = Pick<ServiceRequest, "method" | "body"> & {
   readonly what: string;
   readonly path: string;
   readonly answer: z.ZodType<T>;
@@ -94,13 +88,13 @@ type Failed = { readonly reason: FailureReason; readonly why: string; readonly h
 type Result<T> = { readonly value: T } | Failed;
 
 /** Begins with the address that answered last, so that a member that is away costs its timeout only once. */
-function createFailover(options: AlertmanagerClientOptions, connect: () => Promise<Dispatcher>) {
+function createFailover(options: AlertmanagerClientOptions, client: ServiceClient) {
   let urls = options.urls.map((url) => url.replace(/\/+$/u, ""));
   return async <T>(call: Call<T>): Promise<Result<T>> => {
     const whys: string[] = [];
     let last: Failed = { reason: "unreachable", why: "", hadNoEffect: true };
     for (const url of urls) {
-      const result = await attempt(options, { url, connect }, call);
+      const result = await attempt(client, { url, timeoutMs: options.timeoutMs }, call);
       if ("value" in result) {
         urls = [url, ...urls.filter((other) => other !== url)];
         return result;
@@ -114,76 +108,30 @@ function createFailover(options: AlertmanagerClientOptions, connect: () => Promi
   };
 }
 
+const STATUS_WORDS = {
+  service: "Alertmanager",
+  urlKey: `${SECTION}.urls`,
+  ifDenied: `check token, basicAuth or headers in ${SECTION}`,
+  ifNotFound: `${SECTION}.urls must end before /api`,
+};
+
 async function attempt<T>(
-  { credentials, timeoutMs }: AlertmanagerClientOptions,
-  { url, connect }: { readonly url: string; readonly connect: () => Promise<Dispatcher> },
+  client: ServiceClient,
+  { url, timeoutMs }: Pick<ServiceRequest, "url" | "timeoutMs">,
   { method, path, body, answer }: Call<T>,
 ): Promise<Result<T>> {
-  try {
-    const { headers, secrets } = await authorize(credentials);
-    const response = await send(await connect(), {
-      method,
-      url: `${url}/api/v2/${path}`,
-      headers: {
-        accept: "application/json",
-        "content-type": "application/json",
-        "user-agent": "sealwatch",
-        ...headers,
-      },
-      ...(body === undefined ? {} : { body }),
-      timeoutMs,
-      maxBytes: MAX_BYTES,
-    });
-    const parsed = response.statusCode === 200 ? parseUntrusted(answer, parseJson(response.text)) : undefined;
-    if (parsed?.success === true) return { value: parsed.data };
-    // A proxy may echo the request, and `redact` cannot recognise an arbitrary secret.
-    const text = secrets.reduce((rest, secret) => rest.replaceAll(secret, "<redacted>"), response.text);
-    return explainAnswer({ ...response, text });
-  } catch (error) {
-    return explainError(error, timeoutMs);
-  }
-}
-
-async function authorize(
-  credentials: AlertmanagerClientOptions["credentials"],
-): Promise<{ readonly headers: Readonly<Record<string, string>>; readonly secrets: readonly string[] }> {
-  if (credentials === undefined) return { headers: {}, secrets: [] };
-  const secret = (await credentials.read()).reveal();
-  if (credentials.username === undefined) return { headers: { authorization: `Bearer ${secret}` }, secrets: [secret] };
-  const encoded = Buffer.from(`${credentials.username}:${secret}`).toString("base64");
-  return { headers: { authorization: `Basic ${encoded}` }, secrets: [encoded, secret] };
-}
-
-function explainAnswer({ statusCode: status, text }: WireResponse): Failed {
-  // A proxy may answer 5xx after Alertmanager did the work.
-  const failed = (reason: FailureReason, why: string): Failed => ({
-    reason,
-    why,
-    hadNoEffect: status >= 300 && status < 500,
-  });
-  if (status >= 500) return failed("server-error", `server error (${status}); read its log`);
-  if (status === 401 || status === 403)
-    return failed("denied", `it denied access (${status}); check token or basicAuth in ${SECTION}`);
-  if (status === 404) return failed("not-found", `it found nothing (404); ${SECTION}.urls must end before /api`);
-  if (status === 429) return failed("rate-limited", "a rate limit was reached (429); wait a little");
-  if (status >= 400) return failed("refused", `it refused (${status}): ${shorten(text)}`);
-  if (status >= 300)
-    return failed("refused", `it redirects (${status}), which is not followed; put its own address in ${SECTION}.urls`);
-  return failed("invalid-answer", `its answer (${status}) is not what Alertmanager sends; check ${SECTION}.urls`);
-}
-
-function explainError(error: unknown, timeoutMs: number): Failed {
-  // A secret or a TLS file could not be read.
-  if (error instanceof FailureError) return { reason: error.reason, why: error.message, hadNoEffect: true };
-  if (error instanceof CutOff) {
-    const why =
-      error.kind === "too-large"
-        ? `the answer is larger than ${MAX_BYTES} bytes; lower its --data.retention`
-        : `no whole answer within ${formatDuration(timeoutMs)}; see whether it is overloaded`;
-    return { reason: error.kind, why, hadNoEffect: false };
-  }
-  const { reason, why, isUnsent } = explainConnection(error, { url: `${SECTION}.urls`, caFile: `${SECTION}.caFile` });
-  return { reason, why, hadNoEffect: isUnsent };
+  const headers = { accept: "application/json", "content-type": "application/json" };
+  const request = { method, url: `${url}/api/v2/${path}`, headers, timeoutMs, maxBytes: MAX_BYTES };
+  return await client.send({ ...request, ...(body === undefined ? {} : { body }) }).then(
+    (response) => {
+      const { statusCode: status, text } = response;
+      const parsed = status === 200 ? parseUntrusted(answer, parseJson(text)) : undefined;
+      if (parsed?.success === true) return { value: parsed.data };
+      // A proxy may answer 5xx after Alertmanager did the work.
+      return { ...explainStatus(response, STATUS_WORDS), hadNoEffect: status >= 300 && status < 500 };
+    },
+    ({ reason, message, isUnsent }: RequestFailure) => ({ reason, why: message, hadNoEffect: isUnsent }),
+  );
 }
 
 const Id = z.string().regex(/^[\w-]{1,64}$/u);

@@ -1,101 +1,70 @@
 import { z } from "zod";
 import type { PrometheusApi, Series, SeriesPoint } from "../actions/services.ts";
-import { formatDuration } from "../lib/duration.ts";
-import { FailureError, type Failure, type FailureReason } from "../lib/failure.ts";
-import { followTlsFiles } from "../lib/files/tls-files.ts";
+import { FailureError, type FailureReason } from "../lib/failure.ts";
+import type { HttpSettings } from "../lib/http-settings.ts";
 import { parseJson } from "../lib/json.ts";
-import type { Logger } from "../lib/logger.ts";
 import { parseUntrusted } from "../lib/parse-untrusted.ts";
-import type { Secret } from "../lib/secret.ts";
-import type { Dispatcher } from "../lib/wire/dispatcher.ts";
-import { CutOff, send, type WireRequest, type WireResponse } from "../lib/wire/send.ts";
-import { explainConnection, shorten } from "./explain-connection.ts";
+import { explainStatus } from "../lib/wire/explain-status.ts";
+import {
+  createServiceClient,
+  type RequestFailure,
+  type ServiceAnswer,
+  type ServiceOptions,
+  type ServiceRequest,
+} from "../lib/wire/service-client.ts";
 
-const CONNECT_MS = 2000;
 const MAX_BYTES = 5 * 1024 * 1024;
 
-export type PrometheusOptions = {
-  /** Includes any path before `/api`. */
-  readonly url: string;
-  /** Called for every query, because the token's file may change. */
-  readonly readToken?: () => Promise<Secret>;
-  /** PEM file of the certificate authority; default: the system's. */
-  readonly caFile?: string;
-  readonly logger?: Logger;
-  /** From the start of the call to the last byte of the answer. */
-  readonly timeoutMs: number;
-  /** Default 5 MB. */
-  readonly maxBytes?: number;
-};
+export type PrometheusOptions = HttpSettings &
+  Pick<ServiceOptions, "environment" | "logger"> & {
+    /** Includes any path before `/api`. */
+    readonly url: string;
+    /** From the start of the call to the last byte of the answer. */
+    readonly timeoutMs: number;
+    /** Default 5 MB. */
+    readonly maxBytes?: number;
+  };
 
-export type PrometheusClient = PrometheusApi & { readonly close: () => Promise<void> };
+export type PrometheusClient = PrometheusApi & { readonly close: () => void };
 
-/** Also works with Thanos, Mimir and VictoriaMetrics. Opens no connection before the first query. */
+const ADVICE = { slow: "ask for less, or see whether it is overloaded", "too-large": "aggregate the query" };
+
+/** Also works with Thanos, Mimir and VictoriaMetrics. */
 export function createPrometheusClient(options: PrometheusOptions): PrometheusClient {
-  const { url, timeoutMs, maxBytes = MAX_BYTES, readToken } = options;
-  const base = url.replace(/\/+$/u, "");
-  const call: Call = { address: base, timeoutMs, maxBytes };
-  let opening: Promise<Dispatcher> | undefined;
-
-  const ask = async (
+  const { timeoutMs, maxBytes = MAX_BYTES, environment, logger } = options;
+  const base = options.url.replace(/\/+$/u, "");
+  const client = createServiceClient(options, { section: "prometheus", environment, logger, advice: ADVICE });
+  const failure = ({ reason, why }: Explained, retryable = RETRYABLE.has(reason)): FailureError =>
+    new FailureError({ reason, retryable, message: `cannot ask Prometheus at ${base}: ${why}` });
+  const ask = async <T>(
     path: string,
-    parameters: Record<string, string>,
-    signal: AbortSignal,
-  ): Promise<readonly Series[]> => {
-    try {
-      const dispatcher = await (opening ??= openDispatcher(options));
-      const token = await readToken?.();
-      const headers = headersOf(token);
-      const body = new URLSearchParams({ ...parameters, timeout: `${timeoutMs}ms` }).toString();
-      const answer = await send(dispatcher, {
-        method: "POST",
-        url: `${base}/api/v1/${path}`,
-        headers,
-        body,
-        timeoutMs,
-        maxBytes,
-        signal,
+    request: Pick<ServiceRequest, "method" | "body" | "signal">,
+    parse: (json: unknown) => T | undefined,
+  ): Promise<T> => {
+    const headers = { accept: "application/json", "content-type": "application/x-www-form-urlencoded" };
+    const answer = await client
+      .send({ ...request, url: `${base}/api/v1/${path}`, headers, timeoutMs, maxBytes })
+      .catch(({ reason, message, retryable }: RequestFailure) => {
+        throw failure({ reason, why: message }, retryable && reason !== "too-large");
       });
-      const series = answer.statusCode === 200 ? parseSeries(answer.text) : undefined;
-      if (series === undefined) throw answerFailure(call, withoutToken(answer, token));
-      return series;
-    } catch (error) {
-      throw thrownFailure(call, error);
-    }
+    const value = answer.statusCode === 200 ? parse(parseJson(answer.text)) : undefined;
+    if (value === undefined) throw failure(explainAnswer(answer));
+    return value;
   };
-
+  const query = async (path: string, form: Record<string, string>, signal: AbortSignal): Promise<readonly Series[]> => {
+    const body = new URLSearchParams({ ...form, timeout: `${timeoutMs}ms` }).toString();
+    return await ask(path, { method: "POST", body, signal }, parseSeries);
+  };
   return {
-    query: async (query, { signal }) => await ask("query", { query }, signal),
-    queryRange: async (query, { from, to, stepMs, signal }) =>
-      await ask("query_range", { query, start: seconds(from), end: seconds(to), step: seconds(stepMs) }, signal),
-    close: async () => {
-      await (await opening)?.destroy();
-    },
+    query: async (text, { signal }) => await query("query", { query: text }, signal),
+    queryRange: async (text, { from, to, stepMs, signal }) =>
+      await query(
+        "query_range",
+        { query: text, start: seconds(from), end: seconds(to), step: seconds(stepMs) },
+        signal,
+      ),
+    close: client.close,
   };
-}
-
-/** Loaded on the first query: undici is heavy, and most processes never query Prometheus. */
-async function openDispatcher({ caFile, logger }: PrometheusOptions): Promise<Dispatcher> {
-  const { createDispatcher } = await import("../lib/wire/dispatcher.ts");
-  return createDispatcher({
-    connectMs: CONNECT_MS,
-    tls: followTlsFiles({ caFile }, { section: "prometheus", logger }),
-  });
-}
-
-function headersOf(token: Secret | undefined): Record<string, string> {
-  return {
-    accept: "application/json",
-    "content-type": "application/x-www-form-urlencoded",
-    "user-agent": "sealwatch",
-    ...(token === undefined ? {} : { authorization: `Bearer ${token.reveal()}` }),
-  };
-}
-
-/** A proxy may echo the request, and `redact` cannot recognise an arbitrary token. */
-function withoutToken<T extends { readonly text: string }>(answer: T, token: Secret | undefined): T {
-  if (token === undefined) return answer;
-  return { ...answer, text: answer.text.replaceAll(token.reveal(), "<redacted>") };
 }
 
 function seconds(milliseconds: number): string {
@@ -123,11 +92,9 @@ const Answer = z.object({
 
 const Refusal = z.object({ status: z.literal("error"), errorType: z.string(), error: z.string() });
 
-type PrometheusRefusal = { readonly type: string; readonly words: string };
-
 /** Parses a successful answer of `query` or `query_range`. Undefined for anything else, including a string result. */
-function parseSeries(text: string): readonly Series[] | undefined {
-  const parsed = parseUntrusted(Answer, parseJson(text));
+function parseSeries(json: unknown): readonly Series[] | undefined {
+  const parsed = parseUntrusted(Answer, json);
   if (!parsed.success) return undefined;
   const { data } = parsed.data;
   if (data.resultType === "scalar") return toSeries({}, [data.result]);
@@ -135,12 +102,6 @@ function parseSeries(text: string): readonly Series[] | undefined {
     return data.result.flatMap(({ metric, value }) => toSeries(metric, value === undefined ? [] : [value]));
   }
   return data.result.flatMap(({ metric, values }) => toSeries(metric, values ?? []));
-}
-
-/** Undefined if the text is not one of Prometheus' errors, for example a proxy's error page. */
-function parseRefusal(text: string): PrometheusRefusal | undefined {
-  const parsed = Refusal.safeParse(parseJson(text));
-  return parsed.success ? { type: parsed.data.errorType, words: parsed.data.error } : undefined;
 }
 
 function toSeries(labels: Series["labels"], points: readonly z.infer<typeof Point>[]): readonly Series[] {
@@ -155,79 +116,32 @@ function toNumber(text: string): number {
   return Number(text.replace(/^(?<sign>[+-]?)Inf$/u, "$<sign>Infinity"));
 }
 
-type Call = Pick<WireRequest, "timeoutMs" | "maxBytes"> & {
-  /** The configured address, without user and password. */
-  readonly address: string;
-};
+type Explained = { readonly reason: FailureReason; readonly why: string };
 
-function answerFailure(call: Call, { statusCode, headers, text }: WireResponse): FailureError {
-  const { location } = headers;
-  if (statusCode >= 300 && statusCode < 400) {
-    const target =
-      location !== undefined && URL.canParse(location, call.address) ? new URL(location, call.address) : undefined;
-    const where = target?.origin ?? "nowhere";
-    return failure(
-      call,
-      "refused",
-      `it redirects to ${where} (${statusCode}), which is not followed; set prometheus.url to its own address`,
-    );
-  }
-  const refusal = parseRefusal(text);
-  if (refusal !== undefined) return explainRefusal(call, refusal.type, shorten(refusal.words));
-  if (statusCode === 401 || statusCode === 403) {
-    return failure(call, "denied", `it denied access (${statusCode}); check prometheus.token`);
-  }
-  if (statusCode === 404) {
-    return failure(call, "not-found", "it has no query API (404); prometheus.url must end before /api");
-  }
-  if (statusCode === 429) return failure(call, "rate-limited", "a rate limit was reached (429); wait a little");
-  if (statusCode >= 500) return failure(call, "server-error", `server error (${statusCode}); read its log`);
-  return failure(
-    call,
-    "invalid-answer",
-    `its answer (${statusCode}) is not what Prometheus sends; check prometheus.url`,
-  );
-}
-
-function thrownFailure(call: Call, error: unknown): FailureError {
-  if (error instanceof FailureError) return error;
-  if (error instanceof CutOff) return explainCutOff(call, error);
-  const { reason, why } = explainConnection(error, { url: "prometheus.url", caFile: "prometheus.caFile" });
-  return failure(call, reason, why, error);
-}
+const LOGIN = "check prometheus.token, basicAuth or headers";
 
 /** The error types: https://prometheus.io/docs/prometheus/latest/querying/api/#format-overview. */
-function explainRefusal(call: Call, type: string, words: string): FailureError {
-  switch (type) {
+function explainAnswer(answer: ServiceAnswer): Explained {
+  const ifDenied = answer.text.includes("no org id") ? "name the tenant in prometheus.headers: X-Scope-OrgID" : LOGIN;
+  const refusal = Refusal.safeParse(parseJson(answer.text)).data;
+  if (refusal === undefined || answer.statusCode === 401 || answer.statusCode === 403) {
+    const ifNotFound = "prometheus.url must end before /api, and for Mimir with /prometheus";
+    return explainStatus(answer, { service: "Prometheus", urlKey: "prometheus.url", ifDenied, ifNotFound });
+  }
+  const words = answer.quote(refusal.error);
+  switch (refusal.errorType) {
     case "timeout":
     case "canceled":
-      return failure(call, "timeout", `it gave up: "${words}"; ask for less, or a shorter window`);
+      return { reason: "timeout", why: `it gave up: "${words}"; ask for less, or a shorter window` };
     case "unauthorized":
-      return failure(call, "denied", `it denied access: "${words}"; check prometheus.token`);
+      return { reason: "denied", why: `it denied access: "${words}"; ${ifDenied}` };
     case "not_found":
-      return failure(call, "not-found", `it found nothing: "${words}"; check prometheus.url`);
+      return { reason: "not-found", why: `it found nothing: "${words}"; check prometheus.url` };
     case "unavailable":
     case "internal":
-      return failure(call, "server-error", `it failed: "${words}"; read its log`);
+      return { reason: "server-error", why: `it failed: "${words}"; read its log` };
     default:
-      return failure(call, "refused", `it refused the query: "${words}"; correct the step's query`);
-  }
-}
-
-function explainCutOff(call: Call, { kind }: CutOff): FailureError {
-  switch (kind) {
-    case "timeout":
-      return failure(
-        call,
-        kind,
-        `no whole answer within ${formatDuration(call.timeoutMs)}; ask for less, or see whether it is overloaded`,
-      );
-    case "aborted":
-      return failure(call, kind, "the caller gave up; start it again when needed");
-    case "too-large":
-      return failure(call, kind, `the answer is larger than ${call.maxBytes} bytes; aggregate the query`);
-    default:
-      return kind satisfies never;
+      return { reason: "refused", why: `it refused the query: "${words}"; correct the step's query` };
   }
 }
 
@@ -238,8 +152,3 @@ const RETRYABLE: ReadonlySet<FailureReason> = new Set([
   "rate-limited",
   "server-error",
 ]);
-
-function failure({ address }: Call, reason: Failure["reason"], why: string, cause?: unknown): FailureError {
-  const message = `cannot ask Prometheus at ${address}: ${why}`;
-  return new FailureError({ reason, retryable: RETRYABLE.has(reason), message }, { cause });
-}

@@ -70,7 +70,7 @@ export function openActionServices(
       },
       connectPort: createConnectPort(systemClock),
       ...(prometheus === undefined ? {} : { prometheus }),
-      ...(config.probes.length === 0 ? {} : { httpProbes: createHttpProbes(config.probes, systemClock) }),
+      ...(config.probes.length === 0 ? {} : { httpProbes: createHttpProbes(config.probes, systemClock, environment) }),
       ...(calls.length === 0 ? {} : { http: createHttpCalls(environment) }),
       ...(config.exec.length + calls.length === 0
         ? {}
@@ -85,7 +85,7 @@ export function openActionServices(
     },
     close: async () => {
       places.close();
-      await prometheus?.close();
+      prometheus?.close();
     },
   };
 }

@@ -77,7 +77,7 @@ async function askAlertmanager(
       since: startsAt,
     }));
   } finally {
-    await client.close();
+    client.close();
   }
 }
 
@@ -92,7 +92,7 @@ async function askPrometheus(
   try {
     return (await client.query(query, new AbortController())).map(({ labels }) => fromLabels(labels));
   } finally {
-    await client.close();
+    client.close();
   }
 }
 

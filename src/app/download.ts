@@ -1,6 +1,7 @@
 import type { Timers } from "../lib/clock.ts";
+import { explainConnection } from "../lib/connection-error.ts";
 import { formatDuration } from "../lib/duration.ts";
-import { errorCode, FailureError, type FailureReason } from "../lib/failure.ts";
+import { FailureError, type FailureReason } from "../lib/failure.ts";
 import type { ProxyVariables } from "../lib/wire/proxy.ts";
 import { openStream, type WireStream } from "../lib/wire/send.ts";
 
@@ -38,7 +39,9 @@ export async function download(url: URL, { proxies, timers, signal }: Options): 
       await dispatcher.destroy();
       if (silent.signal.aborted)
         throw fail("timeout", `nothing came for ${formatDuration(SILENCE_MS)}; check the server and the network`);
-      throw error instanceof FailureError ? error : fail("unreachable", whyBroken(errorCode(error)));
+      if (error instanceof FailureError) throw error;
+      const { why, advice } = explainConnection(error);
+      throw fail("unreachable", `${why}; ${advice}`);
     } finally {
       cancel();
     }
@@ -59,14 +62,6 @@ export async function download(url: URL, { proxies, timers, signal }: Options): 
     }
   };
   return { bytes: Number(answer.headers["content-length"]) || undefined, content: content() };
-}
-
-/** Goes by the code, because the message of a foreign error may quote the request. */
-function whyBroken(code = "no code"): string {
-  const advice = /CERT|SIGNATURE/u.test(code)
-    ? "check the server's certificate, and name a private authority in NODE_EXTRA_CA_CERTS"
-    : "check the address and the network";
-  return `the connection failed (${code}); ${advice}`;
 }
 
 function whyRefused({ statusCode, headers }: WireStream, url: URL): readonly [FailureReason, string] {

@@ -1,21 +1,32 @@
 import { OnCall, type Access, type GroupEntry } from "../config/sections/access.ts";
-import { readToken } from "../lib/files/read-secret.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { Evidence, ListedPerson } from "../people/access/roster.ts";
 import type { Told } from "../people/access/sources.ts";
 import { createFreshReads } from "../people/identity/slack-cache.ts";
 import { steadyClock, systemClock } from "./system.ts";
 
-/** The e-mail addresses of those who are on call, at most a minute old. Never rejects. */
-export type ReadOnCall = (schedule: OnCall) => Promise<Told<ReadonlySet<string>>>;
+/** The e-mail addresses of those who are on call, and if there are none, what may be the cause. */
+type Shift = { readonly emails: ReadonlySet<string>; readonly whyEmpty?: string };
+
+/** The answer is at most a minute old. Never rejects. */
+export type ReadOnCall = (schedule: OnCall) => Promise<Told<Shift>>;
 
 /** Makes no request, and loads no HTTP client, until a schedule is asked for. */
 export function openOnCall(env: Readonly<Record<string, string | undefined>>, logger: Logger): ReadOnCall {
+  const empty = new Set<string>();
   const read = createFreshReads({
-    read: async (key) => {
-      const { readOnCall } = await import("../people/identity/schedules.ts");
-      const { token, ...schedule } = OnCall.parse(JSON.parse(key));
-      return await readOnCall({ ...schedule, token: await readToken(token, { env }) }, env);
+    read: async (key): Promise<Shift> => {
+      const { explainEmpty, readOnCall } = await import("../people/identity/schedules.ts");
+      const schedule = OnCall.parse(JSON.parse(key));
+      const emails = await readOnCall(schedule, env);
+      if (emails.size > 0) {
+        empty.delete(key);
+        return { emails };
+      }
+      const [seen, fix] = explainEmpty(schedule);
+      if (!empty.has(key)) logger.warn("nobody is on call", { why: `${seen}; ${fix}` });
+      empty.add(key);
+      return { emails, whyEmpty: `${seen} (${fix})` };
     },
     clock: systemClock,
     steady: steadyClock,
@@ -32,7 +43,7 @@ export function openOnCall(env: Readonly<Record<string, string | undefined>>, lo
 }
 
 /** Who is on call, by the name of each group that has a schedule. */
-type Schedules = ReadonlyMap<string, Told<ReadonlySet<string>>>;
+type Schedules = ReadonlyMap<string, Told<Shift>>;
 
 export async function readSchedules({ groups }: Access, read: ReadOnCall | undefined): Promise<Schedules> {
   const reads = groups.map(async ({ name, onCall }) => (read && onCall ? [[name, await read(onCall)] as const] : []));
@@ -44,8 +55,9 @@ export function isOnCall(schedules: Schedules, listed: ListedPerson | undefined)
   const email = listed?.email?.toLowerCase();
   if (email === undefined) return undefined;
   return (group) => {
-    const emails = schedules.get(group);
-    return emails?.told === true ? { told: true, value: emails.value.has(email) } : emails;
+    const shift = schedules.get(group);
+    if (shift?.told !== true) return shift;
+    return { told: true, value: shift.value.emails.has(email), note: shift.value.whyEmpty };
   };
 }
 

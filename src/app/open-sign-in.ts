@@ -26,9 +26,14 @@ export function openSignIn(served: Served, config: SignInConfig, publicUrl: stri
   const reading = (source: SecretSource) => async () =>
     await readSecret(source, { env }).catch(hiding("a secret cannot be read", logger));
   const hideCaFile = (error: unknown): never => {
-    const caFile = access().oidc?.caFile;
-    if (caFile === undefined || !String(error).includes(caFile)) throw error;
-    return hiding("the provider's CA file cannot be used", logger)(error);
+    const { caFile, certFile, keyFile, proxy: via } = access().oidc ?? {};
+    const files = [caFile, certFile, keyFile, typeof via === "object" && "file" in via ? via.file : undefined];
+    const file = files.find((each) => each !== undefined && String(error).includes(each));
+    if (file === undefined) throw error;
+    return hiding(
+      `the provider's ${file === caFile ? "CA file" : "certificate or proxy"} cannot be used`,
+      logger,
+    )(error);
   };
   const provider = (): OidcClient =>
     createOidcClient({

@@ -38,7 +38,7 @@ export async function readExport(
   const alertAt = await alertStart(store.alerts, run);
   const prometheus = config?.prometheus && openPrometheus(config.prometheus, { env }, silentLogger);
   const impact = await readImpact(prometheus, run.cluster, windowOf(run, alertAt, systemClock.now()));
-  await prometheus?.close();
+  prometheus?.close();
   return draftPostmortem({ run, file, events, alertAt, impact });
 }
 

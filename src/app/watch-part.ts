@@ -35,7 +35,7 @@ export function watchPart(served: Served): Part {
     paced.start();
     stop = async () => {
       await paced.stop();
-      await silences?.close();
+      silences?.close();
       await watch.release();
     };
   };

@@ -2,6 +2,7 @@ import type { DocumentPath } from "../lib/document/positions.ts";
 import { ANSWER, placeholdersIn } from "../lib/placeholders.ts";
 import { RESERVED_NAMES } from "../runbook/expression/types.ts";
 import { compilePattern } from "../runbook/pattern.ts";
+import { isSecretName } from "./secret-name.ts";
 import type { Call, CallOutput, CallProof } from "./sections/calls.ts";
 
 /** A place within one call, and what is wrong there. */
@@ -79,15 +80,6 @@ function isSecretField({ deliver }: Call, field: string): boolean {
     (name) => `${ANSWER}${field}.`.startsWith(`${name}.`) && !field.endsWith("accessor"),
   );
   return isDelivered || field.startsWith("data.data.") || isSecretName(field.replace(/(?:\.\d+)+$/u, ""));
-}
-
-const SECRET_NAME =
-  /(?:^|_)(?:secret|secret_?id|token|password|passwd|passphrase|plaintext|credentials?|jwt|otp|keys_base64|private_key_data|(?:api|private|secret)key|(?<!public_)key)$/u;
-
-/** Goes by the end of the name: `secret_id` is a secret, `secret_id_accessor` and `token_ttl` are none. */
-export function isSecretName(name: string): boolean {
-  const words = name.replaceAll(/(?<=[a-z])(?=[A-Z])|[.-]/gu, "_");
-  return SECRET_NAME.test(words.toLowerCase());
 }
 
 export function patternMistake(pattern: string): string | undefined {

@@ -12,10 +12,12 @@ import {
   wholePlaceholder,
 } from "../lib/placeholders.ts";
 import { inputDefault, readInputValue } from "../runbook/input-value.ts";
-import { checkOutputs, checkProof, isSecretName, patternMistake, type Mistake } from "./check-call-answers.ts";
+import { checkOutputs, checkProof, patternMistake, type Mistake } from "./check-call-answers.ts";
 import { configError, type ConfigProblem } from "./check-config.ts";
 import type { Config } from "./schema.ts";
+import { isSecretName } from "./secret-name.ts";
 import type { Call } from "./sections/calls.ts";
+import { httpClientMistakes } from "./sections/http-client.ts";
 
 /** Refuses calls that fit the schema but cannot work, or could do something else than their gate shows. */
 export function checkCalls({ calls }: Pick<Config, "calls">): readonly ConfigProblem[] {
@@ -82,7 +84,7 @@ type Parts = Pick<Call, "request"> & {
   readonly http?: Target | undefined;
   readonly program?: { readonly argv: readonly string[] } | undefined;
 };
-type Target = Pick<NonNullable<Call["http"]>, "url" | "headers" | "body"> & { readonly method?: string };
+type Target = Omit<NonNullable<Call["http"]>, "method"> & { readonly method?: string };
 
 function* checkParts(call: Call, { request, http, program }: Parts, at: DocumentPath): Generator<Mistake> {
   if (request !== undefined) {
@@ -169,10 +171,10 @@ function* argumentMistakes(argv: readonly string[], index: number): Generator<st
 function* checkTarget(call: Call, target: Target, at: DocumentPath): Generator<Mistake> {
   const [message] = [...urlMistakes(target.url), ...valueMistakes(call, target.url)];
   if (message !== undefined) yield [[...at, "url"], message];
-  for (const [name, value] of Object.entries(target.headers)) {
-    const [wrong] = [...headerMistakes(name, value)];
-    if (wrong !== undefined) yield [[...at, "headers", name], wrong];
-  }
+  for (const [path, mistake] of httpClientMistakes(target)) yield [[...at, ...path], mistake];
+  for (const [name, value] of Object.entries(target.headers))
+    if (typeof value === "string" && placeholdersIn(value).length > 0)
+      yield [[...at, "headers", name], "a header takes no placeholder; put the value into the address or body"];
   yield* checkBody(call, target, [...at, "body"]);
 }
 
@@ -185,18 +187,6 @@ function* urlMistakes(url: string): Generator<string> {
   const names = [...(URL.parse(url)?.searchParams.keys() ?? [])];
   if (names.some((name) => name !== "key" && isSecretName(name)))
     yield "the gate shows the address, so it may hold no secret; use a secret header";
-}
-
-function* headerMistakes(name: string, value: Target["headers"][string]): Generator<string> {
-  if (/^(?:host|content-length|transfer-encoding|connection)$/iu.test(name)) yield "sealwatch sets this header itself";
-  if (!/^[ -~]*$/u.test(typeof value === "string" ? value : value.prefix)) yield "a header holds only plain ASCII";
-  if (typeof value !== "string") {
-    if ((value.file === undefined) === (value.env === undefined)) yield "give the secret's `file` or its `env`";
-    return;
-  }
-  if (/^(?:(?:proxy-)?authorization|cookie)$/iu.test(name) || isSecretName(name))
-    yield 'the configuration never holds a secret; write { file: … } or { env: … }, if needed with prefix: "Bearer "';
-  if (placeholdersIn(value).length > 0) yield "a header takes no placeholder; put the value into the address or body";
 }
 
 function* checkBody(

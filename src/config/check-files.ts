@@ -3,6 +3,7 @@ import { exhaustive } from "../lib/exhaustive.ts";
 import { FailureError } from "../lib/failure.ts";
 import { readJsonSecret, readSecret, readToken } from "../lib/files/read-secret.ts";
 import { parsePems, readPemTexts, type TlsFiles } from "../lib/files/tls-files.ts";
+import { headerSource, type HttpSettings } from "../lib/http-settings.ts";
 import type { ConfigProblem } from "./check-config.ts";
 import { filesOfKmsKeys } from "./check-kms-keys.ts";
 import type { ConfigReaders } from "./readers.ts";
@@ -24,10 +25,11 @@ type Named<T> = { readonly path: DocumentPath; readonly value: T | undefined; re
  */
 export async function checkFiles(config: Config, world: World): Promise<readonly ConfigProblem[]> {
   const ofCalls = filesOfCalls(config);
+  const ofServices = filesOfServices(config);
   const ofKeys = filesOfKmsKeys(config);
   const found = await Promise.all([
-    ...tokensOf(config).map(async (named) => await checkSecret(named, readToken, world)),
-    ...[...secretsOf(config), ...ofCalls.secrets].map(async (named) => await checkSecret(named, readSecret, world)),
+    ...[...tokensOf(config), ...ofServices.tokens].map(async (named) => await checkSecret(named, readToken, world)),
+    ...[...secretsOf(config), ...ofServices.secrets].map(async (named) => await checkSecret(named, readSecret, world)),
     ...[...cloudSecretsOf(config), ...ofKeys.secrets].map(
       async ({ read, ...named }) => await checkSecret(named, read, world),
     ),
@@ -40,11 +42,11 @@ export async function checkFiles(config: Config, world: World): Promise<readonly
   ]);
   return [
     ...found.flat(),
-    ...[...tlsFilesOf(config), ...ofCalls.tls, ...ofKeys.tls].flatMap((named) => checkTlsFiles(named, world)),
+    ...[...tlsFilesOf(config), ...ofServices.tls, ...ofKeys.tls].flatMap((named) => checkTlsFiles(named, world)),
   ];
 }
 
-function tokensOf({ clusters, prometheus, alertmanager, access }: Config): readonly Named<SecretSource>[] {
+function tokensOf({ clusters }: Config): readonly Named<SecretSource>[] {
   return [
     ...clusters.flatMap(({ token, operatorToken }, index): Named<SecretSource>[] => [
       { path: ["clusters", index, "token"], value: token, severity: "warning" },
@@ -55,13 +57,6 @@ function tokensOf({ clusters, prometheus, alertmanager, access }: Config): reado
       value: take?.token,
       severity: "warning",
     })),
-    ...access.groups.map(({ onCall }, index): Named<SecretSource> => ({
-      path: ["access", "groups", index, "onCall", "token"],
-      value: onCall?.token,
-      severity: "warning",
-    })),
-    { path: ["prometheus", "token"], value: prometheus?.token, severity: "warning" },
-    { path: ["alertmanager", "api", "token"], value: alertmanager?.api?.token, severity: "warning" },
   ];
 }
 
@@ -73,11 +68,6 @@ function secretsOf({ clusters, store, slack, alertmanager, signIn }: Config): re
     ]),
     ...takesOf(clusters).flatMap(({ path, take }) => secretsOfAuth(take?.auth, [...path, "auth"])),
     ...awsSecretsOf(clusters),
-    {
-      path: ["alertmanager", "api", "basicAuth", "password"],
-      value: alertmanager?.api?.basicAuth?.password,
-      severity: "warning",
-    },
     { path: ["store", "postgres", "password"], value: store.postgres?.password, severity: "error" },
     { path: ["slack", "appToken"], value: slack?.appToken, severity: "error" },
     { path: ["slack", "signingSecret"], value: slack?.signingSecret, severity: "error" },
@@ -152,8 +142,7 @@ function cloudSecretsOf({ clusters }: Config) {
   );
 }
 
-/** Only some runbooks and people need Prometheus, probes and the ID token issuer, so their files are only warnings. */
-function tlsFilesOf({ clusters, store, prometheus, probes, access, alertmanager }: Config): readonly Named<TlsFiles>[] {
+function tlsFilesOf({ clusters, store }: Config): readonly Named<TlsFiles>[] {
   return [
     ...clusters.map(({ tls }, index): Named<TlsFiles> => ({
       path: ["clusters", index, "tls"],
@@ -168,10 +157,6 @@ function tlsFilesOf({ clusters, store, prometheus, probes, access, alertmanager 
       })),
     ),
     { path: ["store", "postgres", "tls"], value: store.postgres?.tls, severity: "error" },
-    { path: ["prometheus"], value: prometheus, severity: "warning" },
-    { path: ["alertmanager", "api"], value: alertmanager?.api, severity: "warning" },
-    { path: ["access", "oidc"], value: access.oidc, severity: "warning" },
-    ...probes.map((probe, index): Named<TlsFiles> => ({ path: ["probes", index], value: probe, severity: "warning" })),
   ];
 }
 
@@ -197,28 +182,44 @@ function programsOf({ exec }: Config): readonly Named<string>[] {
   ]);
 }
 
+function warning<T>(path: DocumentPath, value: T | undefined): Named<T> {
+  return { path, value, severity: "warning" };
+}
+
+/** Only warnings: only some runbooks and people need an outside service, and its files are read for each request. */
+function filesOfServices({ prometheus, alertmanager, access, probes, calls }: Config) {
+  const services: readonly Named<HttpSettings>[] = [
+    warning(["prometheus"], prometheus),
+    warning(["alertmanager", "api"], alertmanager?.api),
+    warning(["access", "oidc"], access.oidc),
+    ...access.groups.map(({ onCall }, index) => warning(["access", "groups", index, "onCall"], onCall)),
+    ...probes.map((probe, index) => warning(["probes", index], probe)),
+    ...calls.flatMap(({ http, deliver, proof }, index) => [
+      warning(["calls", index, "http"], http),
+      warning(["calls", index, "deliver"], deliver),
+      warning(["calls", index, "proof", "http"], proof?.http),
+    ]),
+  ];
+  return {
+    tls: services,
+    tokens: services.map(({ path, value }) => warning([...path, "token"], value?.token)),
+    secrets: services.flatMap(({ path, value: { basicAuth, proxy, headers = {} } = {} }) => [
+      warning([...path, "basicAuth", "password"], basicAuth?.password),
+      warning([...path, "proxy"], typeof proxy === "string" ? undefined : proxy),
+      ...Object.entries(headers).map(([name, header]) =>
+        warning([...path, "headers", name], typeof header === "string" ? undefined : headerSource(header)),
+      ),
+    ]),
+  };
+}
+
 /** Only warnings: only some runbooks need a call, and its files are checked again before approval is requested. */
 function filesOfCalls({ calls }: Config) {
-  const warning = <T>(path: DocumentPath, value: T | undefined): Named<T> => ({ path, value, severity: "warning" });
-  const targets = calls.flatMap(({ http, deliver, proof }, index) => [
-    warning(["calls", index, "http"], http),
-    warning(["calls", index, "deliver"], deliver),
-    warning(["calls", index, "proof", "http"], proof?.http),
-  ]);
   const programs = calls.flatMap(({ program, proof }, index) => [
     warning(["calls", index, "program"], program),
     warning(["calls", index, "proof", "program"], proof?.program),
   ]);
-  const secrets = targets.flatMap(({ path, value }) =>
-    Object.entries(value?.headers ?? {}).map(([name, header]) => {
-      const { file, env } = typeof header === "string" ? {} : header;
-      const fromEnv = env === undefined ? undefined : { env };
-      return warning<SecretSource>([...path, "headers", name], file === undefined ? fromEnv : { file });
-    }),
-  );
   return {
-    secrets,
-    tls: targets,
     directories: programs.map(({ path, value }) => warning([...path, "directory"], value?.directory)),
     programs: programs.map(({ path, value }) =>
       warning(

@@ -10,10 +10,10 @@ import { DEFAULT_STORE_PATH, isStoreFile, type StoreConfig } from "./sections/st
 /**
  * Recognises paths by the name of their key, so that a new key needs no entry here. `store.path` has its own rules
  * (`placeStore`), the keys of `slack.channels` are cluster names, and a schedule's inputs are its runbook's.
- * What a call sends is never a path of ours.
+ * What a request sends is never a path of ours.
  */
 export function isPathKey(at: DocumentPath): boolean {
-  if (at[0] === "calls" && (at.includes("body") || at.includes("query") || at.at(-2) === "headers")) return false;
+  if (at.at(-2) === "headers" || (at[0] === "calls" && (at.includes("body") || at.includes("query")))) return false;
   if (at.at(-2) === "directories" && typeof at.at(-1) === "number") return true;
   if (at.at(-3) === "restoreDrill" && at.at(-2) === "files") return true;
   return (

@@ -1,8 +1,8 @@
 import type * as Sdk from "@aws-sdk/client-kms";
 import { Judged, TRANSIENT, type Verdict } from "../backup/places/cloud-failure.ts";
 import { createS3Login, type S3Login } from "../backup/places/s3-login.ts";
+import { explainConnection } from "../lib/connection-error.ts";
 import { FailureError } from "../lib/failure.ts";
-import { explainHandshake } from "../lib/handshake.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import { limitBody } from "../lib/wire/limit-body.ts";
 import type { ProxyVariables } from "../lib/wire/proxy.ts";
@@ -190,9 +190,8 @@ function verdictOn(error: unknown, { rights }: Task): Verdict {
   if (known !== undefined) return known;
   if (status !== undefined) return verdictOnStatus(status, rights);
   if (typeof code !== "string") return ["unreachable", `the request failed (${name})`, NETWORK];
-  const handshake = explainHandshake(code);
-  if (handshake !== undefined) return ["unreachable", handshake.why, handshake.advice];
-  return ["unreachable", `the connection failed (${code})`, NETWORK];
+  const { handshake, why, advice } = explainConnection(error);
+  return ["unreachable", why, handshake === undefined ? NETWORK : advice];
 }
 
 function verdictOnStatus(status: number, rights: string): Verdict {

@@ -95,7 +95,7 @@ export async function startSlackBot(options: SlackBotOptions): Promise<SlackBot>
       await transport.stop();
       await within(STOP_MS, drain());
       stopping.abort();
-      await silencer?.close();
+      silencer?.close();
       await Promise.all([publisher.stop(), following]);
     },
   };

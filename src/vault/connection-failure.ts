@@ -1,52 +1,18 @@
+import { explainConnection } from "../lib/connection-error.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { exhaustive } from "../lib/exhaustive.ts";
-import { FailureError, nestedErrorCode, type Obstacle } from "../lib/failure.ts";
-import { explainHandshake } from "../lib/handshake.ts";
+import { FailureError, type Obstacle } from "../lib/failure.ts";
 import { CutOff } from "../lib/wire/send.ts";
 import { callFailure, uncertain, type Call, type Explanation } from "./call.ts";
 
 /** The limits of a call, to be named in its error. */
 export type Limits = { readonly connectMs: number; readonly timeoutMs: number; readonly maxBytes: number };
 
-type Cause = {
-  readonly codes: readonly string[];
-  readonly why: string;
-  readonly advice: string;
-  readonly obstacle?: Obstacle;
+const ADVICE = {
+  "certificate-authority": "set tls.caFile to the authority's certificate",
+  "certificate-name": "set tls.serverName to a name that is in the certificate",
+  "not-http": "check the port: 8201 is the cluster's own",
 };
-
-/** Failures before the request was sent: it cannot have taken effect. */
-const NEVER_SENT: readonly Cause[] = [
-  {
-    codes: ["ECONNREFUSED"],
-    why: "nothing listens at {address} (connection refused)",
-    advice: "check that the server runs",
-  },
-  {
-    codes: ["ENOTFOUND", "EAI_AGAIN", "EAI_NODATA"],
-    why: "the name in {address} does not resolve",
-    advice: "check the address and the DNS",
-  },
-  {
-    codes: ["EHOSTUNREACH", "ENETUNREACH", "EHOSTDOWN", "ENETDOWN"],
-    why: "there is no route to {address}",
-    advice: "check the network and its policies",
-  },
-  {
-    codes: ["EPROTO"],
-    why: "{address} does not speak TLS",
-    advice: "check the port, and whether the address must begin with http://",
-    obstacle: "not-tls",
-  },
-];
-
-const BROKEN: readonly Cause[] = [
-  {
-    codes: ["ECONNRESET", "EPIPE", "UND_ERR_SOCKET", "ECONNABORTED", "UND_ERR_CLOSED", "UND_ERR_DESTROYED"],
-    why: "the connection to {address} broke",
-    advice: "check whether the server restarted",
-  },
-];
 
 const ENDED_ADVICE =
   "check whether the server restarted, or refuses our client certificate (tls.certFile): it reads the authority of these only at its start";
@@ -62,48 +28,22 @@ export function connectionFailure(call: Call, limits: Limits, error: unknown): F
 
 function explain(call: Call, limits: Limits, error: unknown): Explanation {
   if (error instanceof CutOff) return explainCutOff(call, limits, error.kind);
-  const code = nestedErrorCode(error) ?? "";
-  if (code === "UND_ERR_CONNECT_TIMEOUT" || code === "ETIMEDOUT") {
+  const { cause, reason, why, advice, code, handshake, isUnsent } = explainConnection(error, {
+    address: call.address,
+    advice: ADVICE,
+  });
+  if (cause === "timeout") {
     return {
-      reason: "timeout",
+      reason,
       retryable: true,
       why: `no connection to ${call.address} within ${formatDuration(limits.connectMs)}`,
       advice: "check the network, its policies and the machine",
     };
   }
-  if (isParserError(error) || code === "UND_ERR_HEADERS_OVERFLOW") {
-    return uncertain(call, {
-      reason: "invalid-answer",
-      why: `${call.address} does not answer in HTTP`,
-      advice: "check the port: 8201 is the cluster's own",
-    });
-  }
-  return explainUnreachable(call, code);
-}
-
-/** By name, because undici gives this error the parser's own code, or none. */
-function isParserError(error: unknown): boolean {
-  return error instanceof Error && error.name === "HTTPParserError";
-}
-
-function explainUnreachable(call: Call, code: string): Explanation {
-  const fill = ({ why, advice, obstacle }: Cause): Omit<Explanation, "retryable"> => ({
-    reason: "unreachable",
-    why: why.replace("{address}", call.address),
-    advice: obstacleOf(call, code) === "connection-ended" ? ENDED_ADVICE : advice,
-    obstacle: obstacle ?? obstacleOf(call, code),
-  });
-  const handshake = explainHandshake(code, {
-    certificate: `the certificate of ${call.address}`,
-    server: call.address,
-    ifUnknownAuthority: "set tls.caFile to the authority's certificate",
-    ifOtherName: "set tls.serverName to a name that is in the certificate",
-  });
-  if (handshake !== undefined) return { reason: "unreachable", retryable: true, ...handshake };
-  const neverSent = NEVER_SENT.find(({ codes }) => codes.includes(code));
-  if (neverSent !== undefined) return { ...fill(neverSent), retryable: true };
-  const broken = BROKEN.find(({ codes }) => codes.includes(code));
-  if (broken !== undefined) return uncertain(call, fill(broken));
+  const obstacle = handshake ?? obstacleOf(call, code);
+  const known = { reason, why, advice: obstacle === "connection-ended" ? ENDED_ADVICE : advice, obstacle };
+  if (isUnsent) return { ...known, retryable: true };
+  if (cause === "broken" || cause === "not-http") return uncertain(call, known);
   const tls = code.startsWith("ERR_SSL_") || code.startsWith("ERR_TLS_");
   return uncertain(call, {
     reason: "unreachable",

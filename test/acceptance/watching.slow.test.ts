@@ -76,7 +76,7 @@ describeOnBoth(["vault", "openbao", "alertmanager"], "sealwatch, which nothing s
     const matchers = [{ name: "alertname", operator: "=", value: "VaultNodeSealed" }] as const;
     const now = systemClock.now();
     await client.create({ matchers, startsAt: now, endsAt: now + 3_600_000, createdBy: "bob", comment: "planned" });
-    await client.close();
+    client.close();
 
     await cluster.node("vault-0").seal();
     await cardWith(around, "VaultClusterSealed");

@@ -48,6 +48,7 @@ describeWith(["alertmanager"], "the client of a real pair of Alertmanagers", () 
     await first[Symbol.asyncDispose]();
     await client.expire(id);
     expect(await client.list()).toMatchObject([{ id, state: "expired", matchers: WANTED.matchers }]);
-    await Promise.all([client.close(), onlySecond.close()]);
+    client.close();
+    onlySecond.close();
   });
 });

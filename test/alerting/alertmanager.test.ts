@@ -20,7 +20,9 @@ const WANTED = {
 } as const;
 
 const opened: AlertmanagerClient[] = [];
-afterEach(async () => void (await Promise.all(opened.splice(0).map(async (client) => await client.close()))));
+afterEach(() => {
+  for (const client of opened.splice(0)) client.close();
+});
 
 function clientOf(urls: readonly string[], more: object = {}): AlertmanagerClient {
   const client = openAlertmanager(AlertmanagerApi.parse({ urls, timeout: "20s", ...more }), { env: { CANARY } });
@@ -82,7 +84,7 @@ describe("the client of Alertmanager", () => {
     );
     const created = await clientOf([server.address], auth).create(WANTED);
     expect(server.received[0]?.headers.authorization).toBe(header);
-    expect(created).toEqual({ outcome: "not-made", why: expect.stringMatching(/\(400\): "\w+ <redacted>"$/u) });
+    expect(created).toEqual({ outcome: "not-made", why: expect.stringMatching(/\(400\): "\w+ <redacted>";/u) });
   });
 });
 

@@ -9,7 +9,6 @@ import {
   type PrometheusOptions,
 } from "../../src/alerting/prometheus.ts";
 import { FailureError } from "../../src/lib/failure.ts";
-import { Secret } from "../../src/lib/secret.ts";
 import { createCertificateAuthority } from "../../src/sandbox/openbao/certificates.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
@@ -17,6 +16,7 @@ import { faults, startListener, startRedirecting } from "../vault/fault-servers.
 import { json, startRawServer } from "../vault/raw-server.ts";
 
 const TOKEN = "not-the-form-of-any-token-0001";
+const LOGIN = { token: { env: "TOKEN" }, environment: { env: { TOKEN } } };
 const SHORT_MS = 300;
 const LONG_MS = 10_000;
 const NEVER = new AbortController().signal;
@@ -34,8 +34,8 @@ const ASKS: readonly {
 
 const opened: PrometheusClient[] = [];
 
-afterEach(async () => {
-  await Promise.all(opened.splice(0).map(async (client) => await client.close()));
+afterEach(() => {
+  for (const client of opened.splice(0)) client.close();
 });
 
 function clientOf(url: string, options: Partial<PrometheusOptions> = {}): PrometheusClient {
@@ -59,7 +59,7 @@ describe.each(ASKS)("a client's $name", ({ ask }) => {
     const timeoutMs = reasons.every((reason) => reason === "timeout") ? SHORT_MS : LONG_MS;
     const client = clientOf(server.address, {
       timeoutMs,
-      readToken: async () => await Promise.resolve(new Secret(TOKEN)),
+      ...LOGIN,
     });
 
     const { reason, message } = await failureOf(ask(client, NEVER));
@@ -76,14 +76,14 @@ describe.each(ASKS)("a client's $name", ({ ask }) => {
     expect(failure).toMatchObject({
       reason: "unreachable",
       retryable: true,
-      message: `cannot ask Prometheus at ${server.address}: nothing listens there (connection refused); check that it runs`,
+      message: `cannot ask Prometheus at ${server.address}: nothing listens there (connection refused); check that the server runs`,
     });
   });
 
   it("follows no redirect, so that nobody else gets the token", async () => {
     await using elsewhere = await startListener();
     await using server = await startRedirecting(elsewhere.address);
-    const client = clientOf(server.address, { readToken: async () => await Promise.resolve(new Secret(TOKEN)) });
+    const client = clientOf(server.address, LOGIN);
 
     const failure = await failureOf(ask(client, NEVER));
 
@@ -104,9 +104,8 @@ describe.each(ASKS)("a client's $name", ({ ask }) => {
 
   it("asks nobody when the token cannot be read", async () => {
     await using server = await startListener();
-    const failure = new FailureError({ reason: "not-found", retryable: true, message: "cannot read the secret" });
-    const client = clientOf(server.address, { readToken: async () => await Promise.reject(failure) });
-    expect(await failureOf(ask(client, NEVER))).toBe(failure);
+    const failure = await failureOf(ask(clientOf(server.address, { token: { env: "UNSET" } }), NEVER));
+    expect(failure).toMatchObject({ reason: "not-found", message: expect.stringContaining("variable UNSET") });
     expect(server.seen).toEqual([]);
   });
 });
@@ -115,9 +114,7 @@ describe("a client's request", () => {
   it("posts the query to the API below its path, with the token and a time-out", async () => {
     const answer = { status: "success", data: { resultType: "vector", result: [] } };
     await using server = await startRawServer(json(200, answer));
-    const client = clientOf(`${server.address}/prom/`, {
-      readToken: async () => await Promise.resolve(new Secret(TOKEN)),
-    });
+    const client = clientOf(`${server.address}/prom/`, LOGIN);
 
     await client.query('up{job="vault"} > 0', { signal: NEVER });
     await client.queryRange("up", { from: 1_767_225_600_500, to: 1_767_229_200_500, stepMs: 92_308, signal: NEVER });
@@ -196,7 +193,7 @@ describe("a client's answer", () => {
   ])("tells Prometheus' own words of $type ($status)", async ({ status, type, reason, retryable }) => {
     const words = `1:3: parse error\nwith ${TOKEN} and hvs.${"a".repeat(30)} in it`;
     await using server = await startRawServer(json(status, { status: "error", errorType: type, error: words }));
-    const client = clientOf(server.address, { readToken: async () => await Promise.resolve(new Secret(TOKEN)) });
+    const client = clientOf(server.address, LOGIN);
 
     const failure = await failureOf(client.query("x", { signal: NEVER }));
 

@@ -2,7 +2,6 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, describe, expect, it, jest } from "@jest/globals";
-import { Secret } from "../../src/lib/secret.ts";
 import { readOnCall } from "../../src/people/identity/schedules.ts";
 import { ACTIONS } from "../../src/slack/ids.ts";
 import { holds } from "../acceptance/night-world.ts";
@@ -43,7 +42,7 @@ afterAll(async () => await server[Symbol.asyncDispose]());
 
 describe("a schedule", () => {
   const read = async (service: "pagerduty" | "opsgenie", schedule: string, key = KEY) =>
-    await readOnCall({ service, schedule, url, token: new Secret(key) }, {});
+    await readOnCall({ service, schedule, url, token: { env: "KEY" } }, { KEY: key });
 
   it.each([
     ["pagerduty", "PI7DH85"],

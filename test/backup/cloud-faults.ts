@@ -219,7 +219,7 @@ function misbehaving(open: () => Promise<Cloud>): void {
     const storage = (await open()).at(server.endpoint);
 
     expect(await reasonsOf(storage)).toEqual(new Set(["unreachable"]));
-    await expect(keysOf(storage)).rejects.toThrow("nothing listens there (ECONNREFUSED)");
+    await expect(keysOf(storage)).rejects.toThrow("nothing listens there (connection refused)");
   });
 
   it("gives up on a server that never answers", async () => {

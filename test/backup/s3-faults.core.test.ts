@@ -184,7 +184,7 @@ const lost: readonly Fault[] = [
   {
     name: "resets the connection",
     start: async () => await serveRaw((socket) => socket.resetAndDestroy()),
-    says: `the server broke the connection (ECONNRESET); ${NETWORK}`,
+    says: `the connection broke; ${NETWORK}`,
   },
   {
     name: "resets the connection in the middle of its answer",
@@ -193,17 +193,17 @@ const lost: readonly Fault[] = [
         response.writeHead(200, { "content-length": "1000" });
         response.write("<ListBucket", () => response.socket?.resetAndDestroy());
       }),
-    says: `the server broke the connection (ECONNRESET); ${NETWORK}`,
+    says: `the connection broke; ${NETWORK}`,
   },
   {
     name: "speaks no HTTP",
     start: async () => await serveRaw((socket) => void socket.end("SSH-2.0-OpenSSH_9.2\r\n")),
-    says: `the connection failed (HPE_INVALID_CONSTANT); ${NETWORK}`,
+    says: `it does not answer in HTTP; ${NETWORK}`,
   },
   {
     name: "is not there",
     start: async () => await Promise.resolve(nobody("http://127.0.0.1:1")),
-    says: `nothing listens there (ECONNREFUSED); ${NETWORK}`,
+    says: `nothing listens there (connection refused); ${NETWORK}`,
   },
   {
     name: "does not speak TLS",
@@ -249,10 +249,7 @@ describe("a bucket whose server", () => {
   it("has a name that nobody knows cannot be reached", async () => {
     expect(await listOutside("http://s3.invalid")).toMatchObject({
       reason: "unreachable",
-      // Which of the two depends on the name service of the machine.
-      message: expect.stringMatching(
-        /: its name (?:is not known \(ENOTFOUND\)|could not be looked up \(EAI_AGAIN\)); /u,
-      ),
+      message: expect.stringContaining(": its name does not resolve; "),
     });
   });
 
@@ -328,7 +325,7 @@ describeWith(["openssl"], "a bucket whose server has a certificate", () => {
     expect(await listOutside(server.endpoint)).toMatchObject({
       reason: "unreachable",
       message: expect.stringContaining(
-        "its certificate is from an unknown authority; add its authority to the system's or name it in NODE_EXTRA_CA_CERTS or s3.caFile",
+        "its certificate is from an unknown authority; name its CA in s3.caFile or NODE_EXTRA_CA_CERTS",
       ),
     });
   });

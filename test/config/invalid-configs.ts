@@ -16,7 +16,7 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
       '6:3: "audience" is missing; it must be text (missing-key)',
       '6:19: "issuer" must be an address like https://vault-0.example:8200, not "issuer.example" (invalid-value)',
       '6:43: "maxAge" is refused: a time of at least 1s is wanted (invalid-value)',
-      '6:49: unknown key "subject"; known: audience, caFile, groupsClaim, issuer, maxAge, subjectClaim (unknown-key)',
+      '6:49: unknown key "subject"; known: audience, caFile, certFile, groupsClaim, issuer, keyFile, maxAge, proxy, subjectClaim (unknown-key)',
     ],
   },
   {
@@ -146,8 +146,8 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
       '6:12: "timeout" is refused: a time of at least 1s is wanted (invalid-value)',
       '8:13: "name" must be a lower-case name, not "Web Site" (invalid-value)',
       '9:25: "url" must be an address like https://vault-0.example:8200, not "ftp://login.example" (invalid-value)',
-      '10:23: "url" is refused: an address without user and password: a probe sends no secret (invalid-value)',
-      '10:66: unknown key "follow"; known: caFile, name, timeout, url (unknown-key)',
+      '10:23: "url" is refused: an address without user and password; use basicAuth (invalid-value)',
+      '10:66: unknown key "follow"; known: basicAuth, caFile, certFile, headers, keyFile, name, proxy, timeout, token, url (unknown-key)',
     ],
   },
   {

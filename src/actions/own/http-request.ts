@@ -12,7 +12,7 @@ type Declared = NonNullable<Call["http"]>;
 
 /** Fields of Vault's answer stay placeholders: this request is the one that people see. */
 export function fillHttp(filled: Filled, part: HttpRequest["part"], declared: Declared): HttpRequest {
-  const { method, url, headers, caFile, body } = declared;
+  const { method, url, headers, token, basicAuth, caFile, certFile, keyFile, proxy, body } = declared;
   const { call, values } = filled;
   return {
     call: call.name,
@@ -20,7 +20,12 @@ export function fillHttp(filled: Filled, part: HttpRequest["part"], declared: De
     method,
     url: fillUrl(filled, url),
     headers,
+    token,
+    basicAuth,
     caFile,
+    certFile,
+    keyFile,
+    proxy,
     timeoutMs: call.timeout,
     ...(body !== undefined && { body: fillJson(body, (name) => values[name] ?? `{${name}}`) }),
   };
@@ -30,9 +35,9 @@ export function httpText({ method, url, body }: HttpRequest): string {
   return `${method} ${url}${body === undefined ? "" : ` ${JSON.stringify(body)}`}`;
 }
 
-/** What an approval is bound to. A secret header is named by its file or variable. */
-export function httpFact({ method, url, headers, body = null }: HttpRequest): Json {
-  return { method, url, headers: JSON.parse(JSON.stringify(headers)) as Json, body };
+/** What an approval is bound to, with the login and the proxy if there are any. A secret is named by its source. */
+export function httpFact({ method, url, headers, body = null, token, basicAuth, certFile, proxy }: HttpRequest): Json {
+  return JSON.parse(JSON.stringify({ method, url, headers, body, token, basicAuth, certFile, proxy })) as Json;
 }
 
 export function requireHttp({ services }: ActionContext, call: Call): HttpCalls {

@@ -1,5 +1,5 @@
+import { explainConnection, type ConnectionWords } from "../../lib/connection-error.ts";
 import { errorCode, FailureError, type FailureReason } from "../../lib/failure.ts";
-import { explainHandshake } from "../../lib/handshake.ts";
 import { Archived, NoSuchObject } from "../place.ts";
 
 export type Verdict = readonly [reason: FailureReason, why: string, advice: string, mark?: "archived"];
@@ -100,33 +100,24 @@ function verdictOnStatus({ status, word }: Refusal): Verdict {
   return ["refused", said, WRONG_SERVER];
 }
 
-const SILENT: Verdict = ["timeout", "the server did not answer in time", NETWORK];
-const BROKEN: Verdict = ["unreachable", "the server broke the connection", NETWORK];
-
-const BY_CODE: Readonly<Record<string, Verdict>> = {
-  ECONNREFUSED: ["unreachable", "nothing listens there (ECONNREFUSED)", NETWORK],
-  ENOTFOUND: ["unreachable", "its name is not known (ENOTFOUND)", NETWORK],
-  EAI_AGAIN: ["unreachable", "its name could not be looked up (EAI_AGAIN)", "check the name service"],
-  ECONNRESET: BROKEN,
-  EPIPE: BROKEN,
-  UND_ERR_SOCKET: BROKEN,
-  UND_ERR_RES_CONTENT_LENGTH_MISMATCH: BROKEN,
-  ETIMEDOUT: SILENT,
-  UND_ERR_CONNECT_TIMEOUT: SILENT,
-  UND_ERR_HEADERS_TIMEOUT: SILENT,
-  UND_ERR_BODY_TIMEOUT: SILENT,
+const ADVICE = {
+  refused: NETWORK,
+  "no-name": NETWORK,
+  "no-route": NETWORK,
+  broken: NETWORK,
+  "not-http": NETWORK,
+  unknown: NETWORK,
+  "not-tls": "check http or https in the endpoint",
 };
 
 /** Undefined if it was not the connection that failed. */
-export function verdictOnConnection(error: unknown): Verdict | undefined {
+export function verdictOnConnection(error: unknown, own: ConnectionWords["advice"] = {}): Verdict | undefined {
+  // An SDK may give its wrapper a code of its own.
   const code = causesOf(error).map(errorCode).findLast(Boolean) ?? "";
-  const handshake = explainHandshake(code, {
-    ifUnknownAuthority: "add its authority to the system's or name it in NODE_EXTRA_CA_CERTS",
-    ifNotTls: "check http or https in the endpoint",
-  });
-  if (handshake !== undefined) return ["unreachable", handshake.why, handshake.advice];
+  const { cause, why, advice } = explainConnection({ code }, { advice: { ...ADVICE, ...own } });
+  if (cause === "timeout") return ["timeout", "the server did not answer in time", NETWORK];
   const isSystems = /^(?:E[A-Z]+|ERR_(?:SSL|TLS)_[A-Z0-9_]+)$/u.test(code);
-  return BY_CODE[code] ?? (isSystems ? ["unreachable", `the connection failed (${code})`, NETWORK] : undefined);
+  return cause !== "unknown" || isSystems ? ["unreachable", why, advice] : undefined;
 }
 
 /** Whether the same request may succeed a moment later. */

@@ -1,8 +1,7 @@
 import { FailureError } from "../../lib/failure.ts";
-import { explainHandshake } from "../../lib/handshake.ts";
 import { proxyFor, type ProxyVariables } from "../../lib/wire/proxy.ts";
 import { Archived } from "../place.ts";
-import { NETWORK, NO_SUCH_OBJECT, TRANSIENT, type Verdict } from "./cloud-failure.ts";
+import { NETWORK, NO_SUCH_OBJECT, TRANSIENT, verdictOnConnection, type Verdict } from "./cloud-failure.ts";
 
 /** The server answered, but the answer cannot be used. */
 export class UnusableAnswer extends Error {
@@ -52,18 +51,9 @@ const BY_NAME: Readonly<Record<string, Verdict>> = {
   AbortError: STOPPED,
 };
 
-/** By Node's error codes. */
-const BY_CODE: Readonly<Record<string, Verdict>> = {
-  ECONNREFUSED: ["unreachable", "nothing listens there (ECONNREFUSED)", NETWORK],
-  ECONNRESET: ["unreachable", "the server broke the connection (ECONNRESET)", NETWORK],
-  EPIPE: ["unreachable", "the server broke the connection (EPIPE)", NETWORK],
-  ENOTFOUND: ["unreachable", "its name is not known (ENOTFOUND)", NETWORK],
-  EAI_AGAIN: ["unreachable", "its name could not be looked up (EAI_AGAIN)", "check the name service"],
-};
-
-const HANDSHAKE_ADVICE = {
-  ifUnknownAuthority: "add its authority to the system's or name it in NODE_EXTRA_CA_CERTS or s3.caFile",
-  ifNotTls: "check http or https in s3.endpoint",
+const TLS_ADVICE = {
+  "certificate-authority": "name its CA in s3.caFile or NODE_EXTRA_CA_CERTS",
+  "not-tls": "check http or https in s3.endpoint",
 };
 
 type Bucket = {
@@ -162,10 +152,8 @@ function verdictOn(error: unknown): Verdict {
   if (error instanceof UnusableAnswer) return error.verdict;
   const { name, code, status } = factsOf(error);
   // The SDK also reports a reset connection as TimeoutError, so the code is checked before that name.
-  const known = BY_NAME[name] ?? BY_CODE[code];
+  const known = BY_NAME[name] ?? verdictOnConnection(error, TLS_ADVICE);
   if (known !== undefined) return known;
-  const handshake = explainHandshake(code, HANDSHAKE_ADVICE);
-  if (handshake !== undefined) return ["unreachable", handshake.why, handshake.advice];
   if (/^KMS[.][A-Za-z]+$/u.test(name))
     return ["refused", `the key cannot be used (${name})`, "check s3.kmsKeyId and the key's state"];
   if (name === "TimeoutError" || name === "ConnectTimeoutError")

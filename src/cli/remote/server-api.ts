@@ -1,10 +1,9 @@
 import { z } from "zod";
-import { errorCode, FailureError, toFailure, type FailureReason } from "../../lib/failure.ts";
-import { explainHandshake } from "../../lib/handshake.ts";
+import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { parseJson } from "../../lib/json.ts";
 import type { Secret } from "../../lib/secret.ts";
-import { createDispatcher } from "../../lib/wire/dispatcher.ts";
-import { CutOff, send, type WireResponse } from "../../lib/wire/send.ts";
+import type { WireResponse } from "../../lib/wire/send.ts";
+import { createServiceClient, type RequestFailure } from "../../lib/wire/service-client.ts";
 import { isProtectedAddress } from "../../people/access/sources.ts";
 import type { Env } from "../settings.ts";
 
@@ -20,6 +19,11 @@ const TIMEOUT_MS = 20_000;
 /** A run of a thousand steps has a few megabytes. */
 const MOST_BYTES = 64 * 1024 * 1024;
 
+const TLS_ADVICE = {
+  "certificate-authority": "name its CA in NODE_EXTRA_CA_CERTS",
+  "client-certificate": "use an address that asks for none",
+};
+
 /** The address without a slash at its end. Throws `FailureError` for one over which a token could be overheard. */
 export function serverUrl(given: string): string {
   const url = URL.parse(given.includes("://") ? given : `https://${given}`);
@@ -30,6 +34,10 @@ export function serverUrl(given: string): string {
 
 /** The token is read for every request, so that signing in again helps a terminal that follows a run. */
 export function openServerApi(server: string, env: Env, readToken?: () => Promise<Secret>): ServerApi {
+  const client = createServiceClient(
+    { proxy: server.startsWith("https:") ? "environment" : "none" },
+    { section: "--server", environment: { env }, connectMs: 5000, advice: TLS_ADVICE },
+  );
   const ask = async <T>(path: string, body?: object): Promise<T | undefined> => {
     const token = await readToken?.();
     const headers = {
@@ -37,19 +45,19 @@ export function openServerApi(server: string, env: Env, readToken?: () => Promis
       ...(body && { "content-type": "application/json" }),
       ...(token && { authorization: `Bearer ${token.reveal()}` }),
     };
-    const dispatcher = createDispatcher({ connectMs: 5000, proxies: server.startsWith("https:") ? env : undefined });
     const request = { url: `${server}/api/${path}`, headers, timeoutMs: TIMEOUT_MS, maxBytes: MOST_BYTES };
-    try {
-      const answer = await send(
-        dispatcher,
+    const answer = await client
+      .send(
         body === undefined ? { ...request, method: "GET" } : { ...request, method: "POST", body: JSON.stringify(body) },
-      );
-      return read(answer, server, body !== undefined) as T | undefined;
-    } catch (error) {
-      throw error instanceof FailureError ? error : unreachable(error, server, body !== undefined);
-    } finally {
-      await dispatcher.destroy();
-    }
+      )
+      .catch(({ why, message, isUnsent, retryable, obstacle }: RequestFailure) => {
+        throw failure(
+          server,
+          retryable && obstacle === undefined ? "unreachable" : "refused",
+          body === undefined || isUnsent ? message : why + UNCLEAR,
+        );
+      });
+    return read(answer, server, body !== undefined) as T | undefined;
   };
   return { get: async (path) => await ask(path), post: async (path, body) => await ask(path, body) };
 }
@@ -69,16 +77,6 @@ function read({ statusCode, text }: WireResponse, server: string, isChange: bool
     throw failure(server, "server-error", `${told ?? `it answers HTTP ${statusCode}`}${isChange ? UNCLEAR : ""}`);
   const other = `its answer (HTTP ${statusCode}) is not sealwatch's; check the address, and that a proxy lets /api pass without its own sign-in`;
   throw failure(server, told === undefined ? "invalid-answer" : "denied", told ?? other);
-}
-
-function unreachable(error: unknown, server: string, isChange: boolean): FailureError {
-  const code = errorCode(error) ?? "";
-  const handshake = explainHandshake(code);
-  if (handshake !== undefined) return failure(server, "refused", `${handshake.why}; ${handshake.advice}`);
-  const why =
-    error instanceof CutOff ? `no whole answer within ${TIMEOUT_MS / 1000} s` : code || toFailure(error).message;
-  const wasSent = !["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"].includes(code);
-  return failure(server, "unreachable", `${why}${isChange && wasSent ? UNCLEAR : ""}`);
 }
 
 function failure(server: string, reason: FailureReason, why: string): FailureError {

@@ -132,7 +132,7 @@ async function judgeAlertmanagers(api: AlertmanagerApi | undefined, env: Env): P
     } catch (error) {
       return warning(toFailure(error).message, "silences from Slack need at least one address that answers");
     } finally {
-      await client.close();
+      client.close();
     }
   };
   return await Promise.all(api.urls.map(judge));

@@ -126,7 +126,7 @@ async function withAlertmanager(
   try {
     return await task(alertmanager, by);
   } finally {
-    await alertmanager.close();
+    alertmanager.close();
   }
 }
 

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { NOBODY, Role } from "../../people/access/person.ts";
 import { Interval } from "../../runbook/schema.ts";
+import { checkHttpClient, connectionKeys, Headers } from "./http-client.ts";
 import { BaseUrl, baseUrlWithout, SecretSource } from "./values.ts";
 
 /** One entry holds all ids of a person, so that they have one vote whether they use Slack or a terminal. */
@@ -23,12 +24,16 @@ export const PersonEntry = z.strictObject({
 });
 export type PersonEntry = z.infer<typeof PersonEntry>;
 
-export const OnCall = z.strictObject({
-  service: z.enum(["pagerduty", "opsgenie"]).describe("The service that keeps the schedule."),
-  schedule: z.string().min(1).describe("The schedule's id; at Opsgenie, its name works too."),
-  token: SecretSource.describe("An API key that may read schedules."),
-  url: BaseUrl.optional().describe("The API's address, for an account in the EU; default: the one in the US."),
-});
+export const OnCall = z
+  .strictObject({
+    service: z.enum(["pagerduty", "opsgenie"]).describe("The service that keeps the schedule."),
+    schedule: z.string().min(1).describe("The schedule's id; at Opsgenie, its name works too."),
+    token: SecretSource.describe("An API key that may read schedules."),
+    url: BaseUrl.optional().describe("The API's address, for an account in the EU; default: the one in the US."),
+    headers: Headers.optional(),
+    ...connectionKeys("environment"),
+  })
+  .superRefine(checkHttpClient);
 export type OnCall = z.infer<typeof OnCall>;
 
 /** Members may come from several sources. All of them get the group's role. */
@@ -64,26 +69,24 @@ const IssuerUrl = baseUrlWithout(
 );
 
 /** The issuer whose ID tokens identify people. */
-export const Oidc = z.strictObject({
-  issuer: IssuerUrl.describe("The issuer, as in the token's `iss`; https, or http on loopback."),
-  audience: z.string().min(1).describe("The client id that tokens are issued for."),
-  subjectClaim: z
-    .string()
-    .min(1)
-    .default("sub")
-    .describe("Claim that `people[].oidc` is compared with; `email` counts only with `email_verified`."),
-  groupsClaim: z
-    .string()
-    .min(1)
-    .default("groups")
-    .describe("Claim that lists a person's groups, unless a group names another claim."),
-  maxAge: Interval.prefault("10m").describe("Maximum age of a token (`iat`), even if it expires later."),
-  caFile: z
-    .string()
-    .min(1)
-    .optional()
-    .describe("PEM file of the issuer's certificate authority; default: the system's."),
-});
+export const Oidc = z
+  .strictObject({
+    issuer: IssuerUrl.describe("The issuer, as in the token's `iss`; https, or http on loopback."),
+    audience: z.string().min(1).describe("The client id that tokens are issued for."),
+    subjectClaim: z
+      .string()
+      .min(1)
+      .default("sub")
+      .describe("Claim that `people[].oidc` is compared with; `email` counts only with `email_verified`."),
+    groupsClaim: z
+      .string()
+      .min(1)
+      .default("groups")
+      .describe("Claim that lists a person's groups, unless a group names another claim."),
+    maxAge: Interval.prefault("10m").describe("Maximum age of a token (`iat`), even if it expires later."),
+    ...connectionKeys("environment"),
+  })
+  .superRefine(checkHttpClient);
 export type Oidc = z.infer<typeof Oidc>;
 
 /** Lets one person approve alone in an emergency. They must give a reason, and it is announced. */

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Json } from "../../lib/json.ts";
 import { Answer, Interval } from "../../runbook/schema.ts";
+import { Headers, HTTP_CLIENT_KEYS } from "./http-client.ts";
 import { atLeastOneSecondAtMost } from "./runbook-services.ts";
 
 const CallName = z
@@ -42,21 +43,10 @@ const VaultRequest = z.strictObject({
   sudo: z.boolean().default(false).describe("The path needs the capability `sudo`."),
 });
 
-const prefix = z.string().default("").describe('Text before the secret, like "Bearer ".');
-
-const SecretHeader = z.strictObject({
-  file: z.string().min(1).optional().describe("File that holds the secret."),
-  env: z.string().min(1).optional().describe("Environment variable that holds the secret."),
-  prefix,
-});
-
 const target = {
   url: Text.min(1).describe("The address. Placeholders may stand in its path and query, never in its host."),
-  headers: z
-    .record(z.string().regex(/^[\w-]+$/u, "the name of a header, like X-Api-Key"), z.union([z.string(), SecretHeader]))
-    .default({})
-    .describe('Each is a fixed text, or a secret: `{ file: …, prefix: "Bearer " }` or `{ env: … }`.'),
-  caFile: z.string().min(1).optional().describe("PEM file of the certificate authority; default: the system's."),
+  ...HTTP_CLIENT_KEYS,
+  headers: Headers.default({}),
 };
 
 const Statuses = z

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { Interval } from "../../runbook/schema.ts";
-import { baseUrlWithout, LowerCaseName, SecretSource } from "./values.ts";
+import { checkHttpClient, HTTP_CLIENT_KEYS } from "./http-client.ts";
+import { baseUrlWithout, LowerCaseName } from "./values.ts";
 
 const PrometheusUrl = baseUrlWithout(
   /\/api\/v1(?:\/query(?:_range)?)?\/*$/u,
@@ -8,26 +9,29 @@ const PrometheusUrl = baseUrlWithout(
 );
 
 /** Queried by the checks `prometheus.query` and `prometheus.query-range`. */
-export const Prometheus = z.strictObject({
-  url: PrometheusUrl.describe("Its address, including any path before `/api`; Thanos and Mimir work too."),
-  token: SecretSource.optional().describe("Bearer token that is sent with every query."),
-  caFile: z.string().min(1).optional().describe("PEM file of the certificate authority; default: the system's."),
-  timeout: Interval.prefault("5s").describe("How long one query may take."),
-});
+export const Prometheus = z
+  .strictObject({
+    url: PrometheusUrl.describe("Its address, including any path before `/api`; Thanos and Mimir work too."),
+    ...HTTP_CLIENT_KEYS,
+    timeout: Interval.prefault("5s").describe("How long one query may take."),
+  })
+  .superRefine(checkHttpClient);
 export type Prometheus = z.infer<typeof Prometheus>;
 
 const ProbedUrl = z.url({ protocol: /^https?$/u, abort: true }).refine((text) => {
   const { username, password } = new URL(text);
   return username === "" && password === "";
-}, "an address without user and password: a probe sends no secret");
+}, "an address without user and password; use basicAuth");
 
-/** A URL for the check `http.probe`. No token is ever sent, and redirects are not followed. */
-export const Probe = z.strictObject({
-  name: LowerCaseName.describe("Name that runbooks use for it."),
-  url: ProbedUrl.describe("URL to request with GET."),
-  caFile: z.string().min(1).optional().describe("PEM file of the certificate authority; default: the system's."),
-  timeout: Interval.prefault("3s").describe("Timeout of the request."),
-});
+/** A URL for the check `http.probe`. Redirects are not followed. */
+export const Probe = z
+  .strictObject({
+    name: LowerCaseName.describe("Name that runbooks use for it."),
+    url: ProbedUrl.describe("URL to request with GET."),
+    ...HTTP_CLIENT_KEYS,
+    timeout: Interval.prefault("3s").describe("Timeout of the request."),
+  })
+  .superRefine(checkHttpClient);
 export type Probe = z.infer<typeof Probe>;
 
 export function atLeastOneSecondAtMost(seconds: number) {

@@ -25,6 +25,8 @@ export type ConnectOptions = {
    * ID tokens.
    */
   readonly proxies?: ProxyVariables | undefined;
+  /** A proxy for every server, instead of those of `proxies`, with its key in the configuration. */
+  readonly proxy?: { readonly url: URL; readonly key: string };
   /** How names are looked up; default: as every connection of Node does it. */
   readonly lookup?: LookupFunction;
   /** Called for each new connection. */
@@ -121,8 +123,8 @@ function createConnect(options: ConnectOptions): (target: Target) => Promise<Soc
   };
   return async (target) => {
     const connector = target.isTls ? secureConnector() : plain;
-    const proxy = proxyFor(target, proxies);
-    const tunnel = proxy === undefined ? undefined : await openTunnel(proxy, target, connectMs);
+    const proxy = options.proxy?.url ?? proxyFor(target, proxies);
+    const tunnel = proxy === undefined ? undefined : await openTunnel(proxy, target, connectMs, options.proxy?.key);
     const socket = tunnel !== undefined && !target.isTls ? tunnel : await open(connector, target, tunnel);
     onSocket?.(socket);
     return socket;

@@ -1,5 +1,6 @@
 import { BlockList, isIP, type Socket } from "node:net";
 import { unescape } from "node:querystring";
+import { explainConnection } from "../connection-error.ts";
 import { FailureError } from "../failure.ts";
 import { defaultTls } from "../files/tls-files.ts";
 
@@ -61,12 +62,13 @@ function isInNetwork(address: string, network: string): boolean {
 
 /**
  * Asks a proxy for a tunnel to a server (CONNECT). Throws reason `unreachable`, naming the proxy without its password.
+ * `key` is where the configuration names the proxy, if the environment does not.
  */
-export async function openTunnel(proxy: URL, target: Target, timeoutMs: number): Promise<Socket> {
+export async function openTunnel(proxy: URL, target: Target, timeoutMs: number, key?: string): Promise<Socket> {
   const { promise, resolve, reject } = Promise.withResolvers<Socket>();
   const path = authorityOf(target);
   const fail = (why: string): void => {
-    const message = `cannot reach ${path} through the proxy ${proxy.host}: ${why}; check the proxy, or name the server in NO_PROXY`;
+    const message = `cannot reach ${path} through the proxy ${proxy.host}: ${why}; check the proxy, ${key === undefined ? "or name the server in NO_PROXY" : `and ${key}`}`;
     reject(new FailureError({ reason: "unreachable", retryable: true, message }));
   };
   const options = { method: "CONNECT", path, headers: { host: path, ...credentialsOf(proxy) }, agent: false };
@@ -83,7 +85,7 @@ export async function openTunnel(proxy: URL, target: Target, timeoutMs: number):
     fail(`no answer within ${timeoutMs} ms`);
     request.destroy();
   }, timeoutMs);
-  request.on("error", ({ code }: NodeJS.ErrnoException) => fail(`the connection failed (${code ?? "no code"})`));
+  request.on("error", (error) => fail(explainConnection(error).why));
   request.once("connect", ({ statusCode }, socket) => {
     if (statusCode === 200) return resolve(socket);
     socket.destroy();

@@ -62,8 +62,9 @@ export type Evidence = {
   readonly inSlackGroup?: ((userGroup: string) => Told<boolean>) | undefined;
   /** Undefined if the person presented no ID token. */
   readonly hasClaim?: ((claim: GroupClaim) => boolean) | undefined;
-  /** By the group's name; undefined for a group without a schedule. */
-  readonly isOnCall?: ((group: string) => Told<boolean> | undefined) | undefined;
+  /** By the group's name; undefined for a group without a schedule. `note` explains an empty schedule. */
+  readonly isOnCall?:
+    ((group: string) => (Told<boolean> & { readonly note?: string | undefined }) | undefined) | undefined;
   /** The groups that the person counts as a member of if their source cannot be read. Default: none. */
   readonly ifUnread?: readonly string[] | undefined;
   /** Further clauses for a refusal. */
@@ -100,17 +101,19 @@ function membership(group: ListedGroup, evidence: Evidence): Membership {
     return { by: "the configuration" };
   if (group.claim !== undefined && hasClaim?.(group.claim) === true) return { by: "the ID token" };
   const { name, slackUserGroup } = group;
+  const onCall = evidence.isOnCall?.(name);
   const answers = [
     {
       by: `Slack user group ${slackUserGroup}`,
       answer: slackUserGroup === undefined ? undefined : evidence.inSlackGroup?.(slackUserGroup),
     },
-    { by: "on call now", answer: evidence.isOnCall?.(name) },
+    { by: "on call now", answer: onCall },
   ];
   const found = answers.find(({ answer }) => answer?.told === true && answer.value);
   if (found !== undefined) return { by: found.by };
   const [why] = answers.flatMap(({ answer }) => (answer?.told === false ? [answer.why] : []));
-  return why === undefined ? {} : unread(name, why, evidence);
+  if (why !== undefined) return unread(name, why, evidence);
+  return onCall?.note === undefined ? {} : { untold: onCall.note };
 }
 
 function unread(group: string, why: string, { ifUnread = [] }: Evidence): Membership {

@@ -1,83 +1,89 @@
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
-import { explainHandshake } from "../../lib/handshake.ts";
-import { createDispatcher, type ConnectOptions } from "../../lib/wire/dispatcher.ts";
-import { CutOff, send, type WireRequest, type WireResponse } from "../../lib/wire/send.ts";
+import type { HttpSettings } from "../../lib/http-settings.ts";
+import { parseJson } from "../../lib/json.ts";
+import { explainStatus, type StatusWords } from "../../lib/wire/explain-status.ts";
+import type { ProxyVariables } from "../../lib/wire/proxy.ts";
+import {
+  createServiceClient,
+  type RequestFailure,
+  type ServiceAnswer,
+  type ServiceClient,
+  type ServiceRequest,
+} from "../../lib/wire/service-client.ts";
 import { isProtectedAddress } from "../access/sources.ts";
 
-export type AskOptions = Pick<ConnectOptions, "tls" | "proxies"> & {
+/** A service that says who people are. */
+export type IdentityService = StatusWords & Pick<ServiceClient, "send">;
+
+export type AskOptions = {
+  readonly service: IdentityService;
   /** For error messages: `the keys of https://issuer.example`. */
   readonly what: string;
   /** For the whole answer. */
   readonly timeoutMs: number;
-  /** The key of the configuration that names a certificate authority for this service. */
-  readonly caKey: string;
+  readonly maxBytes?: number;
+  /** An error gives the server's own words. Not for errors that anonymous visitors see. */
+  readonly isQuoted?: true;
 };
 
-/** Limit for an answer; far more than any issuer's keys or any schedule needs. */
+/** Far more than any issuer's keys need. */
 const MOST_BYTES = 256 * 1024;
 
-/**
- * A request to a service that says who people are: over https or loopback, without redirects, and limited in time and
- * size. Throws `FailureError` with the reason `refused`, `unreachable`, `timeout` or `too-large`.
- */
-export async function askService(
-  request: Pick<WireRequest, "method" | "url" | "headers" | "body">,
-  options: AskOptions,
-): Promise<WireResponse> {
-  const { timeoutMs, tls, proxies, caKey } = options;
-  const { url } = request;
-  if (!isProtectedAddress(url)) throw failure(options, "refused", `${url} is neither https nor on loopback; use https`);
+/** These services usually lie outside the company's network, so the environment's proxy counts by default. */
+export function openIdentityService(
+  settings: HttpSettings,
+  { section, ...words }: StatusWords & { readonly section: string },
+  env: ProxyVariables = {},
+): IdentityService {
+  const open = (proxy: HttpSettings["proxy"]): ServiceClient =>
+    createServiceClient({ ...settings, proxy }, { section, environment: { env } });
+  const [secure, plain] = [open(settings.proxy ?? "environment"), open("none")];
   // Plain HTTP is allowed on loopback only, and must not leave the machine through a proxy.
-  const dispatcher = createDispatcher({
-    connectMs: timeoutMs,
-    tls,
-    proxies: url.startsWith("https:") ? proxies : undefined,
-  });
-  try {
-    const answer = await send(dispatcher, { ...request, timeoutMs, maxBytes: MOST_BYTES });
-    if (answer.statusCode < 300 || answer.statusCode >= 400) return answer;
-    const why = `it answers with a redirect (${answer.statusCode}), and none is followed; name the address itself`;
-    throw failure(options, "refused", why);
-  } catch (error) {
-    if (error instanceof FailureError) throw error;
-    if (error instanceof CutOff && error.kind === "too-large")
-      throw failure(options, "too-large", `the answer is larger than ${MOST_BYTES / 1024} KiB`);
-    if (error instanceof CutOff) throw failure(options, "timeout", `no answer within ${timeoutMs} ms`, error);
-    throw failure(options, "unreachable", connectionWords(error, caKey), error);
-  } finally {
-    await dispatcher.destroy();
-  }
+  return { ...words, send: async (request) => await (request.url.startsWith("https:") ? secure : plain).send(request) };
 }
 
-/** A GET. Besides what `askService` throws, the reason may be `server-error` or `invalid-answer`. */
+export type IssuerConnection = Pick<HttpSettings, "caFile" | "certFile" | "keyFile" | "proxy">;
+
+export function openIssuer(oidc: IssuerConnection, env?: ProxyVariables): IdentityService {
+  const ifDenied = "let sealwatch pass whatever stands before the issuer";
+  const words = { service: "an issuer", section: "access.oidc", urlKey: "access.oidc.issuer", ifDenied };
+  return openIdentityService(oidc, words, env);
+}
+
+/** Over https or loopback, and without redirects. Throws `FailureError`. */
+export async function askService(
+  request: Pick<ServiceRequest, "method" | "url" | "headers" | "body">,
+  options: AskOptions,
+): Promise<ServiceAnswer> {
+  const { service, timeoutMs, maxBytes = MOST_BYTES } = options;
+  const { url } = request;
+  if (!isProtectedAddress(url)) throw failure(options, "refused", `${url} is neither https nor on loopback; use https`);
+  const answer = await service
+    .send({ ...request, timeoutMs, maxBytes })
+    .catch(({ reason, message }: RequestFailure) => {
+      throw failure(options, reason, message);
+    });
+  if (answer.statusCode < 300 || answer.statusCode >= 400) return answer;
+  throw failure(options, "refused", explainStatus(answer, service).why);
+}
+
+/** A GET. An error's status has the reason `server-error`, because `denied` would blame the person. */
 export async function readJson(
   url: string,
   options: AskOptions,
-  headers: WireRequest["headers"] = {},
+  headers: ServiceRequest["headers"] = {},
 ): Promise<unknown> {
   const request = { method: "GET", url, headers: { accept: "application/json", ...headers } } as const;
-  const { statusCode, text } = await askService(request, options);
-  if (statusCode !== 200) throw failure(options, "server-error", `it answers HTTP ${statusCode}`);
-  try {
-    return JSON.parse(text) as unknown;
-  } catch (error) {
-    throw failure(options, "invalid-answer", "the answer is not JSON", error);
+  const answer = await askService(request, options);
+  if (answer.statusCode !== 200) {
+    const shown = options.isQuoted ? answer : { ...answer, text: "" };
+    throw failure(options, "server-error", explainStatus(shown, options.service).why);
   }
+  const json = parseJson(answer.text);
+  if (json !== undefined) return json;
+  throw failure(options, "invalid-answer", `the answer is not JSON; check ${options.service.urlKey}`);
 }
 
-function failure({ what }: AskOptions, reason: FailureReason, why: string, cause?: unknown): FailureError {
-  return new FailureError(
-    { reason, retryable: reason !== "refused", message: `cannot read ${what}: ${why}` },
-    { cause },
-  );
-}
-
-function connectionWords(error: unknown, caKey: string): string {
-  const code = typeof error === "object" && error !== null && "code" in error ? String(error.code) : "no connection";
-  if (code === "UND_ERR_SOCKET" || code === "ECONNRESET") return "the connection broke";
-  const handshake = explainHandshake(code, {
-    ifUnknownAuthority: `name its certificate authority in ${caKey}`,
-    ifNotTls: "check the port",
-  });
-  return handshake === undefined ? code : `${handshake.why}; ${handshake.advice}`;
+function failure({ what }: AskOptions, reason: FailureReason, why: string): FailureError {
+  return new FailureError({ reason, retryable: reason !== "refused", message: `cannot read ${what}: ${why}` });
 }

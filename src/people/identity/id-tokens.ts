@@ -2,10 +2,10 @@ import { errors, jwtVerify, type JWTVerifyGetKey, type JWTVerifyResult } from "j
 import { z } from "zod";
 import type { Clock } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { followTlsFiles } from "../../lib/files/tls-files.ts";
 import type { Secret } from "../../lib/secret.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
 import type { GroupClaim } from "../access/roster.ts";
+import { openIssuer, type IssuerConnection } from "./ask-service.ts";
 import { ALGORITHMS, createIssuerKeys, UnlistedAlgorithm } from "./issuer-keys.ts";
 
 /** Verifies the ID tokens of one issuer. Throws `FailureError` with the reason `denied` for an invalid token. */
@@ -22,13 +22,12 @@ export type VerifiedToken = {
 };
 
 /** The section `access.oidc` of the configuration. `maxAge` is in milliseconds. */
-export type OidcSettings = {
+export type OidcSettings = IssuerConnection & {
   readonly issuer: string;
   readonly audience: string;
   readonly subjectClaim: string;
   readonly groupsClaim: string;
   readonly maxAge: number;
-  readonly caFile?: string | undefined;
 };
 
 export type IdTokensOptions = {
@@ -55,8 +54,7 @@ export type IdTokenClaims = z.infer<typeof IdTokenClaims>;
 
 /** The issuer is not contacted until the first token is verified. */
 export function createIdTokens({ oidc, clock, proxies, timeoutMs = 5000 }: IdTokensOptions): IdTokens {
-  const tls = followTlsFiles({ caFile: oidc.caFile }, { section: "access.oidc" });
-  const keys = createIssuerKeys({ issuer: oidc.issuer, tls, proxies, clock, timeoutMs });
+  const keys = createIssuerKeys({ issuer: oidc.issuer, service: openIssuer(oidc, proxies), clock, timeoutMs });
   return {
     verify: async (token) => {
       const text = token.reveal();

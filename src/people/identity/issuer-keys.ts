@@ -6,7 +6,7 @@ import { parseUntrusted } from "../../lib/parse-untrusted.ts";
 import { isProtectedAddress } from "../access/sources.ts";
 import { readJson, type AskOptions } from "./ask-service.ts";
 
-type IssuerKeysOptions = Omit<AskOptions, "what" | "caKey"> & {
+type IssuerKeysOptions = Omit<AskOptions, "what"> & {
   readonly issuer: string;
   readonly clock: Clock;
 };
@@ -66,8 +66,7 @@ const DiscoveryDocument = z.object({
 /** A JWKS; each key is validated when it is used. */
 const KeySet = z.object({ keys: z.array(z.looseObject({ kty: z.string() })).max(100) });
 
-async function readKeys({ issuer, clock, ...connection }: IssuerKeysOptions): Promise<CachedKeys> {
-  const about = { ...connection, caKey: "access.oidc.caFile" };
+async function readKeys({ issuer, clock, ...about }: IssuerKeysOptions): Promise<CachedKeys> {
   const at = clock.now();
   const address = `${issuer.replace(/\/$/u, "")}/.well-known/openid-configuration`;
   const what = `the discovery document of ${issuer}`;

@@ -1,10 +1,9 @@
 import * as oauth from "oauth4webapi";
 import { FailureError, toFailure } from "../../lib/failure.ts";
-import { followTlsFiles } from "../../lib/files/tls-files.ts";
 import { Secret } from "../../lib/secret.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
 import { isProtectedAddress } from "../access/sources.ts";
-import { askService } from "./ask-service.ts";
+import { askService, openIssuer, type IssuerConnection } from "./ask-service.ts";
 import type { OidcSettings } from "./id-tokens.ts";
 import type { PendingSignIn } from "./sessions.ts";
 
@@ -17,7 +16,7 @@ export type OidcClient = {
 };
 
 type OidcClientOptions = {
-  readonly oidc: Pick<OidcSettings, "issuer" | "audience" | "caFile">;
+  readonly oidc: Pick<OidcSettings, "issuer" | "audience"> & IssuerConnection;
   readonly scopes: readonly string[];
   readonly readClientSecret: (() => Promise<Secret>) | undefined;
   readonly redirectUri: string;
@@ -69,8 +68,7 @@ export function createOidcClient(options: OidcClientOptions): OidcClient {
 }
 
 function httpOptions({ oidc, proxies }: OidcClientOptions) {
-  const tls = followTlsFiles({ caFile: oidc.caFile }, { section: "access.oidc" });
-  const about = { what: `the answer of ${oidc.issuer}`, timeoutMs: 5000, caKey: "access.oidc.caFile", tls, proxies };
+  const about = { what: `the answer of ${oidc.issuer}`, timeoutMs: 5000, service: openIssuer(oidc, proxies) };
   return {
     // `askService` allows plain HTTP on loopback only.
     [oauth.allowInsecureRequests]: true,

@@ -1,31 +1,39 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
+import type { HttpSettings } from "../../lib/http-settings.ts";
 import { parseUntrusted } from "../../lib/parse-untrusted.ts";
-import type { Secret } from "../../lib/secret.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
-import { readJson } from "./ask-service.ts";
+import { openIdentityService, readJson } from "./ask-service.ts";
 
 /** An on-call schedule. Without `url`, the service's own address is used. */
-export type OnCallSchedule = {
+export type OnCallSchedule = Omit<HttpSettings, "basicAuth"> & {
   readonly service: "pagerduty" | "opsgenie";
   readonly schedule: string;
   readonly url?: string | undefined;
-  readonly token: Secret;
+  readonly token: NonNullable<HttpSettings["token"]>;
 };
 
 type Service = {
   readonly name: string;
   readonly url: string;
-  readonly path: (schedule: string) => string;
-  readonly headers: (token: string) => Readonly<Record<string, string>>;
+  /** `offset` is the number of entries that were read already. */
+  readonly path: (schedule: string, offset: number) => string;
+  /** What stands before the key in `Authorization`. */
+  readonly prefix: string;
+  readonly accept: string;
   /** Undefined if the answer has another shape. */
-  readonly emails: (answer: unknown, schedule: string) => readonly string[] | undefined;
+  readonly page: (answer: unknown, schedule: string) => Page | undefined;
+  readonly ifEmpty: string;
 };
+
+/** `next` is the number of entries on this page, if another follows. */
+type Page = { readonly emails: readonly string[]; readonly next?: number };
 
 const PagerDutyAnswer = z.object({
   oncalls: z.array(
     z.object({ user: z.object({ email: z.string().optional() }), schedule: z.object({ id: z.string() }).nullish() }),
   ),
+  more: z.boolean().nullish(),
 });
 
 const OpsgenieAnswer = z.object({ data: z.object({ onCallRecipients: z.array(z.string()).default([]) }) });
@@ -36,36 +44,71 @@ const SERVICES: Readonly<Record<OnCallSchedule["service"], Service>> = {
   pagerduty: {
     name: "PagerDuty",
     url: "https://api.pagerduty.com",
-    path: (schedule) => `/oncalls?schedule_ids[]=${encodeURIComponent(schedule)}&include[]=users&limit=25`,
-    headers: (token) => ({ authorization: `Token token=${token}`, accept: "application/vnd.pagerduty+json;version=2" }),
-    // Filtered again, so that a filter that was ignored cannot make the whole company's on-calls approvers.
-    emails: (answer, schedule) =>
-      parseUntrusted(PagerDutyAnswer, answer)
-        .data?.oncalls.filter((each) => each.schedule?.id === schedule)
-        .flatMap(({ user }) => user.email ?? []),
+    path: (schedule, offset) =>
+      `/oncalls?schedule_ids[]=${encodeURIComponent(schedule)}&include[]=users&limit=${offset === 0 ? 25 : `100&offset=${offset}`}`,
+    prefix: "Token token=",
+    accept: "application/vnd.pagerduty+json;version=2",
+    page: (answer, schedule) => {
+      const { oncalls, more } = parseUntrusted(PagerDutyAnswer, answer).data ?? {};
+      if (oncalls === undefined) return undefined;
+      // Filtered again, so that a filter that was ignored cannot make the whole company's on-calls approvers.
+      const emails = oncalls.filter((each) => each.schedule?.id === schedule).flatMap(({ user }) => user.email ?? []);
+      return { emails, ...(more === true && { next: oncalls.length }) };
+    },
+    ifEmpty:
+      "PagerDuty lists only schedules that an escalation policy uses: add it to one, and check its id and shifts",
   },
   opsgenie: {
     name: "Opsgenie",
     url: "https://api.opsgenie.com",
     path: (schedule) =>
       `/v2/schedules/${encodeURIComponent(schedule)}/on-calls?flat=true&scheduleIdentifierType=${UUID.test(schedule) ? "id" : "name"}`,
-    headers: (token) => ({ authorization: `GenieKey ${token}` }),
-    emails: (answer) => parseUntrusted(OpsgenieAnswer, answer).data?.data.onCallRecipients,
+    prefix: "GenieKey ",
+    accept: "application/json",
+    page: (answer) => {
+      const emails = parseUntrusted(OpsgenieAnswer, answer).data?.data.onCallRecipients;
+      return emails && { emails };
+    },
+    ifEmpty: "check that it is enabled and has a shift now",
   },
 };
 
 /** Slack waits three seconds for the answer to a form, and a role is looked up before it. */
 const TIMEOUT_MS = 2000;
 
+/** PagerDuty has an entry for each level of each escalation policy that uses the schedule, with the whole user. */
+const MOST_PAGES = 10;
+const PAGE_BYTES = 2 * 1024 * 1024;
+
 /** The e-mail addresses, in lower case, of the people who are on call now. Throws `FailureError`. */
-export async function readOnCall(asked: OnCallSchedule, proxies: ProxyVariables): Promise<ReadonlySet<string>> {
-  const service = SERVICES[asked.service];
-  const { schedule, token, url = service.url } = asked;
-  const what = `the schedule ${schedule} from ${service.name}`;
-  const address = url.replace(/\/+$/u, "") + service.path(schedule);
-  const options = { what, timeoutMs: TIMEOUT_MS, caKey: "NODE_EXTRA_CA_CERTS", proxies };
-  const emails = service.emails(await readJson(address, options, service.headers(token.reveal())), schedule);
-  if (emails !== undefined) return new Set(emails.map((email) => email.toLowerCase()));
-  const message = `cannot read ${what}: the answer is not what ${service.name} sends; check onCall.url`;
-  throw new FailureError({ reason: "invalid-answer", retryable: true, message });
+export async function readOnCall(asked: OnCallSchedule, env: ProxyVariables): Promise<ReadonlySet<string>> {
+  const { name, path, prefix, accept, page, url: usual } = SERVICES[asked.service];
+  const { schedule, token, url = usual, ...connection } = asked;
+  const what = `the schedule ${schedule} from ${name}`;
+  const advice = { ifDenied: "check onCall.token", ifNotFound: "check onCall.schedule and onCall.url" };
+  const words = { service: name, section: "onCall", urlKey: "onCall.url", ...advice };
+  const headers = { ...connection.headers, Authorization: { ...token, prefix } };
+  const service = openIdentityService({ ...connection, headers }, words, env);
+  const options = { service, what, timeoutMs: TIMEOUT_MS, maxBytes: PAGE_BYTES, isQuoted: true } as const;
+  const invalid = (why: string): FailureError =>
+    new FailureError({ reason: "invalid-answer", retryable: true, message: `cannot read ${what}: ${why}` });
+  const emails = new Set<string>();
+  for (let pages = 0, offset = 0; pages < MOST_PAGES; pages += 1) {
+    const address = url.replace(/\/+$/u, "") + path(schedule, offset);
+    const found = page(await readJson(address, options, { accept }), schedule);
+    if (found === undefined) throw invalid(`the answer is not what ${name} sends; check onCall.url`);
+    for (const email of found.emails) emails.add(email.toLowerCase());
+    if (found.next === undefined) return emails;
+    offset += found.next;
+  }
+  throw invalid(`it has more than ${MOST_PAGES} pages; use a schedule that fewer escalation policies share`);
+}
+
+/** For a schedule that was read and names nobody: what was seen, and what to do. */
+export function explainEmpty({
+  service,
+  schedule,
+}: Pick<OnCallSchedule, "service" | "schedule">): readonly [string, string] {
+  const { name, ifEmpty } = SERVICES[service];
+  return [`the ${name} schedule ${schedule} has nobody on call`, ifEmpty];
 }

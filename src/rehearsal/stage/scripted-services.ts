@@ -3,8 +3,9 @@ import { createExecCommands, keptOutput } from "../../actions/programs.ts";
 import type { ActionServices, ExecCommands, HttpCalls, HttpProbes, ProcessEnd } from "../../actions/services.ts";
 import { argvText } from "../../actions/shared/programs.ts";
 import { toCommand } from "../../app/action-services.ts";
-import { explained } from "../../app/http-calls.ts";
+import { CALL_OPTIONS, explained } from "../../app/http-calls.ts";
 import { CutOff } from "../../lib/wire/send.ts";
+import { requestFailure } from "../../lib/wire/service-client.ts";
 import type { OwnCalls, Reply } from "../answer.ts";
 import { statusOf, type Asked, type Part } from "./script.ts";
 import type { Stage } from "./stage.ts";
@@ -65,7 +66,9 @@ function scriptedHttp(around: Around): HttpCalls {
         return { status: statusOf(reply), text: typeof body === "string" ? body : JSON.stringify(body) };
       if (fails === "timeout") await pause(request.timeoutMs, { signal });
       const code = fails === "dropped" ? "ECONNRESET" : "ECONNREFUSED";
-      throw explained(request, fails === "timeout" ? new CutOff("timeout") : { code }, changes);
+      const error = fails === "timeout" ? new CutOff("timeout") : { code };
+      const limits = { timeoutMs: request.timeoutMs, maxBytes: Infinity };
+      throw explained(request, requestFailure(error, limits, CALL_OPTIONS, fails !== "unreachable"), changes);
     };
   const findLack = async (): Promise<string | undefined> =>
     stage.script.isMissing(askedNow(stage)) ? "a secret file of the request is missing" : undefined;

@@ -38,7 +38,7 @@ async function issue(
   const file = (extension: string): string => join(directory, `${name}.${extension}`);
   const [certFile, keyFile, request, extensions] = [file("pem"), file("key"), file("csr"), file("ext")];
   const names = ["localhost", name, ...others].map((each) => `DNS:${each}`).join(",");
-  await writeFile(extensions, `subjectAltName=IP:127.0.0.1,${names}\nextendedKeyUsage=serverAuth\n`);
+  await writeFile(extensions, `subjectAltName=IP:127.0.0.1,${names}\nextendedKeyUsage=serverAuth,clientAuth\n`);
   await openssl("req", "-new", ...NEW_KEY, "-subj", `/CN=${name}`, "-keyout", keyFile, "-out", request);
   const signer = ["-CA", ca.certFile, "-CAkey", ca.keyFile, "-set_serial", `0x${Buffer.from(name).toString("hex")}`];
   await openssl("x509", "-req", "-in", request, "-extfile", extensions, ...signer, "-days", DAYS, "-out", certFile);

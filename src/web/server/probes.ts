@@ -1,32 +1,34 @@
-import { request as requestHttp } from "node:http";
-import { request as requestHttps } from "node:https";
 import { connect, isIP } from "node:net";
 import type { ConnectPort, HttpProbeResult, HttpProbes } from "../../actions/services.ts";
 import type { Clock } from "../../lib/clock.ts";
+import { explainConnection } from "../../lib/connection-error.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { followTlsFiles, type CurrentTls } from "../../lib/files/tls-files.ts";
-import { explainHandshake } from "../../lib/handshake.ts";
+import type { SecretEnvironment } from "../../lib/files/read-secret.ts";
+import type { HttpSettings } from "../../lib/http-settings.ts";
 import { suggestion } from "../../lib/nearest.ts";
+import { createServiceClient, type RequestFailure, type ServiceClient } from "../../lib/wire/service-client.ts";
 
-export type ProbeTarget = {
+export type ProbeTarget = HttpSettings & {
   readonly name: string;
   readonly url: string;
-  /** PEM file of the certificate authority; default: the system's. */
-  readonly caFile?: string | undefined;
   /** Time limit until the answer's headers arrive, in milliseconds. */
   readonly timeout: number;
 };
 
 /**
- * A probe is a GET without token or cookie, on a new connection. It follows no redirect and reads only the status code.
+ * A probe is a GET on a new connection. It follows no redirect and reads only the status code.
  * Throws reason `not-found` for an unknown name, and `aborted` if the signal aborts.
  */
-export function createHttpProbes(targets: readonly ProbeTarget[], clock: Clock): HttpProbes {
+export function createHttpProbes(
+  targets: readonly ProbeTarget[],
+  clock: Clock,
+  environment?: SecretEnvironment,
+): HttpProbes {
   const names = targets.map(({ name }) => name);
   const followed = targets.map((target) => ({
     ...target,
-    tls: followTlsFiles({ caFile: target.caFile }, { section: "probes[]" }),
+    client: createServiceClient(target, { section: "probes[]", environment }),
   }));
   return {
     names,
@@ -41,34 +43,20 @@ export function createHttpProbes(targets: readonly ProbeTarget[], clock: Clock):
   };
 }
 
-type Followed = ProbeTarget & { readonly tls: CurrentTls };
+type Followed = ProbeTarget & { readonly client: ServiceClient };
 type Outcome = Omit<HttpProbeResult, "milliseconds">;
 
-async function ask(target: Followed, signal: AbortSignal): Promise<Outcome> {
-  try {
-    return { reached: true, status: await readStatus(target, signal), failure: "" };
-  } catch (error) {
-    return { reached: false, status: 0, failure: wordsOf(error, target) };
-  }
-}
-
-async function readStatus({ url, tls: currentTls, timeout }: Followed, signal: AbortSignal): Promise<number> {
-  const isTls = url.startsWith("https:");
-  const tls = isTls ? { secureContext: currentTls() } : {};
-  const ends = AbortSignal.any([signal, AbortSignal.timeout(timeout)]);
-  const send = isTls ? requestHttps : requestHttp;
-  const headers = { accept: "*/*", "user-agent": "sealwatch" };
-  // No agent, so no keep-alive: over a reused connection, a probe would not notice that nothing listens any more.
-  const options = { method: "GET", headers, agent: false, rejectUnauthorized: true, signal: ends, ...tls } as const;
-  return await new Promise((resolve, reject) => {
-    const sent = send(url, options, (answer) => {
-      resolve(answer.statusCode ?? 0);
-      answer.destroy();
-    });
-    // `on`, not `once`: destroying the answer can emit another error after the promise has settled.
-    sent.on("error", (error) => reject(ends.aborted ? (ends.reason as Error) : error));
-    sent.end();
-  });
+async function ask({ client, url, timeout }: Followed, signal: AbortSignal): Promise<Outcome> {
+  return await client
+    .send({ method: "GET", url, timeoutMs: timeout, maxBytes: Infinity, isHeadOnly: true, signal })
+    .then(
+      ({ statusCode }) => ({ reached: true, status: statusCode, failure: "" }),
+      ({ reason, why }: RequestFailure) => ({
+        reached: false,
+        status: 0,
+        failure: reason === "timeout" ? `no answer within ${formatDuration(timeout)}` : why,
+      }),
+    );
 }
 
 /**
@@ -94,37 +82,11 @@ async function tryOnce(address: string, signal: AbortSignal): Promise<string> {
   signal.addEventListener("abort", giveUp, { once: true });
   if (signal.aborted) giveUp();
   socket.once("connect", () => resolve(""));
-  socket.on("error", ({ code = "" }: NodeJS.ErrnoException) =>
-    resolve(CONNECT_CAUSES[code] ?? `the connection failed (${code})`),
-  );
+  socket.on("error", (error) => resolve(explainConnection(error).why));
   const failure = await promise;
   signal.removeEventListener("abort", giveUp);
   socket.destroy();
   return failure;
-}
-
-const CONNECT_CAUSES: Readonly<Record<string, string>> = {
-  ECONNREFUSED: "nothing listens there (connection refused)",
-  ENOTFOUND: "the name does not resolve",
-  EAI_AGAIN: "the name does not resolve",
-  EHOSTUNREACH: "there is no route to it",
-  ENETUNREACH: "there is no route to it",
-};
-
-const CAUSES: Readonly<Record<string, string>> = {
-  ...CONNECT_CAUSES,
-  ECONNRESET: "the connection broke",
-};
-
-/** Goes by the error's code, because the message of a foreign error may contain anything. */
-function wordsOf(error: unknown, { timeout }: ProbeTarget): string {
-  if (error instanceof FailureError) return error.message;
-  const { name, code } = (error ?? {}) as { readonly name?: unknown; readonly code?: unknown };
-  if (name === "TimeoutError") return `no answer within ${formatDuration(timeout)}`;
-  if (typeof code !== "string") return "it failed";
-  if (code.startsWith("HPE_")) return "it does not answer in HTTP";
-  const handshake = explainHandshake(code, { certificate: "the certificate" });
-  return handshake?.why ?? CAUSES[code] ?? `the connection failed (${code})`;
 }
 
 function unknownTarget(name: string, names: readonly string[]): FailureError {

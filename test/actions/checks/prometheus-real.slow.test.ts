@@ -22,7 +22,7 @@ describeWith(["prometheus"], "the checks of Prometheus on a real one", () => {
   });
 
   afterAll(async () => {
-    await client.close();
+    client.close();
     await server.stop();
     await directory[Symbol.asyncDispose]();
   });
@@ -149,7 +149,7 @@ describeWith(["prometheus"], "the checks of Prometheus on a real one", () => {
       });
       expect(up).toMatchObject({ labels: { job: "watched", instance: self }, points: [[expect.any(Number), 1]] });
     } finally {
-      await api.close();
+      api.close();
     }
   });
 });

@@ -387,7 +387,7 @@ describe("the issuer's keys", () => {
     issuer.answer(path, redirect(`${attacker.address}${path}`));
     const failing = verify(issuer, { key: attacker.key });
     await expect(failing).rejects.toMatchObject({ reason: "refused" });
-    await expect(failing).rejects.toThrow("it answers with a redirect (302), and none is followed");
+    await expect(failing).rejects.toThrow("(302), which is not followed");
     expect(attacker.asked).toEqual([]);
   });
 
@@ -397,7 +397,7 @@ describe("the issuer's keys", () => {
       path: KEYS_PATH,
       listener: (_, response) => void response.end(`{"keys":["${"x".repeat(1024 * 1024)}"]}`),
       reason: "too-large",
-      says: "the answer is larger than 256 KiB",
+      says: "the answer is larger than 256.0 KiB",
     },
     {
       name: "keys without end",
@@ -410,7 +410,7 @@ describe("the issuer's keys", () => {
         more();
       },
       reason: "too-large",
-      says: "the answer is larger than 256 KiB",
+      says: "the answer is larger than 256.0 KiB",
     },
     {
       name: "a thousand keys",
@@ -432,14 +432,14 @@ describe("the issuer's keys", () => {
       path: DISCOVERY_PATH,
       listener: () => {},
       reason: "timeout",
-      says: "no answer within 200 ms",
+      says: "no whole answer within 200ms",
     },
     {
       name: "a beginning, and then nothing",
       path: KEYS_PATH,
       listener: (_, response) => void response.write('{"keys":['),
       reason: "timeout",
-      says: "no answer within 200 ms",
+      says: "no whole answer within 200ms",
     },
     {
       name: "a broken connection",
@@ -453,7 +453,7 @@ describe("the issuer's keys", () => {
       path: DISCOVERY_PATH,
       listener: (_, response) => void response.writeHead(500).end("secret details"),
       reason: "server-error",
-      says: "it answers HTTP 500",
+      says: "server error (500); read its log",
     },
   ])("are not there when the issuer answers with $name", async ({ path, listener, reason, says }) => {
     await using issuer = await startIssuer();
@@ -509,7 +509,7 @@ describeWith(["openssl"], "an issuer with TLS", () => {
     expect(await verify(issuer, {}, { caFile })).toMatchObject({ sub: "sub-alice" });
     const stranger = verify(issuer, {});
     await expect(stranger).rejects.toMatchObject({ reason: "unreachable" });
-    await expect(stranger).rejects.toThrow("name its certificate authority in access.oidc.caFile");
+    await expect(stranger).rejects.toThrow("set access.oidc.caFile");
   });
 
   it("is not asked while the file of its certificate authority cannot be read", async () => {

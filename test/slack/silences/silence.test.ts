@@ -44,7 +44,7 @@ function open(role: Actor["role"] = "responder") {
     }),
     expire: async (id) => void held.splice(0, Infinity, ...held.filter((each) => each.id !== id)),
     accepts: createAccepts(),
-    close: async () => {},
+    close: () => {},
     maxMs: 24 * HOUR,
     refreshMs: 15_000,
   };

@@ -1,6 +1,6 @@
 import { DatabaseError } from "pg";
+import { explainConnection } from "../../../lib/connection-error.ts";
 import { FailureError, type FailureReason } from "../../../lib/failure.ts";
-import { explainHandshake } from "../../../lib/handshake.ts";
 
 type Attempted = { readonly what: string; readonly where: string };
 
@@ -12,29 +12,8 @@ type Explanation = {
   readonly advice: string;
 };
 
-/** SQLSTATEs (appendix A of PostgreSQL's manual) and Node's error codes that an operator can act on. */
+/** SQLSTATEs (appendix A of PostgreSQL's manual) that an operator can act on. */
 const EXPLANATIONS: readonly Explanation[] = [
-  {
-    codes: ["ECONNREFUSED"],
-    reason: "unreachable",
-    retryable: true,
-    why: "nothing listens there (connection refused)",
-    advice: "check that the server runs, and store.postgres.host and port",
-  },
-  {
-    codes: ["ENOTFOUND", "EAI_AGAIN"],
-    reason: "unreachable",
-    retryable: true,
-    why: "the host's name does not resolve",
-    advice: "check store.postgres.host and the DNS",
-  },
-  {
-    codes: ["EHOSTUNREACH", "ENETUNREACH", "ETIMEDOUT"],
-    reason: "unreachable",
-    retryable: true,
-    why: "there is no route to the host",
-    advice: "check the network and its policies",
-  },
   {
     codes: ["28P01"],
     reason: "denied",
@@ -112,7 +91,7 @@ export function postgresFailure({ what, where }: Attempted, error: unknown): Fai
   if (error instanceof FailureError) return error;
   const code = codeOf(error);
   const explained = EXPLANATIONS.find(({ codes }) => codes.includes(code ?? ""));
-  const { reason, retryable, why, advice } = explained ?? ofHandshake(code ?? "") ?? unexplained(error);
+  const { reason, retryable, why, advice } = explained ?? ofConnection(code) ?? unexplained(error);
   const suffix = code === undefined ? "" : ` (${code})`;
   const message = `cannot ${what} in ${where}: ${why}${suffix}; ${advice}`;
   return new FailureError({ reason, retryable, message }, { cause: error });
@@ -124,16 +103,18 @@ export function codeOf(error: unknown): string | undefined {
   return typeof code === "string" ? code : undefined;
 }
 
-function ofHandshake(code: string): Omit<Explanation, "codes"> | undefined {
-  const handshake = explainHandshake(code, {
-    certificate: "the server's certificate",
-    ifUnknownAuthority: "set store.postgres.tls.caFile to the authority's certificate",
-    ifOtherName: "set store.postgres.tls.serverName to a name that is in it",
-    ifNotTls: "check the port and store.postgres.tls",
-  });
-  if (handshake === undefined) return undefined;
-  const { obstacle, why, advice } = handshake;
-  const mayPass = obstacle === "certificate-not-yet-valid" || obstacle === "not-tls";
+const ADVICE = {
+  refused: "check that the server runs, and store.postgres.host and port",
+  "no-name": "check store.postgres.host and the DNS",
+  "certificate-authority": "set store.postgres.tls.caFile to the authority's certificate",
+  "certificate-name": "set store.postgres.tls.serverName to a name that is in it",
+  "not-tls": "check the port and store.postgres.tls",
+};
+
+function ofConnection(code: string | undefined): Omit<Explanation, "codes"> | undefined {
+  const { cause, handshake, why, advice } = explainConnection({ code }, { advice: ADVICE });
+  if (cause === "unknown") return undefined;
+  const mayPass = handshake === undefined || handshake === "certificate-not-yet-valid" || handshake === "not-tls";
   return { reason: mayPass ? "unreachable" : "denied", retryable: mayPass, why, advice };
 }
 
