@@ -1,7 +1,8 @@
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { apiBaseOf, sameServer } from "../lib/address.ts";
 import type { TlsFiles } from "../lib/files/tls-files.ts";
 import type { ConfigProblem } from "./check-config.ts";
+import type { ConfigReaders } from "./readers.ts";
 import { Config } from "./schema.ts";
 import type { ClusterConfig } from "./sections/cluster.ts";
 import { NodeAddress } from "./sections/values.ts";
@@ -40,7 +41,20 @@ const CLUSTER = "default";
  */
 export function configFromEnvironment(env: Environment): Filled | undefined {
   if (variablesOf(env).ADDR === undefined) return undefined;
-  return withEnvironment(Config.parse({ clusters: [{ name: CLUSTER }] }), env, "error");
+  return withEnvironment({ ...Config.parse({ clusters: [{ name: CLUSTER }] }), isImplicit: true }, env, "error");
+}
+
+/**
+ * Without a token in the variables, takes the one that `vault login` or `bao login` saved. NEVER for a configuration
+ * file: its people could then act with that token.
+ */
+export async function withSavedToken(filled: Filled, env: Environment, readers: ConfigReaders): Promise<Filled> {
+  const { HOME: home = "", BAO_TOKEN_PATH: named = "" } = env;
+  if (named === "" && home === "") return filled;
+  const file = named === "" ? join(home, ".vault-token") : resolve(named);
+  if ((await readers.readText(file).catch(() => "")).trim() === "") return filled;
+  const clusters = filled.config.clusters.map((cluster) => ({ ...cluster, token: cluster.token ?? { file } }));
+  return { ...filled, config: { ...filled.config, clusters } };
 }
 
 /** A configuration completed from the environment. `address` is set if the node's address came from there. */

@@ -13,7 +13,7 @@ import { checkFiles } from "./check-files.ts";
 import { checkRestoreDrills } from "./check-restore-drill.ts";
 import { checkStatefulSets } from "./check-stateful-sets.ts";
 import { DEFAULT_CONFIG_FILE } from "./default-file.ts";
-import { configFromEnvironment, withEnvironment, type Filled } from "./environment.ts";
+import { configFromEnvironment, withEnvironment, withSavedToken, type Filled } from "./environment.ts";
 import { placeStore, resolvePaths } from "./paths.ts";
 import { diskReaders, type ConfigReaders } from "./readers.ts";
 import { Config } from "./schema.ts";
@@ -38,13 +38,15 @@ export type ConfigLoading =
   | { readonly ok: true; readonly config: Config; readonly warnings: readonly Finding[] }
   | { readonly ok: false; readonly findings: readonly Finding[]; readonly rest?: UsableRest };
 
+const DEFAULTS = { readers: diskReaders, alsoJudge: () => Promise.resolve([]) };
+
 /**
  * Loads and checks the configuration: its schema, its names, and the files and variables that it refers to. `BAO_*` and
  * `VAULT_*` fill the gaps of a single cluster, or define the whole cluster if the default file does not exist. All
  * paths in the result are absolute. Never throws.
  */
 export async function loadConfig(given: ConfigSource): Promise<ConfigLoading> {
-  const source = { readers: diskReaders, alsoJudge: () => Promise.resolve([]), ...given };
+  const source = { ...DEFAULTS, ...given };
   const text = await source.readers.readText(source.file).catch((error: unknown) => error);
   if (typeof text !== "string") return await loadWithoutFile(source, text);
   const loading = await loadStrictly(source, text);
@@ -79,16 +81,19 @@ async function loadStrictly(source: Source, text: string): Promise<ConfigLoading
 }
 
 async function loadWithoutFile(source: Source, why: unknown): Promise<ConfigLoading> {
-  const { file, env } = source;
+  const { file } = source;
   const fallback = file === DEFAULT_CONFIG_FILE && errorCode(why) === "ENOENT";
-  const found = fallback ? configFromEnvironment(env) : undefined;
-  if (found === undefined) {
-    const advice = fallback
-      ? "; name another with --config, or a server in VAULT_ADDR"
-      : "; name another with --config";
-    return { ok: false, findings: [unreadableFile(file, why, advice)] };
-  }
-  const { config, problems } = await judge(found, source, undefined);
+  const loading = fallback ? await loadImplicitConfig(source) : undefined;
+  const advice = fallback ? "; name another with --config, or a server in VAULT_ADDR" : "; name another with --config";
+  return loading ?? { ok: false, findings: [unreadableFile(file, why, advice)] };
+}
+
+/** The cluster that the `vault` or `bao` command would ask; undefined if no variable names a server. */
+export async function loadImplicitConfig(given: Omit<ConfigSource, "file">): Promise<ConfigLoading | undefined> {
+  const source = { ...DEFAULTS, ...given, file: DEFAULT_CONFIG_FILE };
+  const found = configFromEnvironment(source.env);
+  if (found === undefined) return undefined;
+  const { config, problems } = await judge(await withSavedToken(found, source.env, source.readers), source, undefined);
   return judged(config, problems, ({ path, rule, message }) => ({
     file: "environment",
     line: 1,

@@ -64,7 +64,11 @@ export const Config = z.strictObject({
   ),
 });
 
-export type Config = Omit<z.infer<typeof Config>, "store"> & { store: StoreConfig };
+export type Config = Omit<z.infer<typeof Config>, "store"> & {
+  store: StoreConfig;
+  /** There is no file: the `VAULT_*` or `BAO_*` variables name the cluster. */
+  readonly isImplicit?: true;
+};
 
 export function configJsonSchema(): Readonly<Record<string, unknown>> {
   const { $schema, ...schema } = z.toJSONSchema(Config, { io: "input" });

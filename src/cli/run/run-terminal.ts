@@ -104,8 +104,9 @@ export function createIdentify({ settings, env, idTokenFile }: Identification): 
   const people = openPeople({ config: () => config, env, logger: createLogger("warn") });
   return async () => {
     config = await reread();
-    if (idTokenFile === undefined) return await people.byTerminal(terminalUser());
-    return await people.byIdToken(await readSecret({ file: idTokenFile }, { env }));
+    if (idTokenFile !== undefined) return await people.byIdToken(await readSecret({ file: idTokenFile }, { env }));
+    const user = await people.byTerminal(terminalUser());
+    return config.isImplicit === true ? { ...user, role: "responder", isOnlooker: true } : user;
   };
 }
 

@@ -44,6 +44,8 @@ export type Actor = Person & {
   readonly standing?: Standing;
   /** The person's assistant acts, not the person. Whatever the role, it may only start runs that read. */
   readonly isAssistant?: true;
+  /** The user of a terminal that has no configuration. They may steer only dry runs and runs that read. */
+  readonly isOnlooker?: true;
 };
 
 /** The id stays the person's, so that they count as the starter of what their assistant starts. */

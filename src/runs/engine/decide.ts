@@ -20,6 +20,7 @@ import { expireVotes } from "./vote-expiry.ts";
 
 /** Decides what a command leads to. Pure: the same command on the same run always gives the same events. */
 export function decide(command: RunCommand, run: Run, program: Program): Decision {
+  if (isBarredOnlooker(command, run)) return refuse("role", NEEDS_CONFIGURATION);
   if (command.type === "start") return start(command, run, program);
   if ("by" in command && command.by.isAssistant === true)
     return refuse("role", "an assistant may only read; a person must do this");
@@ -27,6 +28,15 @@ export function decide(command: RunCommand, run: Run, program: Program): Decisio
   if (run.status === "finished")
     return "by" in command ? refuse("ended", `this run has ended (${run.result}): ${run.text}`) : nothing;
   return decideStop(command, run, program) ?? decideOpen(command, run, program);
+}
+
+const NEEDS_CONFIGURATION =
+  "this runbook can change the cluster, and that needs a configuration; see its plan with --dry-run, or run `sealwatch init`";
+
+function isBarredOnlooker(command: RunCommand, run: Run): boolean {
+  if (!("by" in command) || command.by.isOnlooker !== true) return false;
+  if (command.type === "start") return !command.dryRun && changesSomething(command);
+  return run.status !== "none" && !run.dryRun && changesSomething(run);
 }
 
 // oxlint-disable-next-line complexity -- one case a command, one line a case: the table of what can be asked
