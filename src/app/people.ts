@@ -19,6 +19,7 @@ import {
 } from "../people/access/roster.ts";
 import type { SlackAccount, SlackDirectory, Told } from "../people/access/sources.ts";
 import type { IdTokens } from "../people/identity/id-tokens.ts";
+import { findTokenHolder, tokenRefused } from "../people/identity/personal-tokens.ts";
 import { createFreshSlackDirectory, type FreshSlackDirectory } from "../people/identity/slack-cache.ts";
 import { identify, type Sources } from "./identify.ts";
 import { isOnCall, openOnCall, readSchedules, type ReadOnCall } from "./on-call.ts";
@@ -59,13 +60,19 @@ export type People = {
   readonly forgetSlack: () => void;
 };
 
-type PeopleOptions = Sources & { readonly idTokens: (oidc: Oidc) => IdTokens };
+type PeopleOptions = Sources & {
+  readonly idTokens: (oidc: Oidc) => IdTokens;
+  /** Where personal tokens with `{ env }` are looked up; empty by default. */
+  readonly env?: OpenPeopleOptions["env"];
+};
 
 /** A person who is not listed is identified by their Slack, terminal or OIDC id, and has only what groups grant. */
 export function createPeople(options: PeopleOptions): People {
   const { access, slack, idTokens, onCall } = options;
   const verifier = cacheVerifier(idTokens);
   const verify = async (token: Secret): Promise<Identity> => {
+    const holder = await identifyHolder(token, options);
+    if (holder !== undefined) return holder;
     const { hasClaim, aliases = [], ...names } = await verifier(oidcOf(access())).verify(token);
     const claims = access().groups.flatMap(({ claim }) => claim ?? []);
     return { via: "oidc", ...names, aliases: [...aliases], claims: claims.filter(hasClaim) };
@@ -76,6 +83,7 @@ export function createPeople(options: PeopleOptions): People {
   };
   const byIdentity = async (identity: Identity): Promise<Actor> => {
     const { via, sub, subject, claims } = identity;
+    if (via === "token") return await identify(options, { id: subject, name: subject }, { account: subject });
     const person = { id: `oidc:${sub}`, name: subject, accounts: identityAccounts(identity) };
     return await identify(options, person, { account: `${via}:${subject}`, claims });
   };
@@ -120,6 +128,14 @@ function memberOf({ people }: Roster, id: string): string | undefined {
 
 function personOf(listed: ListedPerson | undefined, surface: Surface, id: string): Person {
   return listed === undefined ? { id: `${surface}:${id}`, name: id } : { id: listed.name, name: listed.name };
+}
+
+/** Undefined if the token may be an ID token instead. */
+async function identifyHolder(token: Secret, { access, env = {} }: PeopleOptions): Promise<Identity | undefined> {
+  const { people, oidc } = access();
+  const holder = await findTokenHolder(token, people, { env });
+  if (holder !== undefined || oidc !== undefined || people.every((person) => person.token === undefined)) return holder;
+  throw tokenRefused("no person has it; ask for a new one");
 }
 
 function oidcOf({ oidc }: Access): Oidc {
@@ -177,6 +193,7 @@ export function openPeople({ config, env, logger, ...more }: OpenPeopleOptions):
   const { slack } = config();
   return createPeople({
     ...more,
+    env,
     access: () => config().access,
     slack:
       slack === undefined

@@ -34,7 +34,7 @@ export function defaultConfigFile(env: Env): string {
 
 /** Takes a file and never the token itself, because other processes can read arguments. */
 export function idTokenOption(env: Env): Option {
-  const option = new Option("--id-token-file <file>", "file with an ID token that identifies you (access.oidc)");
+  const option = new Option("--id-token-file <file>", "file with your personal token, or an ID token of access.oidc");
   const file = env["SEALWATCH_ID_TOKEN_FILE"];
   return file === undefined || file === "" ? option : option.default(file);
 }

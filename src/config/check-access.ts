@@ -62,7 +62,9 @@ function checkSubject(
  */
 function checkIds(person: PersonEntry, path: DocumentPath, access: Access): readonly ConfigProblem[] {
   const key = openSources(access).slack ? "slack" : "oidc";
-  const isElsewhere = SURFACES.some((surface) => surface !== key && person[surface] !== undefined);
+  const isElsewhere = [...SURFACES, "token" as const].some(
+    (surface) => surface !== key && person[surface] !== undefined,
+  );
   if (!unlistedMayBelong(access) || person[key] !== undefined || !isElsewhere) return [];
   const source = key === "slack" ? "a Slack user group" : "a claim of ID tokens";
   const why = `${source} admits people who are not listed, and "${person.name}" could be one of them under a second id, with a second vote`;

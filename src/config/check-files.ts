@@ -46,7 +46,7 @@ export async function checkFiles(config: Config, world: World): Promise<readonly
   ];
 }
 
-function tokensOf({ clusters }: Config): readonly Named<SecretSource>[] {
+function tokensOf({ clusters, access }: Config): readonly Named<SecretSource>[] {
   return [
     ...clusters.flatMap(({ token, operatorToken }, index): Named<SecretSource>[] => [
       { path: ["clusters", index, "token"], value: token, severity: "warning" },
@@ -55,6 +55,11 @@ function tokensOf({ clusters }: Config): readonly Named<SecretSource>[] {
     ...takesOf(clusters).map(({ path, take }): Named<SecretSource> => ({
       path: [...path, "token"],
       value: take?.token,
+      severity: "warning",
+    })),
+    ...access.people.map(({ token }, index): Named<SecretSource> => ({
+      path: ["access", "people", index, "token"],
+      value: token,
       severity: "warning",
     })),
   ];

@@ -8,8 +8,16 @@ export function checkSignIn(config: Config): readonly ConfigProblem[] {
   const { signIn, access } = config;
   if (signIn === undefined) return [];
   const { oidc, proxy } = signIn;
-  if ((oidc === undefined) === (proxy === undefined))
+  if (oidc !== undefined && proxy !== undefined)
     return [configError(["signIn"], "choice", "people sign in in one way: give either `oidc` or `proxy`")];
+  if ((oidc ?? proxy ?? access.people.find(({ token }) => token !== undefined)) === undefined)
+    return [
+      configError(
+        ["signIn"],
+        "no-sign-in",
+        "no one can sign in: give either `oidc` or `proxy`, or give people a `token`",
+      ),
+    ];
   const noIssuer = "the issuer and the client id are missing: add `access.oidc`";
   return [
     ...checkPublicUrl(config),

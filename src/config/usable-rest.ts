@@ -139,7 +139,7 @@ async function judgeWithout(whole: unknown, removed: readonly DocumentPath[], ju
  */
 function isAboutRemoved({ path, rule }: ConfigProblem, removed: readonly DocumentPath[]): boolean {
   if (rule === "no-slack") return removed.some((each) => each[0] === "slack" && each.length === 1);
-  if (rule === "no-issuer") return removed.some((each) => each[0] === "access");
+  if (rule === "no-issuer" || rule === "no-sign-in") return removed.some((each) => each[0] === "access");
   const isOfCluster = rule === "unknown-cluster" || (rule === "unknown-name" && path[0] === "slack");
   return isOfCluster && removed.some((each) => each[0] === "clusters" && each.length === 2);
 }

@@ -55,6 +55,7 @@ const FORMS: readonly SecretForm[] = [
 /** Also a token that directly follows other text, such as `%20`. Its capitals tell it from a name like `archvs.example`. */
 const WIDER_FORMS: readonly SecretForm[] = [
   { name: "Vault token", form: /hv[sbr]\.(?=[\w-]*[A-Z])[\w-]{20,}/gu },
+  { name: "sealwatch token", form: /\bswp_[\w-]{43}/gu },
   ...FORMS,
 ];
 

@@ -18,6 +18,7 @@ const FORMS: readonly Form[] = [
   // Tokens of Vault before 1.10 and of OpenBao. Only their digits tell them from code such as `s.someLongName`.
   { kind: "Vault token", form: /\b[sbr]\.[A-Za-z0-9]{24,}/gu, counts: isRandom },
   { kind: "Slack token", form: /\bx(?:ox[a-eoprs]|app)-[\w-]{8,}/gu, counts: (match) => /\d/u.test(match) },
+  { kind: "sealwatch token", form: /\bswp_[\w-]{43}/gu, counts: () => true },
   { kind: "Slack hook", form: /\bhooks\.slack\.com\/[a-z]+\/[\w/-]{20,}/gu, counts: () => true },
   { kind: "JWT", form: /\beyJ[\w-]{8,}\.eyJ[\w-]{8,}\.[\w-]+/gu, counts: () => true },
   // 33 bytes: one of several key shares. No digest has that length.
@@ -78,6 +79,7 @@ const ROTATION: Readonly<Record<string, string>> = {
     "rekey the cluster (`vault operator rekey`, with `-target=recovery` for recovery keys): one holder's share is no longer theirs alone",
   "Slack token":
     "revoke it in the app's settings (OAuth & Permissions), and give sealwatch the new one if it is its own",
+  "sealwatch token": "replace the file of `access.people[].token`: whoever has the token can approve as that person",
   "Slack hook": "remove it in the app's settings (Incoming Webhooks): whoever has the address can post",
   "private key": "make a new key, revoke the certificate of the old one and replace both where they are used",
   JWT: "end the session or delete the service account token that it belongs to; it is valid until it expires",

@@ -50,7 +50,7 @@ function basePathOf({ locals }: Response): string {
 /** The link that signs the visitor in and leads back here; undefined if they are signed in, or cannot do it here. */
 export function signInUrl(response: Response): string | undefined {
   const { signIn, person } = visitorOf(response);
-  if (signIn?.provider === undefined || person !== undefined) return undefined;
+  if (signIn === undefined || signIn.proxy !== undefined || person !== undefined) return undefined;
   const { baseUrl, path, url, query } = response.req;
   const isClean = findSecret(JSON.stringify(query)) === undefined && !baseUrl.startsWith("/sign-in");
   const here = `${baseUrl}${isClean ? url : path}`.replace(/(?<=.)\/$/u, "");

@@ -19,6 +19,9 @@ export const PersonEntry = z.strictObject({
     .min(1)
     .optional()
     .describe(`Their value of \`oidc.subjectClaim\`; \`${NOBODY}\` for someone who gets no ID tokens.`),
+  token: SecretSource.optional().describe(
+    "Their personal token, of at least 32 random characters. With `signIn`, it identifies them without a provider.",
+  ),
   email: z.string().min(1).optional().describe("Their e-mail address in PagerDuty or Opsgenie, for `groups[].onCall`."),
   groups: z.array(z.string().min(1)).default([]).describe("Names of the groups that they belong to."),
 });

@@ -35,7 +35,9 @@ export const SignIn = z.strictObject({
     .prefault("12h")
     .describe("How long a sign-in lasts. The groups that the provider named count for that long."),
   oidc: Provider.optional().describe("People sign in at the issuer of `access.oidc`; its `audience` is the client id."),
-  proxy: Proxy.optional().describe("Instead of `oidc`: a proxy in front of sealwatch signs people in."),
+  proxy: Proxy.optional().describe(
+    "Instead of `oidc`: a proxy signs people in. With neither, they use `people[].token`.",
+  ),
   anonymous: z
     .enum(["summary", "everything"])
     .default("summary")

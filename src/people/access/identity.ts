@@ -2,10 +2,10 @@ import { z } from "zod";
 
 /** What an issuer or a proxy said of a person. It has no role: that is looked up at each request. */
 export const Identity = z.object({
-  via: z.enum(["oidc", "proxy"]),
+  via: z.enum(["oidc", "proxy", "token"]),
   /** Never reassigned to another person. */
   sub: z.string(),
-  /** What `people[].oidc` is compared with. */
+  /** What `people[].oidc` is compared with; for a personal token, the listed person's name. */
   subject: z.string(),
   /** Further accounts that the token names, such as `email:…`. They grant nothing: they only show who is who. */
   aliases: z.array(z.string()).optional(),

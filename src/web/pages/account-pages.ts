@@ -10,9 +10,9 @@ export function accountPage({ name, role, groups, standing }: Actor, { identity,
     <section><dl>
       <dt>Role</dt><dd>${role === undefined ? noRole : html`<b>${role}</b> <span class="soft">from ${standing?.source}</span>`}</dd>
       <dt>Groups</dt><dd>${groups.length === 0 ? "None." : groups.join(", ")}</dd>
-      ${identity.via === "oidc" && html`<dt>Signed in until</dt><dd>${timeTag(expiresAt)}</dd>`}</dl>
+      ${identity.via !== "proxy" && html`<dt>Signed in until</dt><dd>${timeTag(expiresAt)}</dd>`}</dl>
       ${standing?.untold.map((clause) => html`<p class="soft">Note: ${clause}.</p>`)}
-      ${identity.via === "oidc" && html`<form method="post" action="/sign-in/end"><button>Sign out</button></form>`}</section>
+      ${identity.via !== "proxy" && html`<form method="post" action="/sign-in/end"><button>Sign out</button></form>`}</section>
     <section><h2>Your assistant</h2>
       <p>With a token, an assistant may read what you may read, and start runs that only read. It can never approve or answer a run.</p>
       <form method="post" action="/sign-in/assistant"><button>Make a token for an assistant</button></form></section>`;
@@ -36,6 +36,6 @@ export function assistantTokenPage(url: string, token: Secret, { identity, expir
   const body = html`<h1>A token for your assistant</h1>
     <section><p>Add a server of the Model Context Protocol with this address:</p><pre>${url}</pre>
       <p>and this header:</p><pre>Authorization: Bearer ${token.reveal()}</pre>
-      <p class="soft">It is shown only now. It works until ${timeTag(expiresAt)}${identity.via === "oidc" && ", or until you sign out in this browser"}.</p></section>`;
+      <p class="soft">It is shown only now. It works until ${timeTag(expiresAt)}${identity.via !== "proxy" && ", or until you sign out in this browser"}.</p></section>`;
   return { title: "A token for your assistant", body };
 }

@@ -9,6 +9,7 @@ import { accountPage, assistantTokenPage, terminalCodePage, terminalPage } from 
 import { refusedPage } from "../pages/error-pages.ts";
 import { takeForm } from "./forms.ts";
 import type { SignIn } from "./sign-in.ts";
+import { createTokenForm } from "./token-form.ts";
 import { cookieOf, visitorOf } from "./visitor.ts";
 
 type Parts = { readonly signIn: SignIn; readonly clock: Clock; readonly logger: Logger };
@@ -23,11 +24,11 @@ export function createSignInRouter(parts: Parts): Router {
   const router = express.Router();
   router.get(
     "/",
-    forPerson(signIn, (response, { actor, session }) => sendPage(response, accountPage(actor, session))),
+    forPerson((response, { actor, session }) => sendPage(response, accountPage(actor, session))),
   );
   router.get(
     "/terminal/:challenge",
-    forPerson(signIn, (response, { actor }) => sendPage(response, terminalPage(actor))),
+    forPerson((response, { actor }) => sendPage(response, terminalPage(actor))),
   );
   router.post(
     "/terminal/:challenge",
@@ -45,9 +46,9 @@ export function createSignInRouter(parts: Parts): Router {
       sendPage(response, assistantTokenPage(`${publicUrl}/mcp`, await sessions.write("assistant", session), session));
     }),
   );
-  if (provider === undefined) return router;
-  router.get("/begin", begin(parts, provider));
-  router.get("/callback", finish(parts, provider));
+  if (signIn.proxy !== undefined) return router;
+  if (provider === undefined) router.use("/begin", tokenForm(parts));
+  else router.get("/begin", begin(parts, provider)).get("/callback", finish(parts, provider));
   router.post(
     "/end",
     ...takeForm(signIn, async ({ session }, _request, response) => {
@@ -62,12 +63,12 @@ export function createSignInRouter(parts: Parts): Router {
 type Person = NonNullable<ReturnType<typeof visitorOf>["person"]>;
 
 /** Sends an anonymous visitor to the provider first. */
-function forPerson(signIn: SignIn, answer: (response: Response, person: Person) => void): RequestHandler {
+function forPerson(answer: (response: Response, person: Person) => void): RequestHandler {
   return (_request, response) => {
     const { person, why = "the proxy named no person" } = visitorOf(response);
     const url = signInUrl(response);
     if (person !== undefined) answer(response, person);
-    else if (signIn.provider !== undefined && url !== undefined) response.redirect(303, url);
+    else if (url !== undefined) response.redirect(303, url);
     else sendPage(response, refusedPage(`You are not signed in: ${why}.`));
   };
 }
@@ -79,6 +80,17 @@ function begin({ signIn: { sessions, publicUrl } }: Parts, provider: OidcClient)
       cookieOf(publicUrl, "pending").write(response, await sessions.writePending(pending), PENDING_MS);
       response.redirect(303, url);
     });
+}
+
+function tokenForm({ signIn, clock, logger }: Parts): Router {
+  const { sessions, publicUrl } = signIn;
+  return createTokenForm(signIn, logger, async (identity, { query: { next } }, response) => {
+    const session = sessions.begin(identity);
+    const token = await sessions.write("browser", session);
+    logger.info("a person signed in", { person: identity.subject });
+    cookieOf(publicUrl, "session").write(response, token, session.expiresAt - clock.now());
+    response.redirect(303, publicUrl + (typeof next === "string" && OWN_PAGE.test(next) ? next : "/"));
+  });
 }
 
 /** The pages to which a person may return. The limit keeps the cookie below a browser's 4 kB. */

@@ -11,11 +11,11 @@ export type SignIn = {
   /** The address at which people reach sealwatch, without a slash at its end. */
   readonly publicUrl: string;
   readonly sessions: Sessions;
-  /** Exactly one of `provider` and `proxy` is set. */
+  /** At most one of `provider` and `proxy` is set. With neither, people type their personal token. */
   readonly provider?: OidcClient | undefined;
   /** Undefined if the proxy names no person. Throws `FailureError` for a header that did not come from the proxy. */
   readonly proxy?: ((request: IncomingMessage) => Promise<Identity | undefined>) | undefined;
-  /** Throws `FailureError` if the ID token is invalid. */
+  /** Throws `FailureError` if the ID token or personal token is invalid. */
   readonly verify: (idToken: Secret) => Promise<Identity>;
   /** The person with their current role. */
   readonly actorOf: (identity: Identity) => Promise<Actor>;

@@ -1,0 +1,91 @@
+import { rename, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { describe, expect, it, jest } from "@jest/globals";
+import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { main } from "../../src/cli/main.ts";
+import { call, captureIo } from "./captured-io.ts";
+import { startClusterFiles, type ClusterFiles } from "./cluster-files.ts";
+
+jest.setTimeout(60_000);
+
+const envOf = ({ cluster, directory }: ClusterFiles, node = 1) => ({
+  HOME: directory,
+  VAULT_ADDR: cluster.nodes[node]?.address ?? "",
+});
+
+const changesOf = ({ cluster }: ClusterFiles) =>
+  cluster.calls.filter(({ method, path }) => method !== "GET" && !path.includes("capabilities"));
+
+async function nodesSeen(env: Record<string, string>, ...args: readonly string[]): Promise<number> {
+  const [report] = JSON.parse((await call(["status", "--json", ...args], env)).out) as [{ nodes: unknown[] }];
+  return report.nodes.length;
+}
+
+describe("without a configuration", () => {
+  it("shows the whole cluster from a standby, with the token that `vault login` saved", async () => {
+    await using files = await startClusterFiles();
+    expect(await nodesSeen(envOf(files))).toBe(1);
+
+    await writeFile(join(files.directory, ".vault-token"), `${files.cluster.rootToken}\n`);
+
+    expect(await nodesSeen(envOf(files))).toBe(3);
+  });
+
+  it("prefers the variable to the saved token, and follows BAO_TOKEN_PATH", async () => {
+    await using files = await startClusterFiles();
+    await writeFile(join(files.directory, ".vault-token"), "expired");
+    await writeFile(join(files.directory, "bao-token"), files.cluster.rootToken);
+
+    expect(await nodesSeen({ ...envOf(files), VAULT_TOKEN: files.cluster.rootToken })).toBe(3);
+    expect(await nodesSeen({ ...envOf(files), BAO_TOKEN_PATH: join(files.directory, "bao-token") })).toBe(3);
+  });
+
+  it("does not call a cluster down because the saved token has expired", async () => {
+    await using files = await startClusterFiles();
+    await writeFile(join(files.directory, ".vault-token"), "expired");
+
+    expect(await call(["status"], envOf(files, 0))).toMatchObject({ code: 0 });
+  });
+
+  it("never lends the saved token to a configuration file", async () => {
+    await using files = await startClusterFiles();
+    await writeFile(join(files.directory, ".vault-token"), files.cluster.rootToken);
+
+    const { out } = await call(["status", "--config", files.config], envOf(files));
+
+    expect(out).toContain("no token is configured");
+  });
+
+  it("runs what only reads, plans the rest, and starts nothing that could change the cluster", async () => {
+    await using files = await startClusterFiles();
+    const env = { ...envOf(files), VAULT_TOKEN: files.cluster.rootToken };
+
+    expect(await call(["run", "first-look"], env)).toMatchObject({ code: 0 });
+    expect((await call(["run", "move-leader", "node=vault-0", "--dry-run"], env)).out).toContain("PLAN: 1 call");
+    for (const words of [["move-leader", "node=vault-0"], ["lease-explosion"], ["rotate-keyring", "--drill"]])
+      expect(await call(["run", ...words], env)).toMatchObject({
+        code: 2,
+        err: expect.stringContaining("sealwatch init"),
+      });
+    expect(changesOf(files)).toEqual([]);
+  });
+
+  it("cannot steer a run of a configured sealwatch whose store it finds", async () => {
+    await using files = await startClusterFiles();
+    const env = { ...envOf(files), VAULT_TOKEN: files.cluster.rootToken };
+    const stop = new AbortController();
+    const { io, out } = captureIo();
+    const words = ["run", "move-leader", "node=vault-0", "--config", files.config];
+    const running = main(words, { io, env, signal: stop.signal });
+    const runId = await waitFor("a gate", async () => /(?<=sealwatch approve )run-\w+/u.exec(out.join("\n"))?.[0]);
+    const before = process.cwd();
+    await rename(files.config, `${files.config}.away`);
+    process.chdir(files.directory);
+
+    const answer = await call(["abort", runId, "--reason", "none"], env).finally(() => process.chdir(before));
+    stop.abort();
+    await running;
+
+    expect(answer).toMatchObject({ code: 2, err: expect.stringContaining("needs a configuration") });
+  });
+});

@@ -1,0 +1,97 @@
+import { rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "@jest/globals";
+import { newPersonalToken } from "../../src/people/identity/personal-tokens.ts";
+import { seeRun } from "../acceptance/night-world.ts";
+import { call } from "../cli/captured-io.ts";
+import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { abortOpenRuns, pageAt, post, startSignInWorld, startToGate, type SignInWorld } from "./sign-in-world.ts";
+
+const NAMES = ["alice", "bob", "carol", "dave", "erin", "frank"] as const;
+
+describe("personal tokens", () => {
+  const stack = new AsyncDisposableStack();
+  const shared = newPersonalToken().reveal();
+  const tokens = {
+    alice: newPersonalToken().reveal(),
+    bob: newPersonalToken().reveal(),
+    carol: newPersonalToken().reveal(),
+    dave: shared,
+    erin: shared,
+    frank: "guessable",
+  };
+  let world: SignInWorld;
+  let folder = "";
+
+  beforeAll(async () => {
+    folder = stack.use(await temporaryDirectory()).path;
+    for (const name of NAMES) await writeFile(join(folder, name), `${tokens[name]}\r\n`);
+    const people = NAMES.map((name) => ({ name, role: "approver", token: { file: join(folder, name) } }));
+    world = stack.use(await startSignInWorld({ access: { people }, signIn: { sessionKey: { env: "SESSION_KEY" } } }));
+  });
+  afterEach(async () => await abortOpenRuns(world));
+  afterAll(async () => await stack.disposeAsync());
+
+  const me = async (token: string) =>
+    await fetch(`${world.app.address}/api/me`, { headers: { Authorization: `Bearer ${token}` } });
+  const signIn = async (token: string, headers = {}, next = "/runs") =>
+    await post(world, `/sign-in/begin?next=${encodeURIComponent(next)}`, { token }, headers);
+  const browserOf = async (token: string) => ({
+    Cookie: (await signIn(token)).headers.getSetCookie()[0]?.split(";")[0] ?? "",
+  });
+
+  it("let a second person approve from a terminal, and never the starter", async () => {
+    const leader = world.cluster.leader();
+    const { runId, approval } = await startToGate(world, (await browserOf(` ${tokens.alice}\n`)) as never);
+    const approve = async (name: string) =>
+      await call([
+        ...["approve", runId, "--plan", approval.planHash.slice(0, 12)],
+        ...["--server", world.app.address, "--id-token-file", join(folder, name)],
+      ]);
+
+    expect(await approve("alice")).toMatchObject({ code: 2, err: expect.stringContaining("alice started this run") });
+    expect(await approve("bob")).toMatchObject({ code: 0 });
+
+    await seeRun(world.app, runId, "has called", () => world.cluster.leader() !== leader);
+    for (const token of Object.values(tokens)) expect(world.log()).not.toContain(token);
+  });
+
+  it.each([
+    ["no one has", newPersonalToken().reveal(), "no person has it"],
+    ["two people share", shared, "several people have it"],
+    ["could be guessed", tokens.frank, "fewer than 32 characters"],
+  ])("refuse a token that %s", async (_which, token, why) => {
+    const [api, form] = [await me(token), await signIn(token)];
+
+    expect([api.status, form.status, form.headers.getSetCookie()]).toEqual([401, 403, []]);
+    expect(await api.text()).toContain(why);
+    const page = await form.text();
+    expect(page).toContain(why);
+    expect(page).not.toContain(token);
+  });
+
+  it("end with their file, and an empty token never stands for a missing one", async () => {
+    expect(await (await me(tokens.carol)).json()).toMatchObject({ id: "carol", role: "approver" });
+    await rm(join(folder, "carol"));
+
+    expect([(await me(tokens.carol)).status, (await signIn("")).status]).toEqual([401, 403]);
+  });
+
+  it("sign in only from our own form, and lead only to our own pages", async () => {
+    const foreign = await signIn(tokens.bob, { Origin: "https://other.example" });
+    const away = await signIn(tokens.bob, {}, "//other.example");
+
+    expect([foreign.status, foreign.headers.getSetCookie()]).toEqual([403, []]);
+    expect(away.headers.get("Location")).toBe(`${world.app.address}/`);
+  });
+
+  it("are offered to a visitor, who can sign out again", async () => {
+    expect(await pageAt(world, "/sign-in")).toContain("Your personal token");
+    const browser = await browserOf(tokens.bob);
+    expect(await pageAt(world, "/sign-in", browser)).toContain("You are bob");
+
+    await post(world, "/sign-in/end", {}, browser);
+
+    expect(await pageAt(world, "/sign-in", browser)).toContain("Your personal token");
+  });
+});
