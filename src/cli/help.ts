@@ -25,7 +25,7 @@ const GROUPS: Readonly<Record<string, readonly (readonly [names: string, summary
     ["store", "back up, restore and prune the store of runs"],
   ],
   Setup: [
-    ["demo", "try sealwatch on this machine"],
+    ["demo, init", "try sealwatch; set it up for your cluster"],
     ["serve", "run the exporter, the Slack bot and the web UI"],
     ["config, doctor", "check the configuration; check the clusters' setup"],
     ["policy, alerts", "print Vault policies; print Prometheus rules"],

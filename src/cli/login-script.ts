@@ -1,3 +1,4 @@
+import { isAbsolute } from "node:path";
 import type { Settings } from "../app/load-settings.ts";
 import type { Auth } from "../config/sections/auth.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
@@ -13,8 +14,10 @@ export type LoginFlags = {
   readonly audience?: string;
 };
 
-/** A login with `method: kubernetes`, and the part of `sealwatch policy` that its token needs. */
-type Login = Extract<Auth, { method: "kubernetes" }> & { readonly part: keyof typeof POLICY_NAMES };
+type Method = "kubernetes" | "approle";
+
+/** A login, and the part of `sealwatch policy` that its token needs. An AppRole is named after its role id. */
+type Login = Extract<Auth, { method: Method }> & { readonly role: string; readonly part: keyof typeof POLICY_NAMES };
 
 const POLICY_NAMES = {
   all: "sealwatch",
@@ -22,8 +25,15 @@ const POLICY_NAMES = {
   snapshots: "sealwatch-snapshots",
 } as const;
 
-/** `sealwatch policy kubernetes-auth`: a shell script that prepares one cluster for the logins of a service account. */
-export function printLoginScript(io: Io, settings: Settings, flags: LoginFlags): number {
+type ScriptOptions = {
+  /** With it, the script is for the logins with `method: kubernetes`; without it, for those with `approle`. */
+  readonly account: { readonly namespace: string; readonly name: string; readonly audience: string } | undefined;
+  /** The script refuses to run on another cluster. */
+  readonly clusterId: string | undefined;
+};
+
+/** `sealwatch policy kubernetes-auth` and `approle-auth`: a shell script that prepares one cluster for those logins. */
+export function printLoginScript(io: Io, settings: Settings, method: Method, flags: LoginFlags): number {
   const refuse = (why: string): number => {
     io.err(`sealwatch policy: ${why}`);
     return EXIT.badInput;
@@ -32,62 +42,103 @@ export function printLoginScript(io: Io, settings: Settings, flags: LoginFlags):
     return refuse("the policies would lack the permissions that the broken parts need; correct the errors above first");
   const cluster = chooseCluster(settings, flags.cluster);
   if (typeof cluster === "string") return refuse(cluster);
-  const account = /^(?<namespace>[a-z0-9-]+)\/(?<name>[a-z0-9.-]+)$/u.exec(flags.serviceAccount ?? "")?.groups;
-  if (account === undefined) return refuse("name the service account that logs in: --service-account NAMESPACE/NAME");
-  const logins = loginsOf(cluster);
-  if (logins.length === 0)
-    return refuse(`cluster ${cluster.name} has no login with \`method: kubernetes\`; configure \`auth\` first`);
-  const roles = [...Map.groupBy(logins, ({ namespace, mount, role }) => [namespace, mount, role].join(" ")).values()];
-  if (roles.some((alike) => alike.length > 1 && alike.some(({ part }) => part === "operator")))
-    return refuse("`operator.auth` shares its role with a login that is kept, which could then act; give it its own");
-  const bound = [
-    `bound_service_account_names=${account["name"]}`,
-    `bound_service_account_namespaces=${account["namespace"]}`,
-    `audience=${quote(flags.audience ?? "")}`,
-  ];
-  io.out(script({ ...settings, config: { ...settings.config, clusters: [cluster] } }, roles, bound));
+  const account = accountOf(flags);
+  if (method === "kubernetes" && account === undefined)
+    return refuse("name the service account that logs in: --service-account NAMESPACE/NAME");
+  const why = whyNoScript(cluster, method);
+  if (why !== undefined) return refuse(why);
+  const alone = { ...settings, config: { ...settings.config, clusters: [cluster] } };
+  io.out(loginScript(alone, { account, clusterId: cluster.clusterId }));
   return EXIT.fine;
 }
 
-/** A restore drill gets no role, because its isolated copy could not check the login. */
-function loginsOf({ auth, operator, backups, namespace }: ClusterConfig): readonly Login[] {
+function accountOf({ serviceAccount = "", audience = "" }: LoginFlags): ScriptOptions["account"] {
+  const { namespace, name } = /^(?<namespace>[a-z0-9-]+)\/(?<name>[a-z0-9.-]+)$/u.exec(serviceAccount)?.groups ?? {};
+  return namespace === undefined || name === undefined ? undefined : { namespace, name, audience };
+}
+
+function whyNoScript(cluster: ClusterConfig, method: Method): string | undefined {
+  const roles = rolesOf(cluster, method);
+  if (roles.length === 0)
+    return `cluster ${cluster.name} has no login with \`method: ${method}\`; configure \`auth\` first`;
+  if (roles.some((alike) => alike.length > 1 && alike.some(({ part }) => part === "operator")))
+    return "`operator.auth` shares its role with a login that is kept, which could then act; give it its own";
+  if (roles.flat().some((login) => login.method === "approle" && !("file" in login.secretId)))
+    return "the script saves each secret id in a file; write `secretId: { file: … }`";
+  return undefined;
+}
+
+/** The logins, grouped by their role. A restore drill gets none, because its isolated copy could not check the login. */
+function rolesOf({ auth, operator, backups, namespace }: ClusterConfig, method: Method): readonly (readonly Login[])[] {
   const all = [
     ["all", auth],
     ["operator", operator?.auth],
     ...backups.map(({ take }) => ["snapshots", take?.auth] as const),
   ] as const;
-  return all.flatMap(([part, login]) =>
-    login?.method === "kubernetes" ? [{ ...login, namespace: login.namespace ?? namespace, part }] : [],
-  );
+  const logins = all.flatMap(([part, login]): Login[] => {
+    if ((login?.method !== "kubernetes" && login?.method !== "approle") || login.method !== method) return [];
+    const role = login.method === "approle" ? login.roleId : login.role;
+    return [{ ...login, role, namespace: login.namespace ?? namespace, part }];
+  });
+  return [...Map.groupBy(logins, (login) => [login.namespace, login.mount, login.role].join(" ")).values()];
 }
 
-/** `settings` has one cluster, and each entry of `roles` has the logins that share a role. */
-function script(settings: Settings, roles: readonly (readonly Login[])[], bound: readonly string[]): string {
+/** `settings` has one cluster. */
+export function loginScript(settings: Settings, { account, clusterId }: ScriptOptions): string {
   const { clusters } = settings.config;
   const program = programOf(clusters);
-  const parts = roles.flatMap((logins) => {
-    const [login] = logins;
-    if (login === undefined) return [];
-    const { namespace = "", mount, role, part } = login;
-    const needed = [...new Set(logins.map((each) => each.part))];
-    const policies = needed.map(
+  const roles = clusters.flatMap((cluster) => rolesOf(cluster, account === undefined ? "approle" : "kubernetes"));
+  const isMovable = roles.flatMap(secretFilesOf).some((file) => !isAbsolute(file));
+  return [
+    head(clusters[0]?.name ?? "", program),
+    ...(clusterId === undefined || clusterId === "" ? [] : [clusterGuard(clusterId, program)]),
+    account === undefined ? approleFunctions(program, isMovable) : kubernetesFunctions(program),
+    ...roles.flatMap((logins) => roleCommands(settings, logins, account)),
+  ]
+    .join("\n")
+    .trimEnd();
+}
+
+function secretFilesOf(logins: readonly Login[]): readonly string[] {
+  const files = logins.flatMap((login) =>
+    login.method === "approle" && "file" in login.secretId ? login.secretId.file : [],
+  );
+  return [...new Set(files)];
+}
+
+function roleCommands(
+  settings: Settings,
+  logins: readonly Login[],
+  account: ScriptOptions["account"],
+): readonly string[] {
+  const [login] = logins;
+  if (login === undefined) return [];
+  const program = programOf(settings.config.clusters);
+  const { namespace = "", role, part } = login;
+  const mount = login.mount.replaceAll(/^\/+|\/+$/gu, "");
+  const path = shellWord(`auth/${mount}/role/${role}`);
+  const needed = [...new Set(logins.map((each) => each.part))];
+  const fields = [
+    ...(account === undefined
+      ? []
+      : [
+          `bound_service_account_names=${account.name}`,
+          `bound_service_account_namespaces=${account.namespace}`,
+          `audience=${shellWord(account.audience)}`,
+        ]),
+    `token_policies=${needed.map((each) => POLICY_NAMES[each]).join(",")}`,
+    part === "operator" ? OPERATOR_TOKEN : KEPT_TOKEN,
+  ];
+  return [
+    `export ${program.toUpperCase()}_NAMESPACE=${shellWord(namespace)}\nprepare_auth ${shellWord(mount)}\n`,
+    ...needed.map(
       (each) =>
         `${program} policy write ${POLICY_NAMES[each]} - <<'EOF'\n${renderPolicy(policyRules(settings, each))}EOF\n`,
-    );
-    const minting = part === "operator" ? mintings(settings).map((each) => mintingCommands(each, program)) : [];
-    const fields = [
-      ...bound,
-      `token_policies=${needed.map((each) => POLICY_NAMES[each]).join(",")}`,
-      part === "operator" ? OPERATOR_TOKEN : KEPT_TOKEN,
-    ];
-    return [
-      `export ${program.toUpperCase()}_NAMESPACE=${quote(namespace)}\nprepare_auth ${quote(mount.replaceAll(/^\/+|\/+$/gu, ""))}\n`,
-      ...policies,
-      ...minting,
-      `${program} write ${quote(`auth/${mount}/role/${role}`)} \\\n  ${fields.join(" \\\n  ")}\n`,
-    ];
-  });
-  return [preamble(clusters[0]?.name ?? "", program), ...parts].join("\n").trimEnd();
+    ),
+    ...(part === "operator" ? mintings(settings).map((each) => mintingCommands(each, program)) : []),
+    `${program} write ${path} \\\n  ${fields.join(" \\\n  ")}\n`,
+    ...secretFilesOf(logins).map((file) => `prepare_login ${path} ${shellWord(role)} ${shellWord(file)}\n`),
+  ];
 }
 
 /** sealwatch renews this token, and logs in again when it has ended. The `default` policy lets it renew. */
@@ -96,15 +147,58 @@ const KEPT_TOKEN = "token_ttl=1h token_max_ttl=24h token_no_default_policy=false
 /** It lives for one approved call. Tokens with a number of uses, and batch tokens, mint nothing. */
 const OPERATOR_TOKEN = "token_ttl=5m token_max_ttl=5m token_no_default_policy=true token_type=service token_num_uses=0";
 
-function preamble(cluster: string, program: string): string {
+function head(cluster: string, program: string): string {
   return `#!/bin/sh
 # Lets sealwatch log in to the cluster ${cluster}. Read it, then run it where \`${program}\` is logged in as an administrator.
-# Run it again when the configuration or the runbooks change: it replaces the policies and roles below.
-#
-# A new auth method is set up for servers that run in the same Kubernetes, and may review tokens (system:auth-delegator).
-# For others, set KUBERNETES_HOST, KUBERNETES_CA_FILE and KUBERNETES_REVIEWER_FILE, which has a token that may.
+# It can run again, and then replaces the policies and roles below. When the configuration or the runbooks change,
+# \`sealwatch policy approle-auth\` or \`kubernetes-auth\` prints it anew.
 set -eu
-${program === "vault" ? BAO_FALLBACK : ""}
+${program === "vault" ? BAO_FALLBACK : VAULT_FALLBACK}`;
+}
+
+const VAULT_FALLBACK = `# Where only Vault's program is installed, it takes the place of OpenBao's.
+if ! command -v bao >/dev/null && command -v vault >/dev/null; then
+  bao() { VAULT_NAMESPACE=\${BAO_NAMESPACE-} vault "$@"; }
+fi
+`;
+
+function clusterGuard(clusterId: string, program: string): string {
+  return `answer=$(${program} status -format=json) || { echo "Nothing was changed: the server is sealed or cannot be asked." >&2; exit 1; }
+case $answer in
+  *${shellWord(JSON.stringify(clusterId))}*) ;;
+  *) echo "Nothing was changed: this shell's address leads to another cluster." >&2; exit 1 ;;
+esac
+`;
+}
+
+function approleFunctions(program: string, isMovable: boolean): string {
+  return `# Never changes a method that is there, because others may log in by it. A new one has no user lockout:
+# role ids are not secret, so five bad logins by anyone would lock sealwatch out.
+prepare_auth() {
+  methods=$(${program} auth list -format=json)
+  case $methods in *"\\"$1/\\":"*) return ;; esac
+  echo '{ "type": "approle", "config": { "user_lockout_config": { "lockout_disable": true } } }' | ${program} write "sys/auth/$1" -
+}
+
+# Keeps a secret id that still works. A new one goes straight into a file that only you can read.
+prepare_login() {
+  ${program} write "$1/role-id" role_id="$2"
+  file=${isMovable ? '$(dirname -- "$0")/$3' : "$3"}
+  if [ -s "$file" ] && [ -n "$(tr -d '[:space:]' <"$file" | ${program} write -field=secret_id_accessor "$1/secret-id/lookup" secret_id=- 2>/dev/null)" ]; then
+    return
+  fi
+  umask 077
+  mkdir -p -- "$(dirname -- "$file")"
+  rm -f -- "$file.new"
+  ${program} write -force -field=secret_id "$1/secret-id" >"$file.new"
+  mv -- "$file.new" "$file"
+}
+`;
+}
+
+function kubernetesFunctions(program: string): string {
+  return `# A new auth method is set up for servers that run in the same Kubernetes, and may review tokens (system:auth-delegator).
+# For others, set KUBERNETES_HOST, KUBERNETES_CA_FILE and KUBERNETES_REVIEWER_FILE, which has a token that may.
 # Never changes a method that is configured, because others may log in by it.
 prepare_auth() {
   methods=$(${program} auth list -format=json)
@@ -124,6 +218,6 @@ prepare_auth() {
 `;
 }
 
-function quote(word: string): string {
+export function shellWord(word: string): string {
   return /^[\w./-]+$/u.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -7,6 +7,7 @@ import type { SearchFlags } from "./audit-log/parse-search.ts";
 import { addDoctorCommand } from "./doctor-command.ts";
 import { addDrillCommands } from "./drill-commands.ts";
 import { overview } from "./help.ts";
+import { addInitCommand } from "./init-command.ts";
 import { type Io, EXIT, reportFailure } from "./io.ts";
 import type { LoginFlags } from "./login-script.ts";
 import { collect, configOption, jsonOption, type Cli, type WithConfig } from "./options.ts";
@@ -63,6 +64,7 @@ export function createProgram(cli: Cli): Command {
   addSnapshotCommands(program, cli);
   addDrillCommands(program, cli);
   addStoreCommands(program, cli);
+  addInitCommand(program, cli);
   addSetupCommands(program, cli);
   addAlertsCommand(program, cli);
   addSlackCommands(program, cli);
@@ -132,22 +134,25 @@ function addSetupCommands(program: Command, { io, env, done }: Cli): void {
   program
     .command("policy [part]")
     .description(
-      "print a Vault policy that sealwatch needs: exporter, runbooks or all (for its own token), operator (for the login that mints tokens), actions (for the minted tokens), snapshots (for the login that takes them), drill (for a restore drill), hardening (for doctor --hardening) or investigation (for audit-log search); or kubernetes (the Roles of its service account); or kubernetes-auth (a script that makes the auth method, policies and roles for its logins)",
+      "print a Vault policy that sealwatch needs: exporter, runbooks or all (for its own token), operator (for the login that mints tokens), actions (for the minted tokens), snapshots (for the login that takes them), drill (for a restore drill), hardening (for doctor --hardening) or investigation (for audit-log search); or kubernetes (the Roles of its service account); or kubernetes-auth or approle-auth (a script that makes the auth method, policies and roles for its logins)",
     )
     .addOption(configOption(env))
     .addOption(jsonOption())
     .option("--service-account <namespace/name>", "for kubernetes-auth: the account that logs in")
     .option("--audience <audience>", "for kubernetes-auth: the audience of that account's token")
-    .option("--cluster <name>", "for kubernetes-auth: the cluster, if there are several")
+    .option("--cluster <name>", "for those scripts: the cluster, if there are several")
     .action(async (part: string | undefined, { config, json, ...flags }: WithConfig & LoginFlags) => {
       const { printPolicy } = await import("./subcommands/policy.ts");
       const { printLoginScript } = await import("./login-script.ts");
-      if (part === "kubernetes-auth" ? json : Object.keys(flags).length > 0)
+      const method = (["kubernetes", "approle"] as const).find((each) => part === `${each}-auth`);
+      if (method === undefined ? Object.keys(flags).length > 0 : json)
         program.error("error: --service-account, --audience and --cluster are for kubernetes-auth, and --json is not");
+      if (method === "approle" && (flags.serviceAccount ?? flags.audience) !== undefined)
+        program.error("error: --service-account and --audience are for kubernetes-auth");
       const print = async (settings: ConfigSettings) =>
-        part === "kubernetes-auth"
-          ? printLoginScript(io, await addRunbooks(io, settings), flags)
-          : printPolicy(io, await addRunbooks(io, settings), part ?? "all", json);
+        method === undefined
+          ? printPolicy(io, await addRunbooks(io, settings), part ?? "all", json)
+          : printLoginScript(io, await addRunbooks(io, settings), method, flags);
       // The token may not exist yet: it is created after its policy.
       done(await withSettings({ io, env, needsSecrets: false }, config, print));
     });

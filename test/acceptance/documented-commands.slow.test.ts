@@ -46,13 +46,16 @@ describeWith(NEEDS, "the commands of the manuals", () => {
   });
   afterAll(async () => await shell[Symbol.asyncDispose]());
 
-  it.each(shellLines.filter(({ line }) => whoRuns(line) === "documented-commands"))("$file: $line", async (written) => {
-    const how = { cwd: folderOf(written), until: saysOf(GOES_ON, written.line) };
+  it.each(shellLines.filter(({ line, file }) => whoRuns(line, file) === "documented-commands"))(
+    "$file: $line",
+    async (written) => {
+      const how = { cwd: folderOf(written), until: saysOf(GOES_ON, written.line) };
 
-    const ended = await shell.run(await fill(shorten(written.line)), how);
+      const ended = await shell.run(await fill(shorten(written.line)), how);
 
-    expect(judge(written.line, ended)).toBe("it works");
-  });
+      expect(judge(written.line, ended)).toBe("it works");
+    },
+  );
 
   function folderOf({ file, line }: Written): string | undefined {
     if (file.startsWith("docs/examples/")) return join(shell.checkout, dirname(file));

@@ -105,7 +105,7 @@ async function runBash(line: string, cwd: string, env: NodeJS.ProcessEnv, until?
   return { code, said };
 }
 
-async function copyCheckout(home: string): Promise<string> {
+export async function copyCheckout(home: string): Promise<string> {
   const checkout = join(home, "checkout");
   for (const name of await topLevel())
     await cp(join(packageRoot, name), join(checkout, name), { recursive: true, verbatimSymlinks: true });

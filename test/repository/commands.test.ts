@@ -20,7 +20,7 @@ const allOf = (text: string, form: RegExp): readonly string[] => [...text.matchA
 describe("the shell lines of the Markdown files", () => {
   it("are each run by a test, or listed in who-runs.ts with the reason why not", () => {
     expect(shellLines.length).toBeGreaterThan(80);
-    expect(shellLines.filter(({ line }) => whoRuns(line) === undefined)).toEqual([]);
+    expect(shellLines.filter(({ line, file }) => whoRuns(line, file) === undefined)).toEqual([]);
   });
 
   it("stand only in blocks marked sh or console, where the tests find them", () => {
@@ -48,7 +48,7 @@ const runbooks = [
 ];
 const FIRST_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   run: runbooks,
-  policy: [...POLICY_PARTS, "kubernetes-auth"],
+  policy: [...POLICY_PARTS, "kubernetes-auth", "approle-auth"],
 };
 const isPlaceholder = (word: string): boolean => /^(?:[A-Z_]+|…)$/u.test(word);
 
@@ -76,7 +76,7 @@ function unknownIn(words: readonly string[], command = program, given = 0): read
 /** The calls in a line: behind `sealwatch`, or without that word if a subcommand and a flag show what is meant. */
 function callsIn(line: string): readonly (readonly string[])[] {
   const isShort = line.includes(" --") && program.commands.some((each) => line.startsWith(`${each.name()} `));
-  const calls = allOf(isShort ? `sealwatch ${line}` : line, /(?<=(?:^|\| |\(|-- | {2})sealwatch )[^|>);]+/gu);
+  const calls = allOf(isShort ? `sealwatch ${line}` : line, /(?<=(?:^|\| |\(|-- | {2})sealwatch )[^|>);&]+/gu);
   return calls.map((call) => allOf(call, /"[^"]*"|\S+/gu));
 }
 

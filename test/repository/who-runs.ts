@@ -16,7 +16,10 @@ export const NOT_RUN: readonly (readonly [form: RegExp, why: string])[] = [
 const KNOWN_HERE =
   /^(?:(?:sealwatch|vault|promtool|amtool|sed|umask|useradd) |npm run test:all -- |\(umask |source <\(sealwatch |npm run (?:generate|bench)$|npm run (?:chaos|fuzz) -- )/u;
 
-export function whoRuns(line: string): "documented-commands" | "nobody" | undefined {
+export const QUICK_START = "docs/getting-started.md";
+
+export function whoRuns(line: string, file?: string): "documented-commands" | "quick-start" | "nobody" | undefined {
+  if (file === QUICK_START) return "quick-start";
   if (NOT_RUN.some(([form]) => form.test(line))) return "nobody";
   return KNOWN_HERE.test(line) ? "documented-commands" : undefined;
 }

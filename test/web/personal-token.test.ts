@@ -45,8 +45,11 @@ describe("personal tokens", () => {
     const { runId, approval } = await startToGate(world, (await browserOf(` ${tokens.alice}\n`)) as never);
     const approve = async (name: string) =>
       await call([
-        ...["approve", runId, "--plan", approval.planHash.slice(0, 12)],
-        ...["--server", world.app.address, "--id-token-file", join(folder, name)],
+        "approve",
+        runId,
+        `--plan=${approval.planHash.slice(0, 12)}`,
+        `--server=${world.app.address}`,
+        `--id-token-file=${join(folder, name)}`,
       ]);
 
     expect(await approve("alice")).toMatchObject({ code: 2, err: expect.stringContaining("alice started this run") });

@@ -57,6 +57,11 @@ export async function alerts({ io, env }: Pick<Cli, "io" | "env">, flags: Alerts
   return EXIT.fine;
 }
 
+/** What `sealwatch alerts --url` prints. */
+export async function rulesText(externalUrl: string): Promise<string> {
+  return headOf({ speed: "1" }, externalUrl) + asOneFile(tuneRules(await shippedRuleFiles(), { externalUrl }));
+}
+
 function readFlags({ set = [], speed, url }: AlertsFlags): { tuning: Tuning; mistakes: readonly string[] } {
   const thresholds = new Map<string, number>();
   const byAlert = new Map<string, AlertTuning>();
@@ -104,7 +109,7 @@ function listOf(files: readonly RuleFile[]): readonly string[] {
 }
 
 /** The command that makes the same copy from a later version. */
-function headOf({ set = [], speed }: AlertsFlags, externalUrl: string | undefined): string {
+function headOf({ set = [], speed }: Pick<AlertsFlags, "set" | "speed">, externalUrl: string | undefined): string {
   const flags = set.map((setting) => `--set ${setting.replaceAll(/\s/gu, "")}`);
   if (externalUrl !== undefined) flags.push(`--url ${externalUrl.replaceAll(/\s/gu, "")}`);
   return `# Made by: ${["sealwatch alerts", ...flags, ...(speed === "1" ? [] : [`--speed ${speed}`])].join(" ")}\n`;

@@ -39,6 +39,8 @@ export type OpenBaoOptions = {
   readonly namePrefix?: string;
   /** Initialize, unseal, and wait until every node is a voter and one leads. Default true. */
   readonly initialize?: boolean;
+  /** As a server is when nothing else is configured: no telemetry, no audit device, and a made-up cluster name. */
+  readonly bare?: boolean;
   /** Default `sandbox`. */
   readonly clusterName?: string;
   /** Default true, with the cluster's own certificate authority. */

@@ -23,6 +23,8 @@ export type ServerConfig = {
   readonly audit: readonly AuditDevice[];
   readonly product: ServerProduct;
   readonly openMetrics: boolean;
+  /** Leaves out the cluster's name and telemetry. */
+  readonly bare?: boolean | undefined;
   readonly multiplier?: number | undefined;
   readonly usageGaugePeriod?: string | undefined;
   /** HCL that is added at the end. */
@@ -47,7 +49,7 @@ export function renderServerConfig(config: ServerConfig): string {
   const own = { ip: "127.0.0.1", port: config.port };
   const advertised = config.pod ?? own;
   return [
-    `cluster_name = ${quote(config.clusterName)}`,
+    ...(config.bare === true ? [] : [`cluster_name = ${quote(config.clusterName)}`]),
     // OpenBao dropped mlock and warns of the setting; Vault insists on it with raft.
     ...(config.product === "vault" ? ["disable_mlock = true"] : []),
     `api_addr = ${quote(`${scheme}://${advertised.ip}:${advertised.port}`)}`,
@@ -55,7 +57,7 @@ export function renderServerConfig(config: ServerConfig): string {
     listener(own, config),
     ...(config.pod === undefined ? [] : [listener(config.pod, config)]),
     config.storageStanza ?? storage(config),
-    telemetry(config),
+    ...(config.bare === true ? [] : [telemetry(config)]),
     config.sealStanza,
     ...(config.product === "openbao" ? config.audit.map(audit) : []),
     config.extraConfig,

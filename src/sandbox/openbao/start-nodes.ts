@@ -28,6 +28,7 @@ export type NodesPlan = {
   readonly retryJoin: boolean;
   readonly links: boolean;
   readonly openMetrics: boolean;
+  readonly bare?: boolean | undefined;
   readonly multiplier?: number | undefined;
   readonly usageGaugePeriod?: string | undefined;
   readonly extraConfig: string;
@@ -127,6 +128,7 @@ async function writeConfigs(plan: NodesPlan, places: readonly Place[]): Promise<
     const config = {
       ...shared,
       storageStanza: plan.storageStanza,
+      bare: plan.bare,
       usageGaugePeriod: plan.usageGaugePeriod,
       name,
       directory,

@@ -44,7 +44,7 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
   const names = Array.from({ length: options.nodes }, (_, index) => `${options.namePrefix ?? "vault"}-${index}`);
   const sealStanza = await prepareSeal(seal, directory, clusterName);
   const product = await productOf(binary);
-  const audit = [...AUDIT_DEVICES, ...(options.audit ?? [])];
+  const audit = auditOf(options);
   // When `initialize` joins the nodes, `retry_join` would only cost 2 s per attempt (OpenBao's pause).
   const retryJoin = options.initialize === false;
   const shared = {
@@ -60,6 +60,7 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
     keys,
     links,
     openMetrics,
+    bare: options.bare,
     multiplier: options.multiplier,
     usageGaugePeriod: options.usageGaugePeriod,
     extraConfig,
@@ -83,6 +84,10 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
     throw error;
   }
   return cluster;
+}
+
+function auditOf({ bare = false, audit = [] }: OpenBaoOptions): readonly AuditDevice[] {
+  return bare ? audit : [...AUDIT_DEVICES, ...audit];
 }
 
 /** OpenBao's `version` begins with "OpenBao v", Vault's with "Vault v". */

@@ -1,0 +1,150 @@
+import type { z } from "zod";
+import type { Config } from "../../config/schema.ts";
+import { commentedYaml, type Comments } from "./commented-yaml.ts";
+import type { Plan } from "./plan.ts";
+
+type Written = z.input<typeof Config>;
+type WrittenCluster = Written["clusters"][number];
+
+/** The names of the files in `secrets/`, which with Helm are the keys of one Secret. */
+export const SECRETS = {
+  webhook: "webhook-token",
+  session: "session-key",
+  slackApp: "slack-app-token",
+  slackBot: "slack-bot-token",
+  caFile: "vault-ca.pem",
+  certFile: "vault-client.pem",
+  keyFile: "vault-client-key.pem",
+} as const;
+
+/** The name of the release, its service account and its Secret. */
+export const RELEASE = "sealwatch";
+
+/** Of the service account's token, so that Vault cannot use it at the Kubernetes API. */
+export const AUDIENCE = "vault";
+
+export const TELEMETRY_STANZA = 'telemetry { prometheus_retention_time = "24h" disable_hostname = true }';
+
+function secret({ helm }: Plan, name: string): { readonly file: string } {
+  return { file: helm === undefined ? `secrets/${name}` : `/etc/sealwatch/secrets/${RELEASE}/${name}` };
+}
+
+export function configurationOf(plan: Plan): Written {
+  const { helm, listen, externalUrl, prometheus, alertmanager, slackChannel } = plan;
+  const api = alertmanager === undefined ? {} : { api: { urls: [alertmanager] } };
+  return {
+    ...(helm === undefined && { listen, store: { path: "sealwatch.db" } }),
+    externalUrl,
+    clusters: [clusterOf(plan)],
+    exporter: { passthrough: { mode: "active" } },
+    ...(prometheus !== undefined && { prometheus: { url: prometheus } }),
+    ...(plan.hasWebhook && { alertmanager: { token: secret(plan, SECRETS.webhook), ...api } }),
+    ...(slackChannel !== undefined && {
+      slack: {
+        channel: slackChannel,
+        appToken: secret(plan, SECRETS.slackApp),
+        botToken: secret(plan, SECRETS.slackBot),
+      },
+    }),
+    signIn: { sessionKey: secret(plan, SECRETS.session) },
+    access: accessOf(plan),
+  };
+}
+
+function clusterOf(plan: Plan): WrittenCluster {
+  const { name, nodes, pods, helm, found } = plan;
+  const { product, namespace, size } = found;
+  const login = (role: string): NonNullable<WrittenCluster["auth"]> =>
+    helm === undefined
+      ? { method: "approle", mount: "sealwatch", roleId: role, secretId: secret(plan, `${role}.secret-id`) }
+      : { method: "kubernetes", role };
+  const tls = tlsOf(plan);
+  const isShort = typeof size === "number" && (pods !== undefined || (nodes.length > 1 && nodes.length < size));
+  return {
+    name,
+    product,
+    namespace,
+    ...(pods === undefined ? { nodes: [...nodes] } : discoveryOf(pods, found.tls.serverName)),
+    ...(isShort && { expectedNodes: size }),
+    ...(Object.values(tls).some((value) => value !== undefined) && { tls }),
+    auth: login("sealwatch"),
+    operator: { auth: login("sealwatch-operator") },
+  };
+}
+
+function discoveryOf(
+  { statefulSet, namespace, isPlainHttp }: NonNullable<Plan["pods"]>,
+  serverName = `{pod}.${statefulSet}-internal`,
+): Pick<WrittenCluster, "discovery" | "kubernetes"> {
+  return {
+    discovery: { type: "kubernetes", namespace, ...(isPlainHttp ? { scheme: "http" } : { serverName }) },
+    kubernetes: { namespace, statefulSet },
+  };
+}
+
+function tlsOf(plan: Plan): NonNullable<WrittenCluster["tls"]> {
+  const { tls } = plan.found;
+  const place = (key: "caFile" | "certFile" | "keyFile"): string | undefined =>
+    plan.helm === undefined || tls[key] === undefined ? tls[key] : secret(plan, SECRETS[key]).file;
+  return {
+    caFile: place("caFile"),
+    certFile: place("certFile"),
+    keyFile: place("keyFile"),
+    serverName: tls.serverName,
+  };
+}
+
+/** The weakest rules with which this many people can pass every gate. Only an admin can break a lock. */
+function accessOf(plan: Plan): NonNullable<Written["access"]> {
+  const { people } = plan;
+  return {
+    people: people.map(({ name, slack, cli, tokenFile }, index) => ({
+      name,
+      role: index === 0 ? "admin" : "approver",
+      slack,
+      cli,
+      token: secret(plan, tokenFile),
+    })),
+    ...(people.length === 2 && { starterMayApprove: true }),
+    ...(people.length === 1 && { breakGlass: { enabled: true } }),
+  };
+}
+
+const COMMENTS: Comments = {
+  externalUrl: "Where people reach sealwatch. Signing in needs https, or loopback through a tunnel.",
+  store: "Whoever can write the store or read secrets/ can forge approvals. Keep both to one account.",
+  "clusters.0.expectedNodes": "A node that is missing from this count is reported.",
+  "clusters.0.auth": "This login only reads.",
+  "clusters.0.operator": "This login mints a token for each approved call. None is kept.",
+  exporter: `Adds the active node's own metrics to /metrics. Vault has none by default: each node needs\n${TELEMETRY_STANZA}`,
+  access: "Each person signs in with their token. An admin may also break a cluster's lock.",
+  "access.starterMayApprove":
+    "A destructive call needs two approvals, so the starter gives one. Remove this with a third approver.",
+  "access.breakGlass": "You approve alone, with a reason that is recorded. Remove this with a second approver.",
+};
+
+export function configurationText(plan: Plan): string {
+  const head = "Written by `sealwatch init`. docs/configuration.md has every key.";
+  return commentedYaml(head, configurationOf(plan), COMMENTS);
+}
+
+const IMAGE = /^(?<repository>.+?)(?::(?<tag>[\w.-]+))?(?:@(?<digest>sha256:\w+))?$/u;
+
+export function helmValuesText(plan: Plan): string {
+  const values = {
+    fullnameOverride: RELEASE,
+    image: { ...IMAGE.exec(plan.helm?.image ?? "")?.groups },
+    config: configurationOf(plan),
+    secrets: [{ secretName: RELEASE }],
+    serviceAccount: { tokenAudience: AUDIENCE },
+    serviceMonitor: { enabled: true },
+    prometheusRule: { enabled: true },
+    alertmanagerConfig: { enabled: true },
+  };
+  return commentedYaml("Written by `sealwatch init`. helm/sealwatch/README.md has every value.", values, {
+    ...Object.fromEntries(Object.entries(COMMENTS).map(([path, text]) => [`config.${path}`, text])),
+    fullnameOverride: "Vault's roles are bound to the service account of this name.",
+    secrets: "Whoever can read this Secret or enter the pod can forge approvals.",
+    serviceMonitor: "These three need the Prometheus operator, and the `labels` by which yours selects them.",
+  });
+}

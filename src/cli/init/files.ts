@@ -1,0 +1,91 @@
+import { randomBytes } from "node:crypto";
+import type { Settings } from "../../app/load-settings.ts";
+import { DEFAULT_CONFIG_FILE } from "../../config/default-file.ts";
+import { readPem } from "../../lib/files/tls-files.ts";
+import { newPersonalToken } from "../../people/identity/personal-tokens.ts";
+import { needsOf } from "../../slack/setup/needs.ts";
+import { loginScript } from "../login-script.ts";
+import { rulesText } from "../subcommands/alerts.ts";
+import { manifestText } from "../subcommands/slack-manifest.ts";
+import { AUDIENCE, configurationText, helmValuesText, RELEASE, SECRETS } from "./configuration.ts";
+import { alertmanagerText, prometheusText, RULES_FILE, WEBHOOK_TOKEN_FILE } from "./monitoring.ts";
+import type { Plan } from "./plan.ts";
+import type { InitFlags } from "./questions.ts";
+import type { NewFile } from "./write-files.ts";
+
+export const SCRIPT_FILE = "vault-setup.sh";
+export const MANIFEST_FILE = "slack-manifest.yaml";
+
+export function mainFile({ helm }: { readonly helm?: unknown }): string {
+  return helm === undefined ? DEFAULT_CONFIG_FILE : "values.yaml";
+}
+
+/** `settings` is the plan's configuration as sealwatch will read it, but with its paths as written. */
+export async function filesOf(plan: Plan, settings: Settings, flags: InitFlags): Promise<readonly NewFile[]> {
+  const { helm, found, slackChannel } = plan;
+  const webhookToken = randomSecret();
+  const account = helm && { namespace: helm.namespace, name: RELEASE, audience: AUDIENCE };
+  const manifest = manifestText(needsOf(settings.config, "both"), undefined);
+  return [
+    helm === undefined
+      ? { path: mainFile(plan), text: configurationText(plan), purpose: "the configuration" }
+      : { path: mainFile(plan), text: helmValuesText(plan), purpose: "the values for the chart" },
+    {
+      path: SCRIPT_FILE,
+      text: `${loginScript(settings, { account, clusterId: found.clusterId })}\n`,
+      purpose: "creates the policies, the read login and the operator's login",
+    },
+    ...(helm === undefined ? await monitoringFiles(plan, flags, webhookToken) : []),
+    ...(slackChannel === undefined ? [] : [{ path: MANIFEST_FILE, text: manifest, purpose: "the Slack app" }]),
+    ...secretFiles(plan, webhookToken),
+  ];
+}
+
+/** Each program has a directory, whose files can be copied beside that program's own. */
+async function monitoringFiles(plan: Plan, flags: InitFlags, webhookToken: string): Promise<readonly NewFile[]> {
+  const { prometheusConfig, alertmanagerConfig } = flags;
+  // A copy may hold the passwords of its original.
+  const ofProgram = (existing: string | undefined, parts: string) => ({
+    isSecret: existing !== undefined,
+    purpose: existing === undefined ? parts : `your file, plus ${parts}`,
+  });
+  const prometheus: readonly NewFile[] = [
+    {
+      path: "prometheus/prometheus.yml",
+      text: await prometheusText(plan, prometheusConfig),
+      ...ofProgram(prometheusConfig, "the scrape job and the rules"),
+    },
+    { path: `prometheus/${RULES_FILE}`, text: await rulesText(plan.externalUrl) },
+  ];
+  if (!plan.hasWebhook) return prometheus;
+  return [
+    ...prometheus,
+    {
+      path: "alertmanager/alertmanager.yml",
+      text: await alertmanagerText(plan, alertmanagerConfig),
+      ...ofProgram(alertmanagerConfig, "the route, the receiver and the inhibitions"),
+    },
+    { path: `alertmanager/${WEBHOOK_TOKEN_FILE}`, text: webhookToken, isSecret: true },
+  ];
+}
+
+/** Slack's files are empty, so that they have the right mode when their tokens are pasted. */
+function secretFiles(plan: Plan, webhookToken: string): readonly NewFile[] {
+  const { people, helm, found } = plan;
+  const pems = (["caFile", "certFile", "keyFile"] as const).flatMap((key) => {
+    const file = found.tls[key];
+    return helm === undefined || file === undefined ? [] : [[SECRETS[key], readPem(file)] as const];
+  });
+  const texts: Readonly<Record<string, string>> = {
+    [SECRETS.session]: randomSecret(),
+    ...(plan.hasWebhook && { [SECRETS.webhook]: webhookToken }),
+    ...(plan.slackChannel !== undefined && { [SECRETS.slackApp]: "", [SECRETS.slackBot]: "" }),
+    ...Object.fromEntries(people.map(({ tokenFile }) => [tokenFile, `${newPersonalToken().reveal()}\n`])),
+    ...Object.fromEntries(pems),
+  };
+  return Object.entries(texts).map(([name, text]) => ({ path: `secrets/${name}`, text, isSecret: true }));
+}
+
+function randomSecret(): string {
+  return randomBytes(36).toString("base64url");
+}

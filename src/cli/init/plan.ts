@@ -1,0 +1,89 @@
+import { hostname } from "node:os";
+import { terminalUser } from "../../app/system.ts";
+import { readBindAddress } from "../../lib/address.ts";
+import { isProtectedAddress } from "../../people/access/sources.ts";
+import { EVERY_ADDRESS, ownName, splitPair, type Answers } from "./questions.ts";
+import type { Found, NodeEntry } from "./read-cluster.ts";
+
+/** Every decision of `init`, from which its files are written. */
+export type Plan = {
+  readonly found: Found;
+  readonly name: string;
+  readonly nodes: readonly NodeEntry[];
+  /** With Helm, pods are discovered instead of listed. */
+  readonly pods: (NonNullable<Found["pods"]> & { readonly namespace: string }) | undefined;
+  readonly people: readonly PlannedPerson[];
+  readonly listen: string;
+  /** `host:port` at which Prometheus and Alertmanager reach sealwatch. */
+  readonly target: string;
+  readonly externalUrl: string;
+  readonly prometheus: string | undefined;
+  readonly alertmanager: string | undefined;
+  /** With Slack and no Alertmanager, the bot posts problems itself. A webhook would turn that off. */
+  readonly hasWebhook: boolean;
+  readonly slackChannel: string | undefined;
+  readonly helm: { readonly namespace: string; readonly image: string } | undefined;
+};
+
+type PlannedPerson = {
+  readonly name: string;
+  readonly slack: string | undefined;
+  /** Only for the user who runs `init`: no other can open the store. */
+  readonly cli: string | undefined;
+  /** A name that a file and a key of a Kubernetes Secret can have. */
+  readonly tokenFile: string;
+};
+
+const PORT = 9410;
+
+export function makePlan(found: Found, answers: Answers, hasAlertmanagerConfig: boolean): Plan {
+  const { prometheus, alertmanager, slackChannel, helm, image = "", node } = answers;
+  return {
+    found,
+    name: answers.name ?? ownName(found) ?? "",
+    nodes: node?.map(splitPair).map(([name, address]) => ({ name, address })) ?? found.nodes,
+    pods: podsToDiscover(found, answers),
+    people: peopleOf(answers),
+    ...addressesOf(answers),
+    prometheus,
+    alertmanager,
+    hasWebhook: slackChannel === undefined || (alertmanager ?? helm) !== undefined || hasAlertmanagerConfig,
+    slackChannel,
+    helm: helm === undefined ? undefined : { namespace: helm, image },
+  };
+}
+
+function podsToDiscover({ pods }: Found, { helm, node, podNamespace }: Answers): Plan["pods"] {
+  if (pods === undefined || helm === undefined || node !== undefined) return undefined;
+  return { ...pods, namespace: podNamespace ?? pods.namespace ?? "" };
+}
+
+function peopleOf({ approver = [], helm }: Answers): readonly PlannedPerson[] {
+  const pairs = approver.map(splitPair);
+  const stems = pairs.map(([name]) =>
+    name
+      .toLowerCase()
+      .replaceAll(/[^a-z0-9]+/gu, "-")
+      .replaceAll(/^-|-$/gu, ""),
+  );
+  return pairs.map(([name, slack], index) => {
+    const stem = stems[index]?.slice(0, 60) ?? "";
+    const isUnique = stem !== "" && stems.filter((other) => other.slice(0, 60) === stem).length === 1;
+    return {
+      name,
+      slack: slack === "" ? undefined : slack,
+      cli: helm === undefined && name === terminalUser() ? name : undefined,
+      tokenFile: `${isUnique ? stem : `person_${index + 1}`}.token`,
+    };
+  });
+}
+
+function addressesOf(answers: Answers): Pick<Plan, "listen" | "target" | "externalUrl"> {
+  const callers = [answers.prometheus, answers.alertmanager].flatMap((url) => url ?? []);
+  const areLocal = callers.every((url) => isProtectedAddress(`http://${new URL(url).host}`));
+  const { listen = `${areLocal ? "127.0.0.1" : "0.0.0.0"}:${PORT}` } = answers;
+  const { host = "", port = PORT } = readBindAddress(listen) ?? {};
+  const own = EVERY_ADDRESS.has(host) ? `127.0.0.1:${port}` : listen;
+  const target = EVERY_ADDRESS.has(host) ? `${hostname()}:${port}` : listen;
+  return { listen, target, externalUrl: (answers.externalUrl ?? `http://${own}`).replace(/\/+$/u, "") };
+}

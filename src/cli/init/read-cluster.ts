@@ -1,0 +1,113 @@
+import { openClusters } from "../../app/clusters.ts";
+import type { ClusterConfig } from "../../config/sections/cluster.ts";
+import { refusal, toFailure } from "../../lib/failure.ts";
+import { silentLogger } from "../../lib/logger.ts";
+import type { VaultCluster } from "../../vault/cluster.ts";
+import { sysMetrics } from "../../vault/endpoints/server.ts";
+import type { VaultNode } from "../../vault/node.ts";
+import { listPeers, type ListedPeer } from "../../vault/one-address/peers.ts";
+import type { Env } from "../settings.ts";
+
+export type NodeEntry = { readonly name: string; readonly address: string; readonly raftNodeId?: string };
+
+/** What `init` finds out by itself. It holds no token. */
+export type Found = Pick<ClusterConfig, "tls" | "namespace"> & {
+  readonly product: "vault" | "openbao";
+  readonly version: string;
+  readonly clusterId: string;
+  readonly clusterName: string;
+  /** The nodes that answer at their own addresses, or else the one address that was given. */
+  readonly nodes: readonly NodeEntry[];
+  /** How many nodes the cluster has; a string says why it did not list them. */
+  readonly size: number | string;
+  /** Set if the nodes are named as the official Helm charts name their pods. */
+  readonly pods: Pods | undefined;
+  /** Vault's standbys do not tell, nor does a node to a token that may not read `sys/metrics`. */
+  readonly telemetry: "on" | "off" | "unknown";
+};
+
+type Pods = { readonly statefulSet: string; readonly namespace: string | undefined; readonly isPlainHttp: boolean };
+
+const CALL = { timeoutMs: 5000 };
+
+/** Only reads, and sends the token only to the configured address. Throws `FailureError`. */
+export async function readCluster(config: ClusterConfig, env: Env): Promise<Found> {
+  const identityMemory = { load: () => undefined, save: () => {} };
+  const clusters = openClusters([config], { env, identityMemory, logger: silentLogger });
+  try {
+    const [cluster] = clusters.all;
+    if (cluster?.nodes[0] === undefined) throw refusal("cannot read the cluster: VAULT_ADDR names no node");
+    const { tls, namespace } = config;
+    return { tls, namespace, ...(await read(cluster, cluster.nodes[0])) };
+  } finally {
+    await clusters.close();
+  }
+}
+
+async function read(cluster: VaultCluster, entry: VaultNode): Promise<Omit<Found, "tls" | "namespace">> {
+  const { initialized, sealed, version, clusterId = "", clusterName = "", ...health } = await entry.health(CALL);
+  if (!initialized) throw refusal(`cannot read the cluster at ${entry.address}: it is not initialized; do that first`);
+  if (sealed)
+    throw refusal(
+      `cannot read the cluster at ${entry.address}: it is sealed; unseal it, or name another node's address`,
+    );
+  const product = health.hasVaultOnlyKeys ? "vault" : "openbao";
+  const members = await readMembers(cluster, entry);
+  return { product, version, clusterId, clusterName, ...members, telemetry: await readTelemetry(entry) };
+}
+
+async function readMembers(cluster: VaultCluster, entry: VaultNode): Promise<Pick<Found, "nodes" | "size" | "pods">> {
+  const { haEnabled } = await entry.leader(CALL);
+  const peers = haEnabled ? await listPeers(entry, CALL).then((listing) => listing.peers, whyUnlisted) : [];
+  if (typeof peers !== "string") await cluster.oneAddress?.refresh();
+  const isAlone = cluster.nodes.length === 1 && cluster.oneAddress?.survey()?.size !== 1;
+  return {
+    nodes: isAlone ? [{ name: entry.name, address: entry.address }] : named(cluster.nodes),
+    size: typeof peers === "string" ? peers : Math.max(1, peers.length),
+    pods: typeof peers === "string" ? undefined : podsOf(peers),
+  };
+}
+
+const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/u;
+
+/** Nodes are named after their raft ids. Raft's default is a UUID, which no one can type, so the host stands in for it. */
+function named(nodes: readonly VaultNode[]): readonly NodeEntry[] {
+  const urls = nodes.map(({ address }) => new URL(address));
+  const names = [
+    nodes.map(({ raftNodeId }) => raftNodeId).filter((id) => !UUID.test(id)),
+    urls.map(({ hostname }) => hostname.replace(/(?<=^[a-z][^.]*)\..*/u, "")),
+    urls.map(({ host }) => host),
+  ].find((each) => new Set(each).size === nodes.length);
+  return nodes
+    .map(({ raftNodeId, address }, index) => {
+      const name = names?.[index] ?? raftNodeId;
+      return { name, address, ...(name !== raftNodeId && { raftNodeId }) };
+    })
+    .toSorted((left, right) => left.name.localeCompare(right.name, "en", { numeric: true }));
+}
+
+function whyUnlisted(error: unknown): string {
+  const { reason, message } = toFailure(error);
+  return reason === "denied" ? "there is no token that may list them; log in as an administrator" : message;
+}
+
+const POD = /^(?<set>[a-z0-9-]+)-\d+\.\k<set>-internal(?:\.(?<namespace>[a-z0-9-]+)(?:\.svc[a-z0-9.-]*)?)?:\d+$/u;
+
+export function podsOf(peers: readonly ListedPeer[]): Pods | undefined {
+  const [first, ...others] = peers.map(({ clusterAddress }) => POD.exec(clusterAddress)?.groups);
+  const statefulSet = first?.["set"];
+  if (statefulSet === undefined || others.some((each) => each?.["set"] !== statefulSet)) return undefined;
+  const isPlainHttp = peers.every(({ addresses }) => addresses[0]?.startsWith("http:") === true);
+  return { statefulSet, namespace: first?.["namespace"], isPlainHttp };
+}
+
+async function readTelemetry(entry: VaultNode): Promise<Found["telemetry"]> {
+  try {
+    const chunks = (await entry.stream(sysMetrics, CALL)).body[Symbol.asyncIterator]();
+    await chunks.next();
+    await chunks.return?.();
+    return "on";
+  } catch (error) {
+    return toFailure(error).reason === "disabled" ? "off" : "unknown";
+  }
+}

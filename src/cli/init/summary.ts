@@ -1,0 +1,88 @@
+import { table } from "../io.ts";
+import { shellWord } from "../login-script.ts";
+import { RELEASE, SECRETS, TELEMETRY_STANZA } from "./configuration.ts";
+import { mainFile, MANIFEST_FILE, SCRIPT_FILE } from "./files.ts";
+import type { Plan } from "./plan.ts";
+import type { InitFlags } from "./questions.ts";
+import type { Found } from "./read-cluster.ts";
+import type { NewFile } from "./write-files.ts";
+
+export function foundLine({ product, version, size }: Found): string {
+  const what = `${product === "vault" ? "Vault" : "OpenBao"} ${version.replaceAll(/[^\w.+-]/gu, "")}`.trim();
+  return typeof size === "string"
+    ? `Found ${what}, but not its nodes: ${size}.`
+    : `Found ${what} with ${size} ${size === 1 ? "node" : "nodes"}.`;
+}
+
+/** What was written, what to know, and what to do next. */
+export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags): readonly string[] {
+  const rows = files.flatMap(({ path, purpose }) => (purpose === undefined ? [] : [[`  ${path}`, purpose]]));
+  const notes = [nodesNote(plan), telemetryNote(plan.found), teamNote(plan), listenNote(plan)];
+  const steps = [
+    ...(flags.out === "." ? [] : [`Go there: \`cd ${shellWord(flags.out)}\``]),
+    `Read ${SCRIPT_FILE}, then run it as Vault's administrator: \`sh ${SCRIPT_FILE}\``,
+    ...(plan.slackChannel === undefined ? [] : [SLACK_STEP]),
+    ...(plan.helm === undefined ? hostSteps(plan, flags) : helmSteps(plan)),
+    "Give each person their own secrets/NAME.token, and no other file: whoever can read secrets/ can forge approvals.",
+    `They sign in with it at ${plan.externalUrl}, or in a terminal: \`sealwatch runs --server ${shellWord(plan.externalUrl)} --id-token-file NAME.token\``,
+  ];
+  return [
+    "Nothing was changed in Vault, and your token was not saved. Written:",
+    ...table([...rows, ["  secrets/", "keys, and a personal token for each approver"]]),
+    ...notes.flatMap((note) => (note === undefined ? [] : ["", note])),
+    "",
+    "Next:",
+    ...steps.map((step, index) => `  ${index + 1}. ${step}`),
+  ];
+}
+
+const SLACK_STEP = `Create a Slack app from ${MANIFEST_FILE}, and invite it to the channel. Paste its tokens into secrets/${SECRETS.slackApp} and secrets/${SECRETS.slackBot}.`;
+
+function hostSteps({ hasWebhook }: Plan, { prometheusConfig, alertmanagerConfig }: InitFlags): readonly string[] {
+  const step = (program: string, existing: string | undefined): string =>
+    existing === undefined
+      ? `Start ${program} with the files in ${program.toLowerCase()}/, or add them to yours as their first lines say.`
+      : `Copy the files in ${program.toLowerCase()}/ to where ${existing} is, let ${program}'s user read them, and reload it.`;
+  return [
+    "Start it: `sealwatch serve`",
+    step("Prometheus", prometheusConfig),
+    ...(hasWebhook ? [step("Alertmanager", alertmanagerConfig)] : []),
+    "Check everything: `sealwatch doctor`",
+  ];
+}
+
+function helmSteps(plan: Plan): readonly string[] {
+  const namespace = plan.helm?.namespace;
+  return [
+    `Create the namespace, if it is new: \`kubectl create namespace ${namespace}\``,
+    `Create the Secret: \`kubectl --namespace ${namespace} create secret generic ${RELEASE} --from-file=secrets\``,
+    `Install the chart: \`helm install ${RELEASE} CHECKOUT/helm/sealwatch --namespace ${namespace} --values ${mainFile(plan)}\``,
+  ];
+}
+
+function nodesNote({ nodes, pods, helm, found: { size } }: Plan): string | undefined {
+  if (pods !== undefined) return undefined;
+  if (helm !== undefined && nodes.some(({ address }) => /\/\/(?:127\.|localhost|\[::1\])/u.test(address)))
+    return "A pod cannot reach a node on loopback. Write the nodes' own addresses under `nodes`.";
+  if (typeof size === "string" || nodes.length >= size) return undefined;
+  return `The cluster has ${size} nodes, and the configuration only ${nodes.length}. The others are down, or cannot be reached from here at the addresses that they advertise. Add them under \`nodes\`.`;
+}
+
+function telemetryNote({ telemetry }: Found): string | undefined {
+  if (telemetry === "on") return undefined;
+  const fix = `add this to each node's configuration and restart one node at a time: \`${TELEMETRY_STANZA}\``;
+  return telemetry === "off"
+    ? `Telemetry is off, so Vault's own metrics are missing, and the alerts on leases and latency cannot fire. Seals, quorum and leader are watched anyway. To turn it on, ${fix}`
+    : `This node did not tell whether telemetry is on; \`sealwatch doctor\` will. It is off by default. For Vault's own metrics, ${fix}`;
+}
+
+function teamNote({ people }: Plan): string | undefined {
+  if (people.length === 1)
+    return "With one approver, no one checks your changes: break-glass is on. Add a second soon.";
+  return people.length === 2 ? "With two approvers, a destructive call such as a seal needs both of you." : undefined;
+}
+
+function listenNote({ helm, listen, target }: Plan): string | undefined {
+  if (helm !== undefined || listen === target) return undefined;
+  return `sealwatch will listen on every address, with /metrics open. Prometheus and Alertmanager must reach it at ${target}.`;
+}

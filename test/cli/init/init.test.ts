@@ -1,0 +1,210 @@
+import { execFile } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { mkdir, readdir, readFile, stat, symlink, writeFile } from "node:fs/promises";
+import { hostname } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { describe, expect, it, jest } from "@jest/globals";
+import { parse } from "yaml";
+import { loadRunbooks } from "../../../src/app/load-settings.ts";
+import { impassableGates } from "../../../src/cli/impassable-gates.ts";
+import { podsOf } from "../../../src/cli/init/read-cluster.ts";
+import { call } from "../captured-io.ts";
+import { startInitWorld, TWO } from "./init-world.ts";
+
+jest.setTimeout(120_000);
+
+describe("sealwatch init", () => {
+  it("writes every node and minted tokens from a standby, only reads, and keeps no token", async () => {
+    await using world = await startInitWorld();
+
+    const { code, out, err } = await world.init(TWO);
+
+    expect([code, err]).toEqual([0, expect.stringContaining("with 3 nodes")]);
+    const [cluster] = (await world.config()).clusters;
+    expect(cluster?.nodes).toEqual(world.cluster.nodes.map(({ name, address }) => ({ name, address })));
+    expect(cluster).toMatchObject({
+      name: "prod",
+      auth: { method: "approle" },
+      operator: { auth: { method: "approle" } },
+    });
+    expect(world.cluster.calls.filter(({ method }) => method !== "GET")).toEqual([]);
+    const files = await world.files();
+    expect(JSON.stringify([files, out, err])).not.toContain(world.cluster.rootToken);
+    expect(files["sealwatch.yaml"]?.split("\n").length).toBeLessThan(60);
+    const secrets = Object.entries(files).filter(([path]) => /secrets\/|-token$/u.test(path));
+    expect(secrets).toHaveLength(5);
+    for (const [path, text] of secrets) {
+      expect([path, (await stat(join(world.out, path))).mode & 0o777]).toEqual([path, 0o600]);
+      expect(out + files["sealwatch.yaml"] + files["vault-setup.sh"]).not.toContain(text.trim());
+    }
+    const printed = await call(["policy", "approle-auth", "--config", join(world.out, "sealwatch.yaml")]);
+    const policies = (script = "") => script.match(/^bao policy write .*?^EOF$/gmsu);
+    expect(policies(printed.out)?.length).toBeGreaterThan(10);
+    expect(policies(printed.out)).toEqual(policies(files["vault-setup.sh"]));
+  });
+
+  it.each([["a,b"], ["a,b,c"]])("leaves no gate that the team %s cannot pass, and no break-glass", async (team) => {
+    await using world = await startInitWorld();
+    await world.init(["--approver", team]);
+    const config = await world.config();
+
+    expect(impassableGates(config, (await loadRunbooks({ config })).runbooks.values())).toEqual([]);
+    expect([config.access.breakGlass.enabled, config.access.starterMayApprove ?? false]).toEqual([
+      false,
+      team === "a,b",
+    ]);
+  });
+
+  it("gives one person break-glass, and says so", async () => {
+    await using world = await startInitWorld();
+
+    expect((await world.init(["--approver", "alice"])).out).toContain("break-glass is on");
+    expect((await world.config()).access).toMatchObject({ people: [{ role: "admin" }], breakGlass: { enabled: true } });
+  });
+
+  it("names every missing flag without a terminal, and writes nothing", async () => {
+    await using world = await startInitWorld({ clusterName: "vault-cluster-0a1b2c3d" });
+
+    const { code, err } = await world.init([], { env: { VAULT_TOKEN: undefined } });
+
+    expect([code, err.match(/--[\w-]+(?= is missing)/gu)]).toEqual([2, ["--name", "--node", "--approver"]]);
+    expect(await world.files()).toEqual({});
+  });
+
+  it("asks only what it cannot find out, and again after a wrong answer", async () => {
+    await using world = await startInitWorld();
+    const typed = ["#vault", " C0VAULT ", "alice", "alice=U01 , bob = U02,", "", "", ""];
+    const asked: string[] = [];
+
+    const { code } = await world.init([], { ask: async (question) => (asked.push(question), typed.shift()) });
+
+    expect([code, typed]).toEqual([0, []]);
+    expect(asked.join("\n")).not.toMatch(/cluster|nodes/u);
+    const files = await world.files();
+    const config = parse(files["sealwatch.yaml"] ?? "");
+    expect(config).toMatchObject({
+      slack: { channel: "C0VAULT" },
+      access: { people: [{ slack: "U01" }, { slack: "U02" }] },
+    });
+    // The bot then posts problems itself.
+    expect(config.alertmanager).toBeUndefined();
+    expect(parse(files["slack-manifest.yaml"] ?? "").settings.socket_mode_enabled).toBe(true);
+  });
+
+  it.each([
+    [["--approver", "bob,Bob"], "same name twice"],
+    [["--approver", "hvs.CAESIJ1234567890abcdefghijklmnop"], "looks like a Vault token"],
+    [["--approver", "a\nb"], "line break"],
+    [["--approver", "slack:U1"], "reserved"],
+    [[...TWO, "--name", "Prod EU"], "--name"],
+    [[...TWO, "--prometheus", "localhost:9090"], "http://"],
+    [[...TWO, "--external-url", "http://sealwatch.example"], "needs https"],
+    [[...TWO, "--listen", "10.0.0.5:9410"], "--external-url is missing"],
+    [[...TWO, "--node", "a=https://a.example,b=https://a.example"], "nodes.1.address"],
+    [[...TWO, "--image", "sealwatch"], "--helm"],
+    [[...TWO, "--helm", "watch"], "--image is missing"],
+  ])("refuses %j", async (args, why) => {
+    await using world = await startInitWorld();
+
+    expect(await world.init(args)).toMatchObject({ code: 2, err: expect.stringContaining(why) });
+    expect(await world.files()).toEqual({});
+  });
+
+  it("says why it cannot read a cluster that is not named, or is sealed", async () => {
+    await using world = await startInitWorld();
+    world.cluster.seal("vault-2");
+
+    expect((await world.init(TWO, { env: { VAULT_ADDR: "" } })).err).toContain("set VAULT_ADDR");
+    expect((await world.init(TWO)).err).toContain("it is sealed");
+  });
+
+  it.each([["sealwatch.yaml"], ["secrets/bob.token"]])(
+    "writes nothing if %s is there, even as a dead link",
+    async (path) => {
+      await using world = await startInitWorld();
+      await mkdir(join(world.out, "secrets"), { recursive: true });
+      await symlink(join(world.out, "elsewhere"), join(world.out, path));
+
+      expect(await world.init(TWO)).toMatchObject({ code: 2, err: expect.stringContaining(path) });
+      expect(await world.files()).toEqual({});
+    },
+  );
+
+  it("counts a node that is down, and says that it is missing", async () => {
+    await using world = await startInitWorld({ nodes: 5 });
+    await world.cluster.stop("vault-1");
+
+    expect((await world.init(TWO)).out).toContain("has 5 nodes, and the configuration only 4");
+    expect((await world.config()).clusters[0]?.expectedNodes).toBe(5);
+  });
+
+  it("names nodes after their addresses if raft's ids are UUIDs, and handles a server without HA", async () => {
+    await using world = await startInitWorld({ names: [randomUUID(), randomUUID(), randomUUID()] });
+    await using single = await startInitWorld({ storage: "inmem" });
+    await Promise.all([world.init(TWO), single.init(TWO)]);
+
+    expect(new Set((await world.config()).clusters[0]?.nodes)).toEqual(
+      new Set(
+        world.cluster.nodes.map(({ address, raftNodeId }) => ({ name: new URL(address).host, address, raftNodeId })),
+      ),
+    );
+    expect((await single.config()).clusters[0]?.nodes).toMatchObject([{ address: single.cluster.nodes[0]?.address }]);
+  });
+
+  it("listens beyond loopback only for a Prometheus on another host", async () => {
+    await using world = await startInitWorld();
+
+    const { out } = await world.init([...TWO, "--prometheus", "https://prometheus.example"]);
+
+    expect(out).toContain("every address");
+    expect(await world.config()).toMatchObject({ listen: "0.0.0.0:9410", externalUrl: "http://127.0.0.1:9410" });
+    expect((await world.files())["prometheus/prometheus.yml"]).toContain(`${hostname()}:9410`);
+  });
+
+  it("keeps foreign names as text, in YAML 1.1 and 1.2 and in the script", async () => {
+    const names = ["no", "010", "a: b # c\n- d"];
+    const people = ["$(touch pwned)", "O'Brien", "../../x", "null", "李"];
+    const namespace = "it's $(touch pwned) `touch pwned`\nEOF\ntouch pwned";
+    await using world = await startInitWorld({ names });
+    const nodes = world.cluster.nodes.map(({ address }) => address);
+
+    expect((await world.init(people.flatMap((name) => ["--approver", name]))).code).toBe(0);
+    const files = await world.files();
+    for (const version of ["1.1", "1.2"] as const) {
+      const { clusters, access } = parse(files["sealwatch.yaml"] ?? "", { version });
+      expect(clusters[0].nodes.map(({ name }: { name: unknown }) => name).sort()).toEqual(names.toSorted());
+      expect(access.people.map(({ name }: { name: unknown }) => name)).toEqual(people);
+    }
+    expect(Object.keys(files).filter((path) => /^secrets\/[\w-]+\.token$/u.test(path))).toHaveLength(people.length);
+
+    const out = join(world.home, "in a namespace");
+    await world.init([...TWO, "--node", `a=${nodes[0]}`, "--out", out], { env: { VAULT_NAMESPACE: namespace } });
+    const fake = `#!/bin/sh\n[ "$1" = status ] && echo '"${world.cluster.clusterId}"'\nprintf %s "$BAO_NAMESPACE" >"${world.home}/seen"\ncat >/dev/null\n`;
+    await writeFile(join(world.home, "bao"), fake, { mode: 0o755 });
+    const env = { PATH: `${world.home}:/usr/bin:/bin` };
+    const script = async () =>
+      await promisify(execFile)("sh", ["-c", 'sh "$0" </dev/null', join(out, "vault-setup.sh")], {
+        cwd: world.home,
+        env,
+      });
+    await script();
+    expect(await readFile(join(world.home, "seen"), "utf8")).toBe(namespace);
+    expect(await readdir(world.home)).not.toContain("pwned");
+    expect(await readdir(join(out, "secrets"))).toContain("sealwatch-operator.secret-id");
+
+    await writeFile(join(world.home, "bao"), fake.replace(world.cluster.clusterId, randomUUID()));
+    await expect(script()).rejects.toThrow("leads to another cluster");
+  });
+});
+
+it.each([
+  [["vault-0.vault-internal:8201", "vault-1.vault-internal:8201"], { statefulSet: "vault", namespace: undefined }],
+  [["my-bao-0.my-bao-internal.ops.svc.cluster.local:8201"], { statefulSet: "my-bao", namespace: "ops" }],
+  [["vault-0.vault-internal:8201", "10.0.0.7:8201"], undefined],
+  [["vault-0.example.org:8201"], undefined],
+])("recognises the pods of the official charts in %j", (addresses, pods) => {
+  const found = podsOf(addresses.map((clusterAddress) => ({ name: "", clusterAddress, addresses: [], isHeard: true })));
+
+  expect(found).toEqual(pods && { ...pods, isPlainHttp: false });
+});

@@ -1,0 +1,150 @@
+import { execFile } from "node:child_process";
+import { readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, it } from "@jest/globals";
+import { parse } from "yaml";
+import { helmValuesText } from "../../../src/cli/init/configuration.ts";
+import { makePlan } from "../../../src/cli/init/plan.ts";
+import { createCertificateAuthority } from "../../../src/sandbox/openbao/certificates.ts";
+import { render } from "../../helm/render.ts";
+import { helm } from "../../helm/helm.ts";
+import { requireBinary } from "../../support/binaries.ts";
+import { describeWith } from "../../support/real.ts";
+import { startInitWorld, TWO } from "./init-world.ts";
+
+const run = async (tool: "promtool" | "amtool", ...args: readonly string[]): Promise<string> =>
+  (await promisify(execFile)(requireBinary(tool), args)).stdout.trim();
+
+const routeOf = async (file: string, ...labels: readonly string[]): Promise<string> =>
+  await run("amtool", "config", "routes", "test", `--config.file=${file}`, ...labels);
+
+/** With a byte-order mark, CRLF, an empty section, an anchor, and scalars that only YAML 1.1 reads rightly. */
+const PROMETHEUS = `\uFEFF# mine
+global: { scrape_interval: 1m, external_labels: { zone: 010 } }
+rule_files:
+  # - "first_rules.yml"
+alerting:
+scrape_configs:
+- &node
+  job_name: node
+  honor_labels: on
+  static_configs: [{ targets: ["node.example:9100"] }]
+- <<: *node
+  job_name: other
+`.replaceAll("\n", "\r\n");
+
+const ALERTMANAGER = `# mine
+route:
+  receiver: team
+  routes: [{ matchers: [team = "db"], receiver: db }]
+receivers:
+  - name: team
+  - name: db
+`;
+
+describeWith(["promtool", "amtool"], "what init writes for Prometheus and Alertmanager", () => {
+  const ALERTMANAGER_URL = ["--alertmanager", "https://alerts.example/am"];
+
+  it("is valid by itself", async () => {
+    await using world = await startInitWorld();
+    await world.init([...TWO, ...ALERTMANAGER_URL]);
+
+    expect(await run("promtool", "check", "config", join(world.out, "prometheus/prometheus.yml"))).toMatch(
+      /\d\d+ rules found/u,
+    );
+    const file = join(world.out, "alertmanager/alertmanager.yml");
+    expect(await routeOf(file, "runbook=sealed-node", "severity=critical")).toBe("sealwatch,pager");
+  });
+
+  it("adds to existing files, and leaves their jobs, comments and pages as they are", async () => {
+    await using world = await startInitWorld();
+    const [prometheus, alertmanager] = [join(world.home, "prometheus.yml"), join(world.home, "alertmanager.yml")];
+    await Promise.all([writeFile(prometheus, PROMETHEUS), writeFile(alertmanager, ALERTMANAGER)]);
+    const flags = [...TWO, ...ALERTMANAGER_URL, "--prometheus-config", prometheus, "--alertmanager-config"];
+
+    expect((await world.init([...flags, alertmanager])).code).toBe(0);
+
+    expect(await run("promtool", "check", "config", join(world.out, "prometheus/prometheus.yml"))).toMatch(
+      /\d\d+ rules found/u,
+    );
+    const text = (await world.files())["prometheus/prometheus.yml"] ?? "";
+    for (const kept of ["# mine", "zone: 010", "honor_labels: on", "first_rules.yml"]) expect(text).toContain(kept);
+    expect(parse(text, { merge: true })).toMatchObject({
+      scrape_configs: [{ job_name: "node" }, { job_name: "other" }, { job_name: "sealwatch", scrape_interval: "15s" }],
+      alerting: { alertmanagers: [{ scheme: "https", path_prefix: "/am" }] },
+    });
+    const merged = join(world.out, "alertmanager/alertmanager.yml");
+    for (const labels of [["team=db"], ["team=web"], ["team=db", "runbook=x"], ["runbook=x"]]) {
+      const ours = labels.includes("runbook=x") ? "sealwatch," : "";
+      expect(await routeOf(merged, ...labels)).toBe(ours + (await routeOf(alertmanager, ...labels)));
+    }
+    expect(await readFile(prometheus, "utf8")).toBe(PROMETHEUS);
+    const again = await world.init([...flags, merged, "--out", join(world.home, "again")]);
+    expect(again).toMatchObject({ code: 2, err: expect.stringContaining("already has name sealwatch") });
+  });
+
+  it("does not load the rules twice, and does not quote a broken file", async () => {
+    await using world = await startInitWorld();
+    const file = join(world.home, "prometheus.yml");
+    await writeFile(file, "password: [canary\nx: y");
+    const broken = await world.init([...TWO, "--prometheus-config", file]);
+    await writeFile(file, 'rule_files: ["*.yaml"]');
+    await world.init([...TWO, "--prometheus-config", file]);
+
+    expect(broken).toMatchObject({ code: 2, err: expect.stringContaining("not valid YAML at line") });
+    expect(broken.err).not.toContain("canary");
+    expect(parse((await world.files())["prometheus/prometheus.yml"] ?? "").rule_files).toEqual(["*.yaml"]);
+  });
+});
+
+describeWith(["helm", "openssl"], "what init writes for Helm", () => {
+  const configIn = (text: string) => parse(parse(text).data["config.yaml"] ?? Object.values(parse(text).data)[0]);
+
+  it("renders, with its names as text and every secret in the one Secret", async () => {
+    const names = ["no", "010", "{{ fail 1 }}"];
+    await using world = await startInitWorld({ names });
+    const { caFile } = await createCertificateAuthority(join(world.home, "tls"), "prod");
+    const flags = ["--helm", "watch", "--image", "registry.example:5000/sealwatch:1.0", "--slack-channel", "C0VAULT"];
+    await world.init([...flags, "--approver", "on=U01,{{ .Release.Name }}=U02"], { env: { VAULT_CACERT: caFile } });
+    const template = async (...more: readonly string[]) =>
+      await helm(["template", "any", "helm/sealwatch", "-n", "watch", "-f", join(world.out, "values.yaml"), ...more]);
+
+    const { exitCode, stdout, stderr } = await template();
+
+    expect([exitCode, stderr]).toEqual([0, expect.not.stringContaining("Error")]);
+    for (const part of [
+      "ServiceMonitor",
+      "PrometheusRule",
+      "AlertmanagerConfig",
+      "registry.example:5000/sealwatch:1.0",
+    ])
+      expect(stdout).toContain(part);
+    expect(stdout).toMatch(/serviceAccountName: "?sealwatch"?$/mu);
+    const config = configIn((await template("--show-only", "templates/configmap.yaml")).stdout);
+    expect(config.clusters[0].nodes.map(({ name }: { name: unknown }) => name).sort()).toEqual(names.toSorted());
+    expect(config.access.people.map(({ name }: { name: unknown }) => name)).toEqual(["on", "{{ .Release.Name }}"]);
+    const files = await world.files();
+    const named = JSON.stringify(config).match(/(?<=\/etc\/sealwatch\/secrets\/sealwatch\/)[^"]+/gu) ?? [];
+    expect(named.map((key) => `secrets/${key}`).sort()).toEqual(
+      Object.keys(files).filter((path) => path.startsWith("secrets/")),
+    );
+    expect(files["vault-setup.sh"]).toContain("bound_service_account_namespaces=watch");
+  });
+
+  it("discovers the pods of the official chart, with a Role in their namespace", async () => {
+    const pods = { statefulSet: "vault", namespace: undefined, isPlainHttp: false };
+    const cluster = { product: "vault", version: "", clusterId: "", clusterName: "prod", telemetry: "on" } as const;
+    const answers = { helm: "watch", image: "sealwatch", podNamespace: "ops", approver: ["alice", "bob"] };
+    const plan = makePlan({ ...cluster, tls: {}, nodes: [], size: 3, pods }, answers, false);
+
+    const values = parse(helmValuesText(plan));
+
+    expect(values.config.clusters[0]).toMatchObject({
+      discovery: { serverName: "{pod}.vault-internal" },
+      expectedNodes: 3,
+    });
+    const roles = (await render(values)).of("Role");
+    expect(new Set(roles.map(({ metadata }) => metadata.namespace))).toEqual(new Set(["ops"]));
+  });
+});
