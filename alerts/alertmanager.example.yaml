@@ -27,6 +27,12 @@ route:
         - matchers: [alertname = "VaultClusterSealed"]
           group_wait: 1s
 
+    # `sealwatch doctor --test-alert` reaches sealwatch, and no other receiver.
+    - matchers: [alertname = "SealwatchTestAlert"]
+      receiver: sealwatch
+      group_wait: 1s
+      group_interval: 1s
+
     # Your own routes go here.
 
     - matchers: [severity = "critical"]

@@ -41,6 +41,10 @@ export type AlertmanagerClient = {
   readonly expire: (id: string) => Promise<void>;
   /** Includes silenced and inhibited alerts. */
   readonly alerts: (matcher: string) => Promise<z.infer<typeof Alerts>>;
+  /** Its configuration without the secrets, and the size of its cluster. */
+  readonly status: () => Promise<z.infer<typeof Status>>;
+  /** Raises an alert as Prometheus does. An end that has passed resolves it. */
+  readonly post: (alert: z.infer<typeof Alert> & { readonly endsAt: number }) => Promise<void>;
   readonly accepts: Accepts;
   readonly close: () => void;
 };
@@ -72,6 +76,11 @@ export function createAlertmanagerClient(options: AlertmanagerClientOptions): Al
     expire: async (id) => {
       const path = `silence/${encodeURIComponent(id)}`;
       await demand({ what: "remove the silence", method: "DELETE", path, answer: z.unknown() });
+    },
+    status: async () => await demand({ what: "read the configuration", method: "GET", path: "status", answer: Status }),
+    post: async (alert) => {
+      const body = JSON.stringify([{ ...alert, startsAt: new Date(alert.startsAt), endsAt: new Date(alert.endsAt) }]);
+      await demand({ what: "raise an alert", method: "POST", path: "alerts", body, answer: z.unknown() });
     },
     accepts: createAccepts(),
     close: client.close,
@@ -140,7 +149,15 @@ const Time = z.string().transform(Date.parse).pipe(z.number());
 const Clean = z.string().default("").transform(redact);
 
 const Texts = z.record(z.string(), z.string());
-const Alerts = z.array(z.object({ labels: Texts, annotations: Texts, startsAt: Time }));
+const Alert = z.object({ labels: Texts, annotations: Texts, startsAt: Time });
+const Alerts = z.array(Alert.extend({ status: z.object({ state: z.string() }).optional() }));
+
+const Status = z
+  .object({
+    config: z.object({ original: z.string() }),
+    cluster: z.object({ peers: z.array(z.unknown()).nullish() }).optional(),
+  })
+  .transform(({ config, cluster }) => ({ yaml: config.original, peers: cluster?.peers?.length ?? 0 }));
 
 const WireMatcher = z
   .object({ name: Clean, value: Clean, isRegex: z.boolean(), isEqual: z.boolean().default(true) })

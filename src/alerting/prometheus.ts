@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { PrometheusApi, Series, SeriesPoint } from "../actions/services.ts";
 import { FailureError, type FailureReason } from "../lib/failure.ts";
 import type { HttpSettings } from "../lib/http-settings.ts";
-import { parseJson } from "../lib/json.ts";
+import { isRecord, parseJson } from "../lib/json.ts";
 import { parseUntrusted } from "../lib/parse-untrusted.ts";
 import { explainStatus } from "../lib/wire/explain-status.ts";
 import {
@@ -25,7 +25,11 @@ export type PrometheusOptions = HttpSettings &
     readonly maxBytes?: number;
   };
 
-export type PrometheusClient = PrometheusApi & { readonly close: () => void };
+export type PrometheusClient = PrometheusApi & {
+  /** A GET below `/api/v1/`; gives its `data`. */
+  readonly read: <T>(path: string, data: z.ZodType<T>) => Promise<T>;
+  readonly close: () => void;
+};
 
 const ADVICE = { slow: "ask for less, or see whether it is overloaded", "too-large": "aggregate the query" };
 
@@ -62,6 +66,12 @@ export function createPrometheusClient(options: PrometheusOptions): PrometheusCl
         "query_range",
         { query: text, start: seconds(from), end: seconds(to), step: seconds(stepMs) },
         signal,
+      ),
+    read: async (path, data) =>
+      await ask(
+        path,
+        { method: "GET" },
+        (json) => parseUntrusted(data, isRecord(json) ? json["data"] : undefined).data,
       ),
     close: client.close,
   };

@@ -1,3 +1,4 @@
+import { toFailure } from "../lib/failure.ts";
 import { table } from "./io.ts";
 
 /** Only a problem causes exit code 1. A warning is something that misleads, or will break later. */
@@ -31,6 +32,17 @@ export function problem(seen: string, fix: string, node?: string): Verdict {
 export function splitAdvice(message: string, otherwise: string): readonly [seen: string, fix: string] {
   const at = message.lastIndexOf("; ");
   return at === -1 ? [message, otherwise] : [message.slice(0, at), message.slice(at + 2)];
+}
+
+/** The problem that one of our errors describes. */
+export function failed(error: unknown, otherwise: string): Verdict {
+  return problem(...splitAdvice(toFailure(error).message, otherwise));
+}
+
+/** "a, b, c and 2 more". */
+export function someOf(names: readonly string[]): string {
+  const all = [...new Set(names)];
+  return all.length <= 4 ? all.join(", ") : `${all.slice(0, 3).join(", ")} and ${all.length - 3} more`;
 }
 
 type Row = {

@@ -360,6 +360,7 @@ describeWith(["amtool"], "alertmanager.example.yaml", () => {
   });
 
   it.each([
+    { name: "doctor's test alert", labels: ["alertname=SealwatchTestAlert", "severity=info"], receivers: "sealwatch" },
     ...Object.entries({ critical: "pager", warning: "tickets", info: "notes", other: "pager" }).flatMap(
       ([severity, receiver]) => [
         {

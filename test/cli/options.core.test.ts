@@ -166,6 +166,7 @@ const cases: Readonly<Record<string, Case>> = {
   "demo --vault-bin": { with: "demo --port=0 --vault-bin /nowhere/bao", shows: /\/nowhere\/bao/u },
 
   "doctor --hardening": { without: "doctor", with: "doctor --hardening", shows: /snapshots-elsewhere/u },
+  "doctor --test-alert": { without: "doctor", with: "doctor --test-alert", shows: /test-alert +not sent/u },
   "doctor --token-file": { without: "doctor --hardening", with: "doctor --token-file no-token", shows: /no-token/u },
 
   "alerts --list": { without: "alerts", with: "alerts --list", shows: /^ALERT +SEVERITY/mu },

@@ -5,7 +5,6 @@ import type { Settings } from "../../app/load-settings.ts";
 import { probePostgres, probeStoreFile } from "../../app/open-store.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import { createWorkloads } from "../../app/workloads.ts";
-import type { AlertmanagerApi } from "../../config/sections/alertmanager-api.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { DEFAULT_STORE_PATH, type Postgres, type StoreConfig } from "../../config/sections/store.ts";
 import { usedCollectors } from "../../exporter/modules.ts";
@@ -16,6 +15,7 @@ import type { LeftOut } from "../../lib/finding.ts";
 import { silentLogger, type LogFacts } from "../../lib/logger.ts";
 import type { BrokenRunbook } from "../../runbook/broken-runbook.ts";
 import { whyNoCluster } from "../choose-cluster.ts";
+import { judgeChain } from "../doctor/chain/judge-chain.ts";
 import { examineBackups, examineCluster, type ExaminationOptions } from "../doctor/examine.ts";
 import { judgeKmsKeys } from "../doctor/kms-keys.ts";
 import { judgeKubernetes } from "../doctor/kubernetes.ts";
@@ -26,10 +26,17 @@ import type { Env } from "../settings.ts";
 import { ok, problem, totalLine, verdictLines, warning, type Level, type Verdict } from "../verdict.ts";
 import { usedActions } from "./policy.ts";
 
-export type DoctorOptions = { readonly cluster: string | undefined; readonly env: Env; readonly json: boolean };
+export type DoctorOptions = {
+  readonly cluster: string | undefined;
+  readonly env: Env;
+  readonly json: boolean;
+  /** Set if a test alert is wanted; it ends the wait for that. */
+  readonly testAlertUntil?: AbortSignal | undefined;
+};
 
-/** Examines all clusters or one; exit code 1 if there is a problem. Ends within 30 s even if nodes hang. */
-export async function doctor(io: Io, settings: Settings, { cluster, env, json }: DoctorOptions): Promise<number> {
+/** Examines all clusters or one; exit code 1 if there is a problem. Without a test alert, it ends within 30 s even if nodes hang. */
+export async function doctor(io: Io, settings: Settings, options: DoctorOptions): Promise<number> {
+  const { cluster, env, json, testAlertUntil: signal } = options;
   const wanted = settings.config.clusters.filter(({ name }) => cluster === undefined || name === cluster);
   if (wanted.length === 0) {
     io.err(`sealwatch doctor: ${whyNoCluster(settings, cluster ?? "")}`);
@@ -37,6 +44,8 @@ export async function doctor(io: Io, settings: Settings, { cluster, env, json }:
   }
   const tell = (message: string, facts?: LogFacts): void =>
     io.err(`${String(facts?.["cluster"] ?? "sealwatch")}: ${message}: ${String(facts?.["why"] ?? "")}`);
+  // Loading Bolt blocks the process, which must not count against a server's time.
+  if (settings.config.slack !== undefined) await import("../../slack/setup/examine-slack.ts");
   const { ask } = createKeyServices({ clusters: wanted }, { env });
   const keys = new Map(wanted.map(({ name }) => [name, ask(name, new AbortController())]));
   const keysOf = async (name: string): Promise<readonly KeyReport[]> => (await keys.get(name)) ?? [];
@@ -49,6 +58,11 @@ export async function doctor(io: Io, settings: Settings, { cluster, env, json }:
     logger: { ...silentLogger, warn: tell, error: tell },
   });
   try {
+    const chain = judgeChain(settings.config, {
+      env,
+      clusters: wanted.map(({ name }) => name),
+      testAlert: signal && { signal, tell: io.err },
+    });
     await clusters.discover();
     const judge = async (config: ClusterConfig): Promise<readonly ReportRow[]> => {
       const opened = clusters.byName.get(config.name);
@@ -56,7 +70,11 @@ export async function doctor(io: Io, settings: Settings, { cluster, env, json }:
         ? []
         : await judgeCluster(io, settings, { config, cluster: opened, diagnose: look, keys: keysOf(config.name) }, env);
     };
-    const rows = [...(await Promise.all(wanted.map(judge))).flat(), ...(await judgeProgram(settings, env))];
+    const rows = [
+      ...(await Promise.all(wanted.map(judge))).flat(),
+      ...(await judgeProgram(settings, env)),
+      ...(await chain).map((verdict) => toRow(null, verdict.rule, verdict)),
+    ];
     if (json) io.out(JSON.stringify(rows, undefined, 2));
     else for (const line of renderRows(rows)) io.out(line);
     return rows.some(({ level }) => level === "problem") ? EXIT.failed : EXIT.fine;
@@ -116,26 +134,7 @@ async function judgeProgram(
     toRow(null, "runbooks", judgeRunbooks([...runbooks.keys()])),
     ...broken.flatMap(judgeBroken).map((verdict) => toRow(null, "runbooks", verdict)),
     ...(await judgeSchedules({ config, runbooks, broken })).map((verdict) => toRow(null, "schedule", verdict)),
-    ...(await judgeAlertmanagers(config.alertmanager?.api, env)).map((verdict) => toRow(null, "silences", verdict)),
   ];
-}
-
-/** Asks each address by itself: the next one would hide that it is away. */
-async function judgeAlertmanagers(api: AlertmanagerApi | undefined, env: Env): Promise<readonly Verdict[]> {
-  if (api === undefined) return [];
-  const { openAlertmanager } = await import("../../app/open-alertmanager.ts");
-  const judge = async (url: string): Promise<Verdict> => {
-    const client = openAlertmanager({ ...api, urls: [url] }, { env });
-    try {
-      await client.list();
-      return ok(`Alertmanager at ${url} lists its silences`);
-    } catch (error) {
-      return warning(toFailure(error).message, "silences from Slack need at least one address that answers");
-    } finally {
-      client.close();
-    }
-  };
-  return await Promise.all(api.urls.map(judge));
 }
 
 async function judgeSchedules({

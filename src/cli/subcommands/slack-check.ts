@@ -54,7 +54,7 @@ export async function slackCheck(io: Io, settings: ConfigSettings, options: Slac
   // Unreadable secrets were already reported when the configuration was loaded.
   if (!(await areReadable([slack.botToken, slack.appToken, slack.signingSecret, slack.deletionToken], options.env)))
     return EXIT.badInput;
-  const rows = await check({ ...settings.config, slack }, options);
+  const rows = await checkSlackApp({ ...settings.config, slack }, options);
   if (options.json) io.out(JSON.stringify(rows, undefined, 2));
   else
     for (const line of [...verdictLines(rows, ({ check, about }) => [check, about ?? ""]), "", totalLine(rows)])
@@ -67,7 +67,11 @@ async function areReadable(secrets: readonly (SecretSource | undefined)[], env: 
   return (await Promise.allSettled(reads)).every(({ status }) => status === "fulfilled");
 }
 
-async function check(config: Configured, { env, timeoutMs }: SlackCheckOptions): Promise<readonly CheckRow[]> {
+/** Throws if a secret cannot be read. */
+export async function checkSlackApp(
+  config: Configured,
+  { env, timeoutMs }: Omit<SlackCheckOptions, "json">,
+): Promise<readonly CheckRow[]> {
   const { slack } = config;
   const read = async (source: SecretSource | undefined) =>
     source === undefined ? undefined : await readSecret(source, { env });

@@ -16,6 +16,13 @@ export const AlertmanagerApi = z
       .min(1)
       .describe("The members of one Alertmanager cluster, each up to `/api`. The next is tried when one is away."),
     ...HTTP_CLIENT_KEYS,
+    receiver: z
+      .string()
+      .min(1)
+      .optional()
+      .describe(
+        "The receiver that posts to sealwatch, for `doctor`; default: known by its URL, or by the name `sealwatch`.",
+      ),
     timeout: Interval.prefault("3s").describe("How long one request to one address may take."),
     maxSilence: Interval.refine((milliseconds) => milliseconds >= 60_000, "a time of at least 1m is wanted")
       .prefault("24h")

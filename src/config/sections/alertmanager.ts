@@ -21,7 +21,9 @@ export const Alertmanager = z
       .describe(
         "Alertmanager's client certificate must have one of these names, and be verified by `exporter.webConfigFile`. A `token` or `basicAuth` is needed as well, if set.",
       ),
-    api: AlertmanagerApi.optional().describe("Alertmanager's API, for silences from Slack and the alerts in `status`."),
+    api: AlertmanagerApi.optional().describe(
+      "Alertmanager's API, for silences from Slack, the alerts in `status`, and `doctor`.",
+    ),
   })
   .refine(
     ({ token, basicAuth, clientSans }) => (token ?? basicAuth ?? clientSans) !== undefined,

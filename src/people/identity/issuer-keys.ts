@@ -57,6 +57,11 @@ export function createIssuerKeys(options: IssuerKeysOptions): JWTVerifyGetKey {
   };
 }
 
+/** Throws `FailureError` unless the issuer's discovery document and keys can be read now. */
+export async function checkIssuer(options: Omit<IssuerKeysOptions, "clock">): Promise<void> {
+  await readKeys({ ...options, clock: { now: () => 0 } });
+}
+
 const DiscoveryDocument = z.object({
   issuer: z.string(),
   jwks_uri: z.string(),

@@ -87,4 +87,5 @@ export type StoreView = {
   readonly runs: Pick<RunStore, "list" | "read">;
   readonly alerts: Pick<AlertStore, "firing">;
   readonly records: Pick<RecordStore, "get">;
+  readonly messages: Pick<MessageStore, "get">;
 };

@@ -8,7 +8,10 @@ import type { Timestamp } from "../../lib/clock.ts";
 import type { AlertFact, Incident } from "../../runs/runner/ports.ts";
 
 /** Alertmanager's API, with the limits of `alertmanager.api`. */
-export type Silencer = AlertmanagerClient & { readonly maxMs: number; readonly refreshMs: number };
+export type Silencer = Omit<AlertmanagerClient, "status" | "post"> & {
+  readonly maxMs: number;
+  readonly refreshMs: number;
+};
 
 /** `hides` has fingerprints. An alert stays in it when notifications stop listing it, which is what a silence does. */
 export type HidingSilence = Silence & { readonly hides: readonly string[] };

@@ -1,7 +1,7 @@
 import { createNotifier, type StoreView } from "../store.ts";
 import type { PostgresOptions } from "./connection.ts";
 import { openDatabase } from "./database.ts";
-import { createPostgresAlerts } from "./notifications.ts";
+import { createPostgresAlerts, createPostgresMessages } from "./notifications.ts";
 import { readOnlyRecords } from "./records.ts";
 import { createPostgresRuns } from "./runs.ts";
 
@@ -11,7 +11,12 @@ export async function viewPostgres<T>(options: PostgresOptions, read: (view: Sto
   const parts = { database, instance: "", notifier: createNotifier() };
   try {
     const records = { get: await readOnlyRecords(database) };
-    return await read({ runs: createPostgresRuns(parts), alerts: createPostgresAlerts(parts), records });
+    return await read({
+      runs: createPostgresRuns(parts),
+      alerts: createPostgresAlerts(parts),
+      records,
+      messages: createPostgresMessages(database),
+    });
   } finally {
     await database.close();
   }

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { createNotifier, type StoreView } from "../store.ts";
 import { attempt, openReadOnly } from "./database.ts";
-import { createSqliteAlerts } from "./notifications.ts";
+import { createSqliteAlerts, createSqliteMessages } from "./notifications.ts";
 import { peekSqliteRecords } from "./records.ts";
 import { createSqliteRuns } from "./runs.ts";
 
@@ -13,6 +13,7 @@ export async function viewSqlite<T>(path: string, read: (view: StoreView) => Pro
   return await read({
     runs: attempt("read the runs", path, () => createSqliteRuns(database, notifier)),
     alerts: { firing: async () => await createSqliteAlerts(database, notifier).firing() },
+    messages: { get: async (key) => await createSqliteMessages(database).get(key) },
     records: { get: async (key) => await peekSqliteRecords(path, async (get) => await get(key)) },
   });
 }

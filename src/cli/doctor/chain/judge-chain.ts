@@ -1,0 +1,50 @@
+import type { Config } from "../../../config/schema.ts";
+import type { Env } from "../../settings.ts";
+import type { Verdict } from "../../verdict.ts";
+import { judgeIssuer, judgeOnCall, judgeSlack } from "./people.ts";
+
+/** `rule` appears in the report and in the JSON output: never rename one. */
+export type ChainVerdict = Verdict & { readonly rule: string };
+
+export type ChainOptions = {
+  readonly env: Env;
+  /** The clusters that are examined. */
+  readonly clusters: readonly string[];
+  /** Set if a test alert is wanted. `tell` says what doctor is waiting for. */
+  readonly testAlert?: { readonly tell: (line: string) => void; readonly signal: AbortSignal } | undefined;
+};
+
+/** Checks the services between a fault and a person, as far as they are configured. Never throws. */
+export async function judgeChain(config: Config, options: ChainOptions): Promise<readonly ChainVerdict[]> {
+  const { env, testAlert } = options;
+  const [prometheus, alertmanager, slack, issuer, onCall] = await Promise.all([
+    config.prometheus && import("./prometheus.ts").then(async (part) => await part.judgePrometheus(config, options)),
+    config.alertmanager &&
+      import("./alertmanager.ts").then(async (part) => await part.judgeAlertmanager(config, options)),
+    judgeSlack(config, env),
+    judgeIssuer(config, env),
+    judgeOnCall(config, env),
+  ]);
+  const verdicts = [
+    ...under("prometheus", prometheus),
+    ...under("silences", alertmanager?.members),
+    ...under("alertmanager", alertmanager?.routes),
+    ...under("slack", slack),
+    ...under("oidc", issuer),
+    ...under("on-call", onCall),
+  ];
+  if (testAlert === undefined) return verdicts;
+  const isBroken = (rule: string): boolean => verdicts.some((each) => each.rule === rule && each.level === "problem");
+  if (isBroken("silences") || isBroken("alertmanager")) {
+    testAlert.tell("the test alert was not sent: fix Alertmanager first");
+    return verdicts;
+  }
+  const { sendTestAlert } = await import("./test-alert.ts");
+  const hasCard = config.slack !== undefined && !isBroken("slack");
+  const sent = await sendTestAlert(config, alertmanager?.target, { ...options, ...testAlert, hasCard });
+  return [...verdicts, { ...sent, rule: "test-alert" }];
+}
+
+function under(rule: string, verdicts: readonly Verdict[] = []): readonly ChainVerdict[] {
+  return verdicts.map((verdict) => ({ ...verdict, rule }));
+}

@@ -1,0 +1,66 @@
+import type { Config } from "../../../config/schema.ts";
+import type { OnCall } from "../../../config/sections/access.ts";
+import { abortable } from "../../../lib/abortable.ts";
+import { refusal, toFailure } from "../../../lib/failure.ts";
+import type { Env } from "../../settings.ts";
+import { checkSlackApp } from "../../subcommands/slack-check.ts";
+import { failed, ok, warning, type Verdict } from "../../verdict.ts";
+
+const TIMEOUT_MS = 10_000;
+/** Slack is asked about each listed person, a few at a time. */
+const SLACK_MS = 25_000;
+
+/** The problems that `sealwatch slack check` finds. If Slack refuses the bot token, nothing else can be known. */
+export async function judgeSlack({ slack, ...config }: Config, env: Env): Promise<readonly Verdict[]> {
+  if (slack === undefined) return [];
+  try {
+    const checking = checkSlackApp({ ...config, slack }, { env, timeoutMs: TIMEOUT_MS });
+    const rows = await abortable(checking, AbortSignal.timeout(SLACK_MS), () =>
+      refusal("Slack has not answered everything in time; run `sealwatch slack check`"),
+    );
+    const bot = rows.find(({ check, about }) => check === "token" && about === "bot");
+    const wrong = bot?.level === "problem" ? [bot] : rows.filter(({ level }) => level === "problem");
+    const more = rows.some(({ level }) => level === "warning") ? "; `sealwatch slack check` has warnings" : "";
+    if (wrong.length === 0) return [ok(`${bot?.seen} is accepted${more}`)];
+    return wrong.map(({ level, check, about, seen, fix }) => ({
+      level,
+      seen: `${check}${about === null ? "" : ` ${about}`}: ${seen}`,
+      ...(fix === null ? {} : { fix }),
+    }));
+  } catch (error) {
+    return [failed(error, "check the section slack")];
+  }
+}
+
+export async function judgeIssuer({ access: { oidc } }: Config, env: Env): Promise<readonly Verdict[]> {
+  if (oidc === undefined) return [];
+  const { openIssuer } = await import("../../../people/identity/ask-service.ts");
+  const { checkIssuer } = await import("../../../people/identity/issuer-keys.ts");
+  try {
+    await checkIssuer({ issuer: oidc.issuer, service: openIssuer(oidc, env), timeoutMs: TIMEOUT_MS, isQuoted: true });
+    return [ok(`${oidc.issuer} publishes its keys; only a sign-in tests the client and the claims`)];
+  } catch (error) {
+    return [failed(error, "check access.oidc.issuer")];
+  }
+}
+
+export async function judgeOnCall({ access: { groups, people } }: Config, env: Env): Promise<readonly Verdict[]> {
+  const judge = async (group: string, onCall: OnCall) => {
+    const { explainEmpty, readOnCall } = await import("../../../people/identity/schedules.ts");
+    try {
+      const emails = await readOnCall(onCall, env);
+      const listed = people.filter(({ email = "" }) => emails.has(email.toLowerCase())).map(({ name }) => name);
+      if (listed.length > 0) return { cause: group, verdict: ok(`${group}: ${listed.join(", ")}`) };
+      const [seen, fix] =
+        emails.size === 0
+          ? explainEmpty(onCall)
+          : [`no listed person is on call, only ${[...emails].join(", ")}`, "add that email under access.people"];
+      return { cause: `${onCall.schedule} ${seen}`, verdict: warning(`${group}: ${seen}`, fix) };
+    } catch (error) {
+      const cause = toFailure(error).message.replace(`schedule ${onCall.schedule} `, "");
+      return { cause, verdict: failed(error, `check onCall of the group ${group}`) };
+    }
+  };
+  const found = await Promise.all(groups.flatMap(({ name, onCall }) => (onCall ? [judge(name, onCall)] : [])));
+  return [...Map.groupBy(found, ({ cause }) => cause).values()].flatMap(([first]) => first?.verdict ?? []);
+}
