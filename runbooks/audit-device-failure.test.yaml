@@ -336,6 +336,15 @@ tests:
     people: [*stuck, *no_wait]
     expect: { reaches: [kill], failures: *unread, outcome: stopped, says: [Do not stop any node] }
 
+  - name: the last resort is not shown while the killed node could not unseal again
+    cluster: { seal: awskms, kmsKey: { state: disabled }, faults: [{ audit: blocks }] }
+    people: [*stuck, *no_wait, { at: kill, abort: the key comes first }]
+    expect:
+      failures: *unread
+      outcome: aborted
+      says: ["Do not stop vault-0: a node that restarts now cannot unseal"]
+      saysNot: [Point of no return, Do not stop a second node]
+
   - name: the reader returns, and the last resort is skipped
     cluster: { faults: [{ audit: blocks }] }
     changes: [{ when: kill, do: [{ audit: works }] }]

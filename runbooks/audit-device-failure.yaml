@@ -179,8 +179,7 @@ steps:
     timeout: 2m
   - { id: still, title: Do reads still hang?, when: "!has(steps.steady)", check: vault.answer-time }
 
-  # The diagnosis forbids any restart while a device blocks, because the nodes may share it. Only a person can rule that
-  # out. So `outage` lifts the ban after their confirmation, and `stop` protects the quorum.
+  # A blocked device forbids a restart, because the nodes may share it. Only a person can rule that out.
   - id: last_resort
     when: has(steps.still) && steps.still.hung.size() > 0
     stop:
@@ -193,7 +192,7 @@ steps:
         remedy:
           kind: stop
           node: ${stuck_node}
-          outage: true
+          despite: [audit-device-blocks]
           irreversible: >-
             Continue only if the device works on the other nodes, or the next leader blocks too. `${stuck_node}` needs its
             key shares or a working KMS to come back.

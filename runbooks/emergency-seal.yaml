@@ -408,7 +408,7 @@ steps:
   - id: stop_open
     title: Close ${not_sealed}
     when: not_sealed.size() > 0
-    remedy: { kind: stop, outage: true }
+    remedy: &at_any_cost { kind: stop, outage: true, despite: [all] }
     manual:
       - "Still unsealed: ${not_sealed}."
       - &why { when: product == "vault", say: Vault cannot seal a standby. }
@@ -455,7 +455,7 @@ steps:
   - id: silent
     title: Stop the unreachable nodes
     when: unproven
-    remedy: { kind: stop, outage: true }
+    remedy: *at_any_cost
     manual:
       - { when: steps.closed.silent > 0, say: "Unreachable: ${steps.closed.silent_nodes}." }
       - else: sealwatch finds no node.
@@ -570,7 +570,7 @@ steps:
       - id: stop_again
         title: Stop what came back
         when: "!has(steps.still) || steps.still.open || steps.still.scaled_up"
-        remedy: { kind: stop, outage: true }
+        remedy: *at_any_cost
         manual:
           - { when: reopened.size() > 0, say: "Still unsealed: ${reopened}." }
           - else: The StatefulSet is scaled up.

@@ -122,12 +122,13 @@ steps:
   - id: cause
     title: Fix the cause
     when: problems.forbids.step_down != "" || (leaderless && problems.forbids.peers_json != "")
-    manual:
-      - "${problems.says}\n\n${problems.helps}\n"
-      - { when: problems.forbidden != "", say: "*Not now:* ${problems.forbidden}." }
+    manual: Follow the current advice. It changes with the cluster.
     watch:
       check: cluster.problems
       until: result.forbids.step_down == "" && result.forbids.peers_json == ""
+      progress:
+        - "${result.says}\n${result.helps}\n"
+        - { when: result.forbidden != "", say: "*Not now:* ${result.forbidden}." }
   - id: mended
     title: Wait for a leader
     when: has(steps.cause)

@@ -381,7 +381,7 @@ steps:
   - id: stop_all
     title: Stop every node
     when: "!has(steps.scale_down)"
-    remedy: { kind: stop, outage: true }
+    remedy: { kind: stop, outage: true, despite: [hanging-takeover, audit-device-blocks] }
     manual:
       - "First suspend writers and automation: what they write from now on is lost. The outage begins here."
       - when: on_kubernetes

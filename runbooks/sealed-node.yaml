@@ -115,12 +115,22 @@ steps:
           say: >-
             `${inputs.node}` is empty, not sealed, and found no node to join. Do not initialize it: that creates a second
             cluster. Check that the right volume is mounted. If its data is lost, start the runbook lost-peer.
+      - {
+          id: spare,
+          title: May it be stopped?,
+          when: is_stale,
+          check: cluster.remedy,
+          with: { kind: stop, nodes: "${[inputs.node]}" },
+        }
       - id: member
         title: It was removed from the cluster
         when: is_stale || (has(steps.has_data) && steps.has_data.removed)
         say:
-          - { when: is_stale, say: "`${inputs.node}` was removed from raft, and serves old secrets. Stop it now." }
+          - when: is_stale
+            say: "`${inputs.node}` was removed from raft, and serves old secrets. Take it out of the load balancer."
           - else: "`${inputs.node}` was removed from raft. Do not unseal it."
+          - { when: has(steps.spare) && steps.spare.objection == "", say: Stop it now. }
+          - { elseWhen: has(steps.spare), say: "Do not stop it: ${steps.spare.objection}" }
           - &rejoin It can rejoin only with empty raft data. Do not wipe any other node.
         finish: stopped
       - { id: seal, title: Read its seal, check: vault.seal-status, with: *node }

@@ -57,7 +57,7 @@ steps:
   - id: rescue
     title: Find out why no upgraded node takes over
     when: "!has(steps.elected)"
-    remedy: { kind: stop, outage: true }
+    remedy: &all_down { kind: stop, outage: true, despite: [hanging-takeover] }
     manual:
       - "Start and unseal any upgraded node that is down. Then read their logs:"
       - "- `acquired lock` and no error after it: wait. With many leases, taking over takes minutes."
@@ -83,7 +83,7 @@ steps:
       - id: halt_all
         title: Stop every node
         when: has(steps.in_storage) && steps.in_storage.answer
-        remedy: { kind: stop, outage: true }
+        remedy: *all_down
         manual:
           - when: k8s.configured
             say: "Do not leave out the patch: with `whenScaled: Delete`, scaling down deletes the data."
@@ -111,6 +111,7 @@ steps:
     remedy:
       kind: stop
       outage: true
+      despite: [hanging-takeover]
       irreversible: Recovery mode writes directly to the storage. With raft, it also removes every other member.
     manual:
       - First choose one upgraded node that had caught up. *Leave the others stopped.*

@@ -196,7 +196,7 @@ steps:
             expect: result.forbids.step_down == ""
             otherwise:
               finish: stopped
-              say: Do not stop `${node}`. ${result.forbids.step_down} ${result.helps} Then start this runbook again.
+              say: Do not upgrade `${node}` now. ${result.forbids.step_down} ${result.helps} Then start this runbook again.
           - use: upgrade-pod
             when: k8s.reads
             with:

@@ -1,8 +1,8 @@
 import { exhaustive } from "../lib/exhaustive.ts";
-import type { Instruction } from "../lib/manual-remedy.ts";
-import type { Judgement } from "./judge.ts";
+import { ALL_PROBLEMS, type Instruction } from "../lib/manual-remedy.ts";
+import type { FoundProblem, Judgement } from "./judge.ts";
 import { isLed, viewOf } from "./lead.ts";
-import { objectionsTo, type Objection } from "./objections.ts";
+import { ABOUT_QUORUM, objectionsTo, type Objection } from "./objections.ts";
 import { ON_PURPOSE } from "./on-purpose.ts";
 import type { NodeView } from "./picture.ts";
 import type { Remedy } from "./problem.ts";
@@ -11,20 +11,18 @@ import { objectToPeersJson, tally, type Seat } from "./topology.ts";
 /** `begun`: people have seen the instruction, and may be carrying it out. */
 type Asked = Instruction & { readonly begun: boolean };
 
-/** These forbid a restart for the quorum's sake, also when the node that is away is the one being restarted. */
-const ABOUT_QUORUM: ReadonlySet<string> = new Set(["quorum-at-risk", "too-few-voters", "no-standby"]);
-
-/** Stopping nodes on purpose, as in an emergency seal, is never refused, and so never waits for a look. */
-export function isAlwaysAllowed({ kind, outage }: Instruction): boolean {
-  return kind === "stop" && outage;
+/** Stopping nodes to lock an attacker out is never refused, and so never waits for a look. */
+export function isAlwaysAllowed({ kind, outage, despite }: Instruction): boolean {
+  return kind === "stop" && outage && despite?.includes(ALL_PROBLEMS) === true;
 }
 
 /**
  * Why a person must not carry out this instruction now, in words that follow "Do not stop vault-0:". What the work
  * itself does to its nodes is no reason.
  */
-export function objectToInstruction(judgement: Judgement, asked: Asked): string | undefined {
+export function objectToInstruction(whole: Judgement, asked: Asked): string | undefined {
   if (isAlwaysAllowed(asked)) return undefined;
+  const judgement = without(whole, ({ name }) => asked.despite?.includes(name) === true);
   switch (asked.kind) {
     case "stop":
       return objectToStop(judgement, asked);
@@ -60,10 +58,15 @@ function objectToStart(judgement: Judgement, { nodes }: Asked): string | undefin
 
 /** A node that is down already costs nothing more, and the rest of the instruction brings it back. */
 function objectToStop(judgement: Judgement, { nodes, outage }: Asked): string | undefined {
-  const running = nodes.filter((name) => !isDown(judgement, name));
-  if (nodes.length > 0 && running.length === 0) return undefined;
-  const problems = forbidding(judgement, "restart", running).filter(({ name }) => !ABOUT_QUORUM.has(name));
-  return inWords(problems) ?? (outage ? undefined : objectToLoss(judgement, running));
+  const named = nodes.length === 0 && outage ? judgement.nodes.map(({ name }) => name) : nodes;
+  const running = named.filter((name) => !isDown(judgement, name));
+  if (named.length > 0 && running.length === 0) return undefined;
+  return inWords(againstRestart(judgement, running)) ?? (outage ? undefined : objectToLoss(judgement, running));
+}
+
+/** An accepted outage waives none of these. */
+function againstRestart(judgement: Judgement, nodes: readonly string[]): readonly Objection[] {
+  return forbidding(judgement, "restart", nodes).filter(({ name }) => !ABOUT_QUORUM.has(name));
 }
 
 /** A node that sealwatch cannot reach may still vote, unless the leader has lost it too or there is no leader. */
@@ -93,7 +96,8 @@ const PART_WORDS: Readonly<Record<Seat["part"], string>> = {
   empty: "has no data",
 };
 
-function objectToLoss(judgement: Judgement, names: readonly string[]): string | undefined {
+/** Why the others could not keep a leader without these nodes. */
+export function objectToLoss(judgement: Judgement, names: readonly string[]): string | undefined {
   const { cluster, topology } = judgement;
   const { ha, seats } = topology;
   const left = seats.map((seat): Seat => ({
@@ -122,7 +126,10 @@ function objectToWipe(judgement: Judgement, asked: Asked): string | undefined {
   const named = asked.nodes.length === 0 ? views.map(({ name }) => name) : asked.nodes;
   if (asked.outage) {
     const open = views.find((view) => named.includes(view.name) && isUnsealed(view));
-    return open && `${open.name} is still running and unsealed.`;
+    if (open !== undefined) return `${open.name} is still running and unsealed.`;
+    // The rebuild that follows must be able to start and unseal them.
+    const seals = forbidding(judgement, "unseal", named).filter(({ name }) => name === ON_PURPOSE);
+    return inWords([...seals, ...againstRestart(judgement, named)]);
   }
   const nodes = named.filter((name) => viewOf(views, name)?.word?.state !== "empty");
   if (named.length > 0 && nodes.length === 0) return undefined;
@@ -137,8 +144,12 @@ function objectToWipe(judgement: Judgement, asked: Asked): string | undefined {
 }
 
 function apartFrom(judgement: Judgement, names: readonly string[]): Judgement {
+  return without(judgement, ({ node }) => names.includes(node ?? ""));
+}
+
+function without(judgement: Judgement, isIgnored: (problem: FoundProblem) => boolean): Judgement {
   const all = [...judgement.problems, ...judgement.consequences];
-  return { ...judgement, problems: all.filter(({ node }) => !names.includes(node ?? "")), consequences: [] };
+  return { ...judgement, problems: all.filter((problem) => !isIgnored(problem)), consequences: [] };
 }
 
 /** The survivors stop, come back sealed and elect a leader as part of the work. From then on only the others matter. */

@@ -4,7 +4,8 @@ import type { FiringAlerts } from "./firing.ts";
 import { leaderOf, type Lead } from "./lead.ts";
 import { yieldToSeals } from "./on-purpose.ts";
 import type { NodeView } from "./picture.ts";
-import { fill, type Finding, type Problem, type Remedy, type Seen } from "./problem.ts";
+import { fill, followsFrom, type Finding, type Problem, type Remedy, type Seen } from "./problem.ts";
+import { withSafeAdvice } from "./safe-advice.ts";
 import type { Topology } from "./topology.ts";
 import { topologyOf } from "./topology.ts";
 
@@ -21,6 +22,10 @@ export type FoundProblem = Pick<Problem, "name" | "severity" | "alert" | "runboo
   /** The remedies that would do harm now, each with the reason. */
   readonly forbids: readonly { readonly remedy: Remedy; readonly why: string }[];
   readonly forbidsAt?: Problem["forbidsAt"];
+  /** The nodes that another problem's cure stops in spite of this one's ban on restarts. */
+  readonly exempt?: readonly string[];
+  /** `helps` lacks a remedy that it usually orders, and says why. */
+  readonly isWithheld?: true;
   /** The problem's usual sentences, if this occurrence has its own. */
   readonly general?: Pick<Problem, "says" | "helps">;
   /** A consequence of a seal on purpose. Its alert still fires. */
@@ -91,7 +96,7 @@ export function judge(
   const isConsequence = (each: FoundProblem): boolean => found.some((cause) => explains(problems, cause, each));
   const kept = Object.entries(since).filter(([key]) => unknown.some(({ name }) => key.startsWith(`${name} `)));
   return {
-    judgement: {
+    judgement: withSafeAdvice(problems, {
       cluster: seen.cluster,
       at: seen.at,
       nodes: seen.nodes,
@@ -106,7 +111,7 @@ export function judge(
       unchecked: unknown.filter(({ isOff }) => isOff === true),
       namespaces: seen.facts.namespaces,
       operations: seen.last.operations?.value,
-    },
+    }),
     memory: {
       at: seen.at,
       leader: leaderOf(seen.lead),
@@ -177,7 +182,6 @@ function byWeight(left: FoundProblem, right: FoundProblem): number {
 
 /** An unsettled cause does not hide a settled problem: an alert must not resolve because of a guess. */
 function explains(problems: readonly Problem[], cause: FoundProblem, other: FoundProblem): boolean {
-  const names = problems.find(({ name }) => name === cause.name)?.explains ?? [];
-  const isSamePlace = cause.node === undefined || other.node === undefined || cause.node === other.node;
-  return names.includes(other.name) && isSamePlace && (cause.isSettled || !other.isSettled);
+  const problem = problems.find(({ name }) => name === cause.name);
+  return problem !== undefined && followsFrom(other, problem, cause.node) && (cause.isSettled || !other.isSettled);
 }

@@ -20,6 +20,16 @@ export const REMEDY_WORDS: Readonly<Record<Remedy, string>> = {
   unseal: "unsealing",
 };
 
+/** Advice that has a person do something to nodes. The diagnosis withholds it while that would do harm. */
+export type Order = {
+  /** Of several things, the most dangerous. Starting a node counts as `unseal`. */
+  readonly orders: "wipe" | "restart" | "stop" | "unseal" | "remove" | "step-down" | "sighup";
+  /** Default: the problem's node. `closed-nodes` are those that are not unsealed; `chosen-nodes` a person must pick. */
+  readonly at?: "every-node" | "closed-nodes" | "chosen-nodes";
+  /** Whole sentences, which the rest of the advice can do without. */
+  readonly text: string;
+};
+
 /**
  * The input for finding problems. `facts` has each fact's current value or why it is missing; `last` has its last known
  * value.
@@ -63,6 +73,8 @@ export type Problem = {
   readonly says: string;
   /** What to do, in one to three sentences. */
   readonly helps: string;
+  /** The parts of `helps` that order a remedy. */
+  readonly orders: readonly Order[];
   /** The remedies that would do harm while the problem lasts, each with the reason. */
   readonly forbids?: { readonly [R in Remedy]?: string };
   /** Where they are forbidden: on the affected node (default), on all others, or on every node. */
@@ -89,12 +101,22 @@ export type Problem = {
 
 /** Types `find` so that it can only use the facts in `needs`. */
 export function defineProblem<const N extends FactName = never>(
-  problem: Omit<Problem, "needs" | "find"> & {
+  problem: Omit<Problem, "helps" | "orders" | "needs" | "find"> & {
+    readonly helps: string | readonly (string | Order)[];
     readonly needs?: readonly N[];
     readonly find: (seen: Seen & Pick<Facts, N>) => readonly Finding[];
   },
 ): Problem {
-  return { needs: [], ...problem };
+  const parts = [problem.helps].flat();
+  const helps = parts.map((part) => (typeof part === "string" ? part : part.text)).join(" ");
+  return { needs: [], ...problem, helps, orders: parts.filter((part) => typeof part !== "string") };
+}
+
+type Occurrence = { readonly name: string; readonly node: string | undefined };
+
+/** Whether `other` merely follows from this problem at `node`. */
+export function followsFrom(other: Occurrence, { explains = [] }: Problem, node: string | undefined): boolean {
+  return explains.includes(other.name) && (node === undefined || other.node === undefined || node === other.node);
 }
 
 export function fill(

@@ -1,7 +1,7 @@
 import type { FoundProblem } from "./judge.ts";
 import type { Remedy } from "./problem.ts";
 
-type Forbidding = Pick<FoundProblem, "forbids" | "forbidsAt" | "node">;
+type Forbidding = Pick<FoundProblem, "forbids" | "forbidsAt" | "node" | "exempt">;
 
 const ACTS: Readonly<Record<Remedy, (target: string) => string>> = {
   "step-down": () => "force a step-down",
@@ -12,10 +12,24 @@ const ACTS: Readonly<Record<Remedy, (target: string) => string>> = {
   unseal: (target) => `unseal ${target}`,
 };
 
+/** "restart vault-0" */
+export function actOf(remedy: Remedy, target: string): string {
+  return ACTS[remedy](target);
+}
+
+/** A problem's prohibitions. `except` is empty, or names the nodes whose own cure is a restart. */
+export function bansOf(problem: Forbidding): readonly { remedy: Remedy; why: string; except: string }[] {
+  const { forbids, exempt = [], node } = problem;
+  return forbids.flatMap((ban) => {
+    if (ban.remedy !== "restart" || exempt.length === 0) return [{ ...ban, except: "" }];
+    return targetOf(problem) === node ? [] : [{ ...ban, except: ` except ${exempt.join(", ")}` }];
+  });
+}
+
 /** "Do not restart another node: …". Each act is named once, and acts with the same reason share a sentence. */
 export function prohibitions(problems: readonly Forbidding[]): readonly string[] {
   const all = problems.flatMap((problem) =>
-    problem.forbids.map(({ remedy, why }) => ({ act: ACTS[remedy](targetOf(problem)), why })),
+    bansOf(problem).map(({ remedy, why, except }) => ({ act: actOf(remedy, targetOf(problem) + except), why })),
   );
   const distinct = all.filter((each) => each === all.find(({ act }) => act === each.act));
   return [...Map.groupBy(distinct, ({ why }) => why)].map(

@@ -9,7 +9,7 @@ import { ON_PURPOSE, upgradeSentence } from "./on-purpose.ts";
 import type { NodeView, Word } from "./picture.ts";
 import { REMEDY_WORDS } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
-import { prohibitions } from "./prohibitions.ts";
+import { bansOf, prohibitions } from "./prohibitions.ts";
 
 /** A judgement in the words that the terminal, Slack and the web pages show. */
 export type ToldCluster = {
@@ -241,9 +241,9 @@ export function onThisStorage(
 }
 
 /** What must not be done while these problems last, and why; empty if nothing is forbidden. */
-export function forbiddenWords(problems: readonly Pick<FoundProblem, "forbids">[]): string {
-  const each = problems.flatMap(({ forbids }) =>
-    forbids.map(({ remedy, why }) => `${REMEDY_WORDS[remedy]}, because ${why}`),
+export function forbiddenWords(problems: readonly FoundProblem[]): string {
+  const each = problems.flatMap((problem) =>
+    bansOf(problem).map(({ remedy, why, except }) => `${REMEDY_WORDS[remedy]}${except}, because ${why}`),
   );
   return [...new Set(each)].join("; ");
 }

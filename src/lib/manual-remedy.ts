@@ -8,7 +8,12 @@ export type Instruction = {
   readonly nodes: readonly string[];
   /** The cluster is meant to go down, or is being rebuilt. */
   readonly outage: boolean;
+  /** The problems whose prohibitions do not apply, because this is their cure. */
+  readonly despite?: readonly string[] | undefined;
 };
+
+/** As `despite` of a stop with an outage: nothing withdraws it. */
+export const ALL_PROBLEMS = "all";
 
 /** The check by which a run asks the diagnosis about an instruction. */
 export const REMEDY_CHECK = "cluster.remedy";

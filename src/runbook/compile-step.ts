@@ -188,12 +188,13 @@ function compileManual(step: ManualStep, places: PlaceCompiler, { before, after 
 }
 
 function compileRemedy(remedy: NonNullable<ManualStep["remedy"]>, places: PlaceCompiler, scope: Scope): CompiledRemedy {
-  const { kind, when, node, outage = false, irreversible } = remedy;
+  const { kind, when, node, outage = false, despite, irreversible } = remedy;
   return {
     kind,
     when: when === undefined ? undefined : places.condition(["remedy", "when"], when, scope),
     node: node === undefined ? undefined : places.template(["remedy", "node"], node, scope),
     outage: typeof outage === "string" ? places.condition(["remedy", "outage"], outage, scope) : outage,
+    despite,
     irreversible:
       typeof irreversible === "string"
         ? places.template(["remedy", "irreversible"], irreversible, scope)

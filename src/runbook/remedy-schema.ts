@@ -13,6 +13,12 @@ export const Remedy = z.strictObject({
     .union([z.boolean(), Condition], "true, false or a condition")
     .optional()
     .describe("The cluster is meant to go down, or is being rebuilt, so its quorum is not protected."),
+  despite: z
+    .array(z.string().regex(/^[a-z]+(?:-[a-z]+)*$/u, "a problem's name, such as audit-device-blocks"))
+    .optional()
+    .describe(
+      "The problems whose prohibitions do not apply, because this is their cure. [all] is for an emergency stop.",
+    ),
   irreversible: z
     .union([z.literal(false), Template], "what is lost, or false")
     .optional()

@@ -8,6 +8,7 @@ export type CompiledRemedy = {
   readonly when: Expression | undefined;
   readonly node: Template | undefined;
   readonly outage: Expression | boolean;
+  readonly despite: readonly string[] | undefined;
   readonly irreversible: Template | false | undefined;
 };
 
@@ -16,7 +17,7 @@ export type RenderedRemedy = Instruction & { readonly irreversible?: string };
 
 /** Undefined if it does not apply. Throws `FailureError` if an expression cannot be evaluated. */
 export function renderRemedy(remedy: CompiledRemedy, values: ExpressionValues): RenderedRemedy | undefined {
-  const { kind, when, node, outage, irreversible } = remedy;
+  const { kind, when, node, outage, despite, irreversible } = remedy;
   if (when !== undefined && !evaluateCondition(when, values)) return undefined;
   const named: readonly unknown[] = node === undefined ? [] : [renderValue(node, values)].flat();
   const nodes = named.map(String).filter((name) => name !== "");
@@ -26,6 +27,7 @@ export function renderRemedy(remedy: CompiledRemedy, values: ExpressionValues): 
     kind,
     nodes,
     outage: typeof outage === "boolean" ? outage : evaluateCondition(outage, values),
+    ...(despite && { despite }),
     ...(loss !== false && { irreversible: loss.trim() }),
   };
 }

@@ -13,6 +13,7 @@ export const clusterRemedy = defineCheck({
     kind: z.enum(MANUAL_REMEDIES).describe("What the person would do."),
     nodes: z.array(z.string()).default([]).describe("To which nodes; for peers.json, the survivors."),
     outage: z.boolean().default(false).describe("The cluster is meant to go down, or is being rebuilt."),
+    despite: z.array(z.string()).default([]).describe("The problems whose prohibitions do not apply."),
     begun: z.boolean().default(false).describe("The person may be doing it already."),
   }),
   output: z.object({ objection: z.string().describe("Why it would do harm now; empty if nothing speaks against it.") }),

@@ -22,6 +22,8 @@ const ANY_PROBLEM = "diagnose";
 /** The minimum `for` of an alert, even when its problem settles sooner. */
 const SHORTEST_MS = 30_000;
 
+const WITHHELD = "The usual next step is not safe now: `sealwatch status` says why.";
+
 /** Writes `alerts/problems.rules.yaml`: a rule for each problem whose alert is not written by hand. */
 export function problemAlerts(problems: readonly Problem[], takesNode: (runbook: string) => boolean): string {
   const rules = problems
@@ -63,9 +65,14 @@ function ruleOf(problem: Problem, takesNode: (runbook: string) => boolean): stri
           runbook_url: ${quoted(takesNode(runbook) ? link + node : link)}`;
 }
 
-function adviceOf({ helps, forbids = {} }: Problem): string {
+/** `labels` is the template's variable for the labels of the problem's series. */
+function adviceOf({ name, helps, orders, forbids = {} }: Problem, labels = "$labels"): string {
   const not = Object.entries(forbids).map(([remedy, why]) => `No ${REMEDY_WORDS[remedy as Remedy]} now: ${why}.`);
-  return [helps, ...not].join(" ");
+  const series = `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='${name}'}`;
+  const rest = orders.reduce((left, { text }) => left.replace(text, ""), helps);
+  const safe = `${rest} ${WITHHELD}`.replaceAll(/ +/gu, " ").trim();
+  const isWithheld = `printf "${series}" ${labels}.vault_cluster ${labels}.vault_node | query`;
+  return [orders.length === 0 ? helps : `{{ if ${isWithheld} }}${safe}{{ else }}${helps}{{ end }}`, ...not].join(" ");
 }
 
 /** Marks where a hand-written rule gets its problems' sentences: from the mark to the end of the line. */
@@ -89,7 +96,10 @@ function ruleWithWords(rule: string, problems: readonly Problem[]): string {
   const query = `printf "sealwatch_problem{${matchers.join(",")}}" ${labels.map((label) => `$labels.${label}`).join(" ")}`;
   return rule.replaceAll(MARK, (_line, mark: string, part: string) => {
     const cases = own.map((problem) => {
-      const words = inTemplate(part === "says" ? problem.says : adviceOf(problem), "{{ $found.Labels.vault_node }}");
+      const words = inTemplate(
+        part === "says" ? problem.says : adviceOf(problem, "$found.Labels"),
+        "{{ $found.Labels.vault_node }}",
+      );
       return `{{ if eq $found.Labels.problem "${problem.name}" }}${words}{{ end }}`;
     });
     if (!ALERTS_OF_A_SEAL.has(told))

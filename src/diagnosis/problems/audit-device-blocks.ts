@@ -10,8 +10,13 @@ export const auditDeviceBlocks = defineProblem({
   name: "audit-device-blocks",
   severity: "critical",
   says: "An audit device of {node} blocks: HashiCorp's Vault answers each request to {cluster} after 10 to 20 s, OpenBao none.",
-  helps:
-    "Bring back what reads its pipe or socket, or its disk. On HashiCorp's Vault you can also take the device away with `vault audit disable`, which then takes up to 60 s. Does a disk of {node} alone hang, under the audit log or under its data, and are two other nodes unsealed? Then end the process of {node} with SIGKILL: another node leads within seconds.",
+  helps: [
+    "Bring back what reads its pipe or socket, or its disk. On HashiCorp's Vault you can also take the device away with `vault audit disable`, which then takes up to 60 s.",
+    {
+      orders: "stop",
+      text: "Does a disk of {node} alone hang, under the audit log or under its data, and are two other nodes unsealed? Then end the process of {node} with SIGKILL: another node leads within seconds.",
+    },
+  ],
   forbids: {
     sighup: "after it the device cannot be taken away any more, and only SIGKILL ends {node}",
     "step-down":

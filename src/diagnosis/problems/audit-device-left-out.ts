@@ -6,8 +6,10 @@ export const auditDeviceLeftOut = defineProblem({
   name: "audit-device-left-out",
   severity: "warning",
   says: "{node} writes nothing to one of its audit devices, although `vault audit list` shows it.",
-  helps:
-    "Make its path writable on every node. Then disable the device and enable it again with the same options (`vault audit list -detailed`), or let another node lead: a device is opened only then.",
+  helps: [
+    "Make its path writable on every node. Then disable the device and enable it again with the same options (`vault audit list -detailed`), so that Vault opens it.",
+    { orders: "step-down", text: "Or let another node lead, which opens it too." },
+  ],
   runbook: "audit-device-failure",
   alert: "VaultAuditDeviceLeftOut",
   settlesMs: 60_000,

@@ -6,8 +6,14 @@ export const certificateEnded = defineProblem({
   name: "certificate-ended",
   severity: "critical",
   says: "The certificate of {node} has ended: clients of {cluster} that check it are not served there. The node itself runs.",
-  helps:
-    "Is a new one on its disk? Send SIGHUP to the process of {node}: it then shows the new one, if certificate and key belong together. Else renew it first. No restart is needed.",
+  helps: [
+    "Renew it, unless a new one is on its disk.",
+    {
+      orders: "sighup",
+      text: "Then send SIGHUP to the process of {node}: it shows the new one, if certificate and key belong together.",
+    },
+    "No restart is needed.",
+  ],
   forbids: {
     remove: "{node} runs and has its data",
     "peers.json": "the nodes whose certificates ended run and have their data",

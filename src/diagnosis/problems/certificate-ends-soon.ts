@@ -7,8 +7,11 @@ export const certificateEndsSoon = defineProblem({
   name: "certificate-ends-soon",
   severity: "warning",
   says: "The certificate that {node} of {cluster} shows ends soon.",
-  helps:
-    "Is a new one on its disk? Send SIGHUP to the process of {node}: it then shows the new one. Else renew it first. No restart is needed.",
+  helps: [
+    "Renew it, unless a new one is on its disk.",
+    { orders: "sighup", text: "Then send SIGHUP to the process of {node}: it shows the new one." },
+    "No restart is needed.",
+  ],
   alert: "VaultCertificateEndsSoon",
   runbook: "certificate-expiry",
   settlesMs: 0,

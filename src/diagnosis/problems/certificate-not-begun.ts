@@ -6,8 +6,10 @@ export const certificateNotBegun = defineProblem({
   name: "certificate-not-begun",
   severity: "warning",
   says: "By the clock of sealwatch, the certificate of {node} is not valid yet, so sealwatch learns nothing from it.",
-  helps:
-    "Check the clock of the machine that runs sealwatch: `chronyc tracking`, or `timedatectl`. If it is right, clients refuse {node} too: give it a certificate that is valid now, and send SIGHUP to its process.",
+  helps: [
+    "Check the clock of the machine that runs sealwatch: `chronyc tracking`, or `timedatectl`. If it is right, clients refuse {node} too: give it a certificate that is valid now.",
+    { orders: "sighup", text: "Then send SIGHUP to its process." },
+  ],
   explains: ["refusing-node"],
   alert: "VaultCertificateNotBegun",
   settlesMs: 0,

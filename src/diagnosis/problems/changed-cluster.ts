@@ -5,8 +5,14 @@ export const changedCluster = defineProblem({
   name: "changed-cluster",
   severity: "critical",
   says: "{cluster} is another cluster than before: it has another id, and with it other secrets and other tokens.",
-  helps:
-    "Was a snapshot of another cluster restored, or was {cluster} initialised again? If that was on purpose, set clusters[].clusterId to the new id: until then sealwatch changes nothing there. If not, restore the newest snapshot of the old cluster, and unseal with the old cluster's key shares.",
+  helps: [
+    "Was a snapshot of another cluster restored, or was {cluster} initialised again? If that was on purpose, set clusters[].clusterId to the new id: until then sealwatch changes nothing there.",
+    {
+      orders: "unseal",
+      at: "closed-nodes",
+      text: "If not, restore the newest snapshot of the old cluster, and unseal with the old cluster's key shares.",
+    },
+  ],
   alert: "VaultClusterChanged",
   settlesMs: 60_000,
   find: ({ formerId, nodes }) => {

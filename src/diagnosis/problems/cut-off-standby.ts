@@ -6,8 +6,10 @@ export const cutOffStandby = defineProblem({
   name: "cut-off-standby",
   severity: "warning",
   says: "{node} of {cluster} has no contact with the leader: it may lack new data, and cannot pass requests on.",
-  helps:
-    "Do {node} and the leader reach each other's cluster port (8201)? Does `vault operator raft list-peers` have {node} at the address of its own `cluster_addr`? If not, stop {node}, empty its data directory, start it and unseal it: it joins again.",
+  helps: [
+    "Do {node} and the leader reach each other's cluster port (8201)? Does `vault operator raft list-peers` have {node} at the address of its own `cluster_addr`?",
+    { orders: "wipe", text: "If not, stop {node}, empty its data directory, start it and unseal it: it joins again." },
+  ],
   forbids: { remove: "{node} runs and has its data" },
   explains: ["stalled-standby"],
   runbook: "lost-peer",

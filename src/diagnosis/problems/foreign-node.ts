@@ -6,8 +6,14 @@ export const foreignNode = defineProblem({
   name: "foreign-node",
   severity: "critical",
   says: "{node} belongs to another cluster than {cluster}: clients that reach it are refused, or get other secrets.",
-  helps:
-    "Take {node} out of the load balancer. Was it initialised by mistake instead of joined? See that nothing needed was written to it, stop it, empty its data directory and let it join {cluster}. Is only its address in sealwatch's configuration wrong? Correct that.",
+  helps: [
+    "Take {node} out of the load balancer.",
+    {
+      orders: "wipe",
+      text: "Was it initialised by mistake instead of joined? See that nothing needed was written to it, stop it, empty its data directory and let it join {cluster}.",
+    },
+    "Is only its address in sealwatch's configuration wrong? Correct that.",
+  ],
   explains: ["quorum-at-risk"],
   alert: "VaultForeignNode",
   settlesMs: 60_000,

@@ -7,8 +7,12 @@ export const hangingLeader = defineProblem({
   name: "hanging-leader",
   severity: "critical",
   says: "{node} leads {cluster} by its heartbeats and answers no request. No other node takes over by itself.",
-  helps:
-    "Are two other nodes unsealed? Then end the process of {node} with SIGKILL: another node leads within seconds.",
+  helps: [
+    {
+      orders: "stop",
+      text: "Are two other nodes unsealed? Then end the process of {node} with SIGKILL: another node leads within seconds.",
+    },
+  ],
   forbids: {
     "step-down": "{node} would never answer it",
     remove: "{node} is silent, not lost",

@@ -3,7 +3,7 @@ import { findSilentLeader } from "../silent-leader.ts";
 
 /** From outside, a leader that hangs looks the same. Only an earlier look tells them apart. */
 const DOUBT =
-  "sealwatch has not seen who led before: if its log has `post-unseal setup complete` after the last `acquired lock`, it led and hangs now, and needs SIGKILL";
+  "sealwatch has not seen who led before: if its log has `post-unseal setup complete` after the last `acquired lock`, it led and hangs now";
 
 /**
  * A node that takes over answers nothing until it leads: about a second, or forever if it cannot open an audit device.
@@ -12,8 +12,13 @@ export const hangingTakeover = defineProblem({
   name: "hanging-takeover",
   severity: "critical",
   says: "{node} was elected to lead {cluster} and has not begun: until it does, no request is answered.",
-  helps:
-    "Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. Is it the disk of {node} alone, and are two other nodes unsealed? Then end its process with SIGKILL: another node is elected. Do the same if the setup did complete: then it led, and hangs now.",
+  helps: [
+    "Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once.",
+    {
+      orders: "stop",
+      text: "Is it the disk of {node} alone, and are two other nodes unsealed? Then end its process with SIGKILL: another node is elected. Do the same if the setup did complete: then it led, and hangs now.",
+    },
+  ],
   forbids: {
     restart: "{node} could come back sealed, and the next node would wait for the same audit device",
     remove: "{node} is busy, not lost",

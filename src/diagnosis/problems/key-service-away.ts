@@ -6,8 +6,10 @@ export const keyServiceAway = defineProblem({
   name: "key-service-away",
   severity: "critical",
   says: "{cluster} cannot use the key service that unseals it: its nodes go on, but one that restarts now does not come back.",
-  helps:
-    "Bring the key service back: {cluster} sees it within a minute. If the service is well, the token or the right that the seal uses has ended: try a new one, write it into the file of every node, and only then restart one standby after the other, the leader last.",
+  helps: [
+    "Bring the key service back: {cluster} sees it within a minute. If the service is well, the token or the right that the seal uses has ended: try a new one, and write it into the file of every node.",
+    { orders: "restart", at: "every-node", text: "Only then restart one standby after the other, the leader last." },
+  ],
   forbids: { restart: "a node that restarts now stays sealed, or does not start at all" },
   forbidsAt: "every-node",
   runbook: "kms-unavailable",

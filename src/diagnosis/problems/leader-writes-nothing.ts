@@ -7,8 +7,13 @@ export const leaderWritesNothing = defineProblem({
   name: "leader-writes-nothing",
   severity: "critical",
   says: "{node} leads {cluster} and answers, but no write comes to its end: its disk seems to hang. No other node takes over by itself.",
-  helps:
-    "Are two other nodes unsealed? Then end the process of {node} with SIGKILL: another node leads within seconds. Look at the disk of {node} before it comes back.",
+  helps: [
+    {
+      orders: "stop",
+      text: "Are two other nodes unsealed? Then end the process of {node} with SIGKILL: another node leads within seconds.",
+    },
+    "Look at the disk of {node} before it comes back.",
+  ],
   forbids: {
     "step-down": "{node} would hang as well, and no longer answer reads",
     "peers.json": "the majority is there",

@@ -7,8 +7,14 @@ export const majorityLost = defineProblem({
   name: "majority-lost",
   severity: "critical",
   says: "Too few nodes of {cluster} run with their data: no node can lead, and no request is answered.",
-  helps:
-    "Start the processes that do not run, and unseal them: with the data that they have, all is well again. Restart no node that is unsealed. Only when their machines or disks are gone for good, start the runbook, which goes on with the nodes that are left.",
+  helps: [
+    {
+      orders: "unseal",
+      at: "closed-nodes",
+      text: "Start the processes that do not run, and unseal them: with the data that they have, all is well again.",
+    },
+    "Do not restart an unsealed node. Only when their machines or disks are gone for good, start the runbook, which goes on with the nodes that are left.",
+  ],
   explains: ["no-leader", "unseen-leader"],
   runbook: "no-leader",
   alert: "VaultNoActiveNode",

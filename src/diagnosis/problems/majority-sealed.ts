@@ -6,8 +6,14 @@ export const majoritySealed = defineProblem({
   name: "majority-sealed",
   severity: "critical",
   says: "Too many nodes of {cluster} are sealed: no node can lead, and no request is answered.",
-  helps:
-    "Unseal them. With key shares, the holders enter them at each sealed node; with auto-unseal, look first whether the key service works. Restart no node that is unsealed.",
+  helps: [
+    {
+      orders: "unseal",
+      at: "closed-nodes",
+      text: "Unseal them. With key shares, the holders enter them at each sealed node; with auto-unseal, look first whether the key service works.",
+    },
+    "Do not restart an unsealed node.",
+  ],
   forbids: {
     remove: "the sealed nodes have their data",
     "peers.json": "the sealed nodes have their data",

@@ -8,8 +8,12 @@ export const misplacedMember = defineProblem({
   name: "misplaced-member",
   severity: "warning",
   says: "Raft of {cluster} looks for {node} at another address than its own: after the next change of leader, if not before, it gets no data.",
-  helps:
-    "Does another process run with the node id of {node}? Stop that one first. Then stop {node}, empty its data directory, start it and unseal it: it joins again, under its own address. Is it the leader? Then do it at a quiet hour, because another node must take over.",
+  helps: [
+    {
+      orders: "wipe",
+      text: "Does another process run with the node id of {node}? Stop that one first. Then stop {node}, empty its data directory, start it and unseal it: it joins again, under its own address. Is it the leader? Then do it at a quiet hour, because another node must take over.",
+    },
+  ],
   forbids: {
     "step-down": "{node} would get no data from the next leader",
   },

@@ -11,8 +11,13 @@ export const missingKey = defineProblem({
   name: "missing-key",
   severity: "critical",
   says: "{node} of {cluster} lacks the key that the leader encrypts with: it cannot read new data, and cannot pass requests on.",
-  helps:
-    "Restart {node} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when restarts are advised against: one node at a time, and never the leader. The usual cause is a rotation of the keyring that was cut off.",
+  helps: [
+    {
+      orders: "restart",
+      text: "Restart {node} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when the quorum looks at risk: one node at a time, and never the leader.",
+    },
+    "The usual cause is a rotation of the keyring that was cut off.",
+  ],
   forbids: { remove: "{node} runs and has its data" },
   explains: ["quorum-at-risk", "cut-off-standby", "stalled-standby"],
   runbook: "diagnose",

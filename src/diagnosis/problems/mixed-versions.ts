@@ -4,7 +4,13 @@ export const mixedVersions = defineProblem({
   name: "mixed-versions",
   severity: "warning",
   says: "The nodes of {cluster} run different versions: that is right during an upgrade, and not for days.",
-  helps: "Finish the upgrade: the standbys first, one at a time, and the leader last.",
+  helps: [
+    {
+      orders: "restart",
+      at: "every-node",
+      text: "Finish the upgrade: the standbys first, one at a time, and the leader last.",
+    },
+  ],
   runbook: "upgrade",
   alert: "VaultVersionsDiffer",
   settlesMs: 24 * 3_600_000,

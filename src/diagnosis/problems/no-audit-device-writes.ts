@@ -5,8 +5,13 @@ export const noAuditDeviceWrites = defineProblem({
   name: "no-audit-device-writes",
   severity: "critical",
   says: "{node} can write to no audit device, so {cluster} refuses every request.",
-  helps:
-    "Make room on its disk, or bring back what reads its pipe or socket: {node} then goes on by itself. Is it the disk of {node} alone, and are two other nodes unsealed and well? Then end its process: another node leads within seconds.",
+  helps: [
+    "Make room on its disk, or bring back what reads its pipe or socket: {node} then goes on by itself.",
+    {
+      orders: "stop",
+      text: "Is it the disk of {node} alone, and are two other nodes unsealed and well? Then end its process: another node leads within seconds.",
+    },
+  ],
   forbids: {
     sighup: "it does not help, and when a device blocks only SIGKILL ends {node} after it",
     "step-down": "{node} refuses that too, because it cannot audit the request",

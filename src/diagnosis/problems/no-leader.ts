@@ -7,7 +7,7 @@ export const noLeader = defineProblem({
   severity: "critical",
   says: "No node leads {cluster}: it answers no request.",
   helps:
-    "Start the runbook: it tells sealed nodes, a lost majority and a node that still takes over apart. Restart nothing that is unsealed.",
+    "Start the runbook: it tells sealed nodes, a lost majority and a node that still takes over apart. Do not restart an unsealed node.",
   runbook: "no-leader",
   alert: "VaultNoActiveNode",
   settlesMs: 60_000,

@@ -6,7 +6,7 @@ export const noStandby = defineProblem({
   name: "no-standby",
   severity: "warning",
   says: "{cluster} has no healthy standby to take over from {node}.",
-  helps: "Start and unseal a standby.",
+  helps: [{ orders: "unseal", at: "closed-nodes", text: "Start and unseal a standby." }],
   forbids: { restart: "no other node can take over" },
   runbook: "diagnose",
   alert: "VaultNoStandby",

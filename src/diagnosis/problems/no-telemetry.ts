@@ -6,8 +6,10 @@ export const noTelemetry = defineProblem({
   name: "no-telemetry",
   severity: "warning",
   says: "{node} has its metrics switched off, so sealwatch cannot see whether writes, leases, limits and audit devices of {cluster} are well.",
-  helps:
-    "Add a `telemetry` stanza with `prometheus_retention_time` (24 hours) and `disable_hostname` to the file of every node, and restart one after the other, the leader last.",
+  helps: [
+    "Add a `telemetry` stanza with `prometheus_retention_time` (24 hours) and `disable_hostname` to the file of every node.",
+    { orders: "restart", at: "every-node", text: "Then restart one after the other, the leader last." },
+  ],
   alert: "VaultTelemetryOff",
   settlesMs: 0,
   find: ({ facts, lead }) => {

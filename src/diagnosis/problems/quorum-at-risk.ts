@@ -6,8 +6,10 @@ export const quorumAtRisk = defineProblem({
   name: "quorum-at-risk",
   severity: "critical",
   says: "{cluster} still serves, and stops if it loses one more voter.",
-  helps:
-    "Stop every planned restart and upgrade of it. Bring back the node that is lost, with its data; remove it from raft only when its machine is gone for good.",
+  helps: [
+    "Stop every planned restart and upgrade of it. Bring back the node that is lost, with its data.",
+    { orders: "remove", text: "Remove it from raft only when its machine is gone for good." },
+  ],
   forbids: { restart: "{cluster} stops while one more node is away" },
   forbidsAt: "others",
   explains: ["silent-node", "stopped-node", "unreached-node", "unasked-node", "refusing-node"],

@@ -5,8 +5,13 @@ export const rejectedShares = defineProblem({
   name: "rejected-shares",
   severity: "warning",
   says: "Enough key shares were entered at {node} of {cluster}, and it is still sealed: they seem not to fit.",
-  helps:
-    "Did someone reset the unsealing, or restart the node, just then? Then go on. If not, entering the same shares again changes nothing. Was a snapshot restored? Restart {node}, which is sealed anyway, and use the key shares of the cluster that the snapshot is from.",
+  helps: [
+    "Was the unsealing reset, or the node restarted, just then? Then go on. If not, entering the same shares again changes nothing.",
+    {
+      orders: "restart",
+      text: "Was a snapshot restored? Restart {node}, which is sealed anyway, and use the key shares of the cluster that the snapshot is from.",
+    },
+  ],
   runbook: "sealed-node",
   alert: "VaultKeySharesRejected",
   settlesMs: 0,

@@ -6,8 +6,13 @@ export const removedNode = defineProblem({
   name: "removed-node",
   severity: "warning",
   says: "{node} was removed from {cluster}: no key share unseals it.",
-  helps:
-    "Should it come back? Stop it, empty its data directory, start it and unseal it: it joins as a new node. If not, stop it and take it out of sealwatch's configuration.",
+  helps: [
+    {
+      orders: "wipe",
+      text: "Should it come back? Stop it, empty its data directory, start it and unseal it: it joins as a new node.",
+    },
+    { orders: "stop", text: "If it is not needed, stop it and take it out of sealwatch's configuration." },
+  ],
   forbids: { unseal: "{node} was removed, and Vault refuses every key share" },
   runbook: "sealed-node",
   alert: "VaultNodeRemoved",

@@ -7,8 +7,13 @@ export const sealedNode = defineProblem({
   name: "sealed-node",
   severity: "critical",
   says: "{node} of {cluster} is sealed: it serves no request and cannot take over.",
-  helps:
-    "Start the runbook before you restart anything. With key shares, their holders enter them at {node}; with auto-unseal the cause is mostly the key service, unless its seal is being migrated.",
+  helps: [
+    "Start the runbook before you restart anything.",
+    {
+      orders: "unseal",
+      text: "With key shares, their holders enter them at {node}; with auto-unseal the cause is mostly the key service, unless its seal is being migrated.",
+    },
+  ],
   explains: ["quorum-at-risk"],
   runbook: "sealed-node",
   alert: "VaultNodeSealed",

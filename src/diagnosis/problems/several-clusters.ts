@@ -6,8 +6,15 @@ export const severalClusters = defineProblem({
   name: "several-clusters",
   severity: "critical",
   says: "The nodes of {cluster} are several clusters instead of one, and nothing tells which of them is {cluster}.",
-  helps:
-    "Nodes were probably initialised one by one instead of joined. Keep the one that has your data; stop the others, empty their data directories and let them join it. To have sealwatch know the right one at once, set clusters[].clusterId to its id.",
+  helps: [
+    "Nodes were probably initialised one by one instead of joined.",
+    {
+      orders: "wipe",
+      at: "chosen-nodes",
+      text: "Keep the one that has your data; stop the others, empty their data directories and let them join it.",
+    },
+    "To have sealwatch know the right one at once, set clusters[].clusterId to its id.",
+  ],
   forbids: {
     "step-down": "it is not known which node leads {cluster}",
     remove: "it is not known which node has the data",

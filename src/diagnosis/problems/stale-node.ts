@@ -6,8 +6,14 @@ export const staleNode = defineProblem({
   name: "stale-node",
   severity: "critical",
   says: "{node} was removed from {cluster} and still answers reads, with the secrets that it had then.",
-  helps:
-    "Stop {node} at once, or take it out of the load balancer. If it is to come back, empty its data directory before it starts: it joins as a new node.",
+  helps: [
+    "Take {node} out of the load balancer at once.",
+    { orders: "stop", text: "Then stop it." },
+    {
+      orders: "wipe",
+      text: "If it is to come back, empty its data directory before it starts: it joins as a new node.",
+    },
+  ],
   explains: ["stalled-standby"],
   alert: "VaultNodeServesOldSecrets",
   settlesMs: 30_000,

@@ -8,8 +8,14 @@ export const tooFewVoters = defineProblem({
   name: "too-few-voters",
   severity: "critical",
   says: "{cluster} has fewer voters than it should, and stops if it loses one.",
-  helps:
-    "Stop every planned restart and upgrade of it. Let a node join in place of the one that was removed: start it with an empty data directory, and unseal it.",
+  helps: [
+    "Stop every planned restart and upgrade of it.",
+    {
+      orders: "unseal",
+      at: "closed-nodes",
+      text: "Let a node join in place of the one that was removed: start it with an empty data directory, and unseal it.",
+    },
+  ],
   forbids: { restart: "{cluster} stops while one of its voters is away" },
   alert: "VaultTooFewVoters",
   // Time to replace a node.

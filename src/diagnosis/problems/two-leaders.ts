@@ -5,8 +5,14 @@ export const twoLeaders = defineProblem({
   name: "two-leaders",
   severity: "critical",
   says: "Several nodes lead {cluster} at the same time: what is written to one, the others do not get.",
-  helps:
-    "They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer, stop them, empty their data directories and let them join again.",
+  helps: [
+    "They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer.",
+    {
+      orders: "wipe",
+      at: "chosen-nodes",
+      text: "Then stop them, empty their data directories and let them join again.",
+    },
+  ],
   forbids: {
     "step-down": "the nodes do not follow one leader",
     remove: "it is not known which side has the data that is needed",

@@ -6,8 +6,11 @@ export const unheardMember = defineProblem({
   name: "unheard-member",
   severity: "warning",
   says: "A member of {cluster} does not answer its leader: it is sealed, stopped or cut off.",
-  helps:
-    "Run `vault status` on its machine, then start or unseal it. sealwatch has only one address and cannot ask it.",
+  helps: [
+    "Run `vault status` on its machine.",
+    { orders: "unseal", at: "closed-nodes", text: "Then start or unseal it." },
+    "sealwatch has only one address and cannot ask it.",
+  ],
   runbook: "diagnose",
   alert: "VaultMemberUnheard",
   settlesMs: 300_000,

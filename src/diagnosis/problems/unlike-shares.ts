@@ -5,8 +5,13 @@ export const unlikeShares = defineProblem({
   name: "unlike-shares",
   severity: "warning",
   says: "Nodes of {cluster} ask for different numbers of key shares: they do not have the same data.",
-  helps:
-    "Was a snapshot of another cluster restored? Restart the sealed nodes that still ask for the old number, and unseal them with the key shares of the cluster that the snapshot is from.",
+  helps: [
+    {
+      orders: "restart",
+      at: "closed-nodes",
+      text: "Was a snapshot of another cluster restored? Restart the sealed nodes that still ask for the old number, and unseal them with the key shares of the cluster that the snapshot is from.",
+    },
+  ],
   alert: "VaultKeySharesDiffer",
   settlesMs: 60_000,
   find: ({ nodes }) => {

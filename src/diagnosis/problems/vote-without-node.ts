@@ -5,8 +5,10 @@ export const voteWithoutNode = defineProblem({
   name: "vote-without-node",
   severity: "warning",
   says: "Raft of {cluster} counts the vote of a member that does not answer and is no configured node.",
-  helps:
-    "Is its machine gone for good? The runbook lost-member removes it from raft. If not, bring it back, and name it in clusters[].nodes.",
+  helps: [
+    { orders: "remove", text: "Is its machine gone for good? The runbook lost-member removes it from raft." },
+    "If its machine can return, bring it back, and name it in clusters[].nodes.",
+  ],
   runbook: "lost-member",
   alert: "VaultVoteWithoutNode",
   settlesMs: 300_000,

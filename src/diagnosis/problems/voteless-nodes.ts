@@ -7,7 +7,13 @@ export const votelessNodes = defineProblem({
   name: "voteless-nodes",
   severity: "critical",
   says: "The unsealed nodes of {cluster} have no vote and cannot elect a leader: no request is answered.",
-  helps: "Start and unseal the nodes that have a vote, with the data that they have.",
+  helps: [
+    {
+      orders: "unseal",
+      at: "closed-nodes",
+      text: "Start and unseal the nodes that have a vote, with the data that they have.",
+    },
+  ],
   explains: ["majority-lost", "majority-sealed", "no-leader", "unseen-leader"],
   runbook: "no-leader",
   alert: "VaultNoActiveNode",

@@ -6,7 +6,13 @@ export const waitingPods = defineProblem({
   name: "waiting-pods",
   severity: "critical",
   says: "A pod of {cluster} is sealed, and the pods after it are missing.",
-  helps: "Unseal it. With `OrderedReady`, Kubernetes starts the next pod only then. Unseal each pod as it appears.",
+  helps: [
+    {
+      orders: "unseal",
+      at: "closed-nodes",
+      text: "Unseal it. With `OrderedReady`, Kubernetes starts the next pod only then. Unseal each pod as it appears.",
+    },
+  ],
   forbids: {
     remove: "the missing pods may only be waiting for the sealed one",
     "peers.json": "the missing pods may only be waiting for the sealed one",

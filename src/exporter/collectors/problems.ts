@@ -15,6 +15,11 @@ const judged = gauge(
   "1 if enough is known to say whether the cluster has this problem, 0 if not: without it a missing sealwatch_problem says nothing.",
   ["problem"],
 );
+const withheld = gauge(
+  "sealwatch_problem_advice_withheld",
+  "1 for each problem whose usual advice, such as a restart, would do harm now. The alerts then leave that advice out.",
+  ["problem", "vault_node"],
+);
 
 const operation = gauge(
   "sealwatch_operation_start_timestamp_seconds",
@@ -26,7 +31,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
   return {
     name: "problems",
     help: "What is wrong with the cluster, in the same words as everywhere in sealwatch.",
-    families: [problem, judged, operation, namespaceSealed],
+    families: [problem, judged, withheld, operation, namespaceSealed],
     policy: DIAGNOSIS_POLICY,
     native: DIAGNOSIS_NATIVE,
     async collect(context) {
@@ -48,6 +53,12 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
             labels: { problem: name },
             value: Number(unknown.every((each) => each.name !== name)),
           })),
+        ),
+        withSamples(
+          withheld,
+          problems
+            .filter(({ isWithheld }) => isWithheld)
+            .map(({ name, node }) => ({ labels: { problem: name, vault_node: node ?? "" }, value: 1 })),
         ),
         withSamples(operation, operationSamples(judgement.operations)),
         namespaceFamily(judgement.namespaces),

@@ -1,15 +1,22 @@
+import { ALL_PROBLEMS } from "../../lib/manual-remedy.ts";
 import { givenType } from "../compiled.ts";
 import type { Rule } from "./rule.ts";
 
 /** Without its node, the guard would take the person's own work for a new failure. */
 export const remedyNode: Rule = {
   name: "remedy-node",
-  summary: "A `remedy` names no `node` although it needs one, or its `node` is neither text nor a list.",
+  summary:
+    "A `remedy` names no `node` although it needs one, its `node` is neither text nor a list, or it ignores all problems and is no emergency stop.",
   *check({ compilations }) {
     for (const { compiled, at } of compilations) {
       if (compiled.kind !== "manual" || compiled.remedy === undefined) continue;
-      const { kind, node, outage } = compiled.remedy;
+      const { kind, node, outage, despite } = compiled.remedy;
       const path = [...at, "remedy"];
+      if (despite?.includes(ALL_PROBLEMS) === true && (kind !== "stop" || outage !== true))
+        yield {
+          path: [...path, "despite"],
+          message: 'only a stop with "outage: true" may ignore all problems; name them',
+        };
       if (node !== undefined) {
         const type = givenType(node);
         if (!/^(?:string|dyn|list)/u.test(type))

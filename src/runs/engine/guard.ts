@@ -19,8 +19,11 @@ export function isWithdrawn(phase: Phase): boolean {
   return withdrawnIn(phase) !== undefined;
 }
 
-export function guardCall({ remedy: { kind, nodes, outage }, wasShown }: Guard): ResolvedCall {
-  return { name: REMEDY_CHECK, with: { kind, nodes: [...nodes], outage, begun: wasShown } };
+export function guardCall({ remedy: { kind, nodes, outage, despite }, wasShown }: Guard): ResolvedCall {
+  return {
+    name: REMEDY_CHECK,
+    with: { kind, nodes: [...nodes], outage, ...(despite && { despite: [...despite] }), begun: wasShown },
+  };
 }
 
 /** A title such as "Shut the leader down" is an order too, so the prohibition replaces it while it is withdrawn. */

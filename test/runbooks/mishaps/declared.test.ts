@@ -14,6 +14,23 @@ const COVERED_BY: Readonly<Record<ManualRemedy, readonly (ManualRemedy | undefin
   unseal: ["unseal", "restart", "wipe", "peers.json"],
 };
 
+/** A sentence that tells people to restart or stop a server. */
+const ORDER =
+  /(?:^|[.:,] |\b(?:[Tt]hen|and|or) )(?:[Rr]estart|[Ss]top|[Kk]ill|[Rr]eboot) (?:it\b|only\b|one\b|each\b|every\b|`|the (?:server|node|standby|leader))/u;
+
+/** Sentences without a `remedy`, and what makes them safe. */
+const SAFE = [
+  // Its condition is the answer of cluster.remedy.
+  "Stop it now.",
+  // A node that is sealed costs nothing more.
+  "which is sealed anyway",
+];
+
+function textsIn(value: unknown): readonly string[] {
+  if (typeof value === "string") return [value];
+  return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [];
+}
+
 describe.each(RUNBOOKS)("the runbook %s", (id) => {
   it("declares its goal, and the remedy of every command that stops, wipes, unseals or recovers a node", () => {
     const { runbook } = readShipped(id);
@@ -28,5 +45,15 @@ describe.each(RUNBOOKS)("the runbook %s", (id) => {
     expect(unguarded).toEqual([]);
     // first-look only reads, and so has nothing to reach.
     expect(runbook.goal !== undefined).toBe(id !== "first-look");
+  });
+
+  it("orders no restart or stop in a text that the diagnosis does not guard", () => {
+    const { runbook } = readShipped(id);
+    const unguarded = allSteps({ runbook, included: {} })
+      .filter(({ step }) => !("manual" in step && COVERED_BY.restart.includes(step.remedy?.kind)))
+      .flatMap(({ step }) => textsIn({ ...step, title: "", phase: "", labels: "", steps: [] }))
+      .map((text) => text.replaceAll(/Do not [^.:]*/gu, ""));
+
+    expect(unguarded.filter((text) => ORDER.test(text) && SAFE.every((safe) => !text.includes(safe)))).toEqual([]);
   });
 });

@@ -1,0 +1,144 @@
+import { isOpen } from "./facts/operations.ts";
+import { objectToLoss } from "./instructions.ts";
+import type { FoundProblem, Judgement } from "./judge.ts";
+import { isLed } from "./lead.ts";
+import { ABOUT_QUORUM, objectionsTo } from "./objections.ts";
+import { fill, followsFrom, type Order, type Problem, type Remedy } from "./problem.ts";
+import { actOf } from "./prohibitions.ts";
+import type { Seat } from "./topology.ts";
+
+/** An order as one present problem gives it. */
+type Given = Order & { readonly problem: Problem; readonly found: FoundProblem };
+
+/** The prohibitions that stand against each order. */
+const BANS: Readonly<Record<Order["orders"], readonly Remedy[]>> = {
+  wipe: ["restart", "remove", "unseal"],
+  restart: ["restart", "unseal"],
+  stop: ["restart"],
+  unseal: ["unseal"],
+  remove: ["remove"],
+  "step-down": ["step-down"],
+  sighup: ["sighup"],
+};
+
+/**
+ * Replaces each order in the problems' advice that would do harm now by the reason. The prohibitions of a problem and
+ * of its consequences never withhold its own cure: its text says when that applies.
+ */
+export function withSafeAdvice(definitions: readonly Problem[], judgement: Judgement): Judgement {
+  const given = present(judgement).flatMap((found) => {
+    const problem = definitions.find(({ name }) => name === found.name);
+    return problem?.orders.map((order) => ({ ...order, problem, found })) ?? [];
+  });
+  const verdicts = given.map((order) => ({ order, ...weigh(judgement, order) }));
+  const shown = verdicts.filter(({ order }) => judgement.problems.includes(order.found));
+  const revise = (found: FoundProblem): FoundProblem => {
+    const changes = verdicts.filter(({ order, instead }) => order.found === found && instead !== undefined);
+    const names = { cluster: judgement.cluster, node: found.node };
+    const reword = (helps: string): string =>
+      changes.reduce((text, { order, instead = "" }) => swap(text, fill(order.text, names), instead), helps);
+    const exempt = shown.flatMap(({ order, allowed }) => exemptions(order, allowed, found));
+    const helps = reword(found.helps);
+    return {
+      ...found,
+      helps,
+      ...(found.general && { general: { ...found.general, helps: reword(found.general.helps) } }),
+      ...(helps !== found.helps && { isWithheld: true }),
+      ...(exempt.length > 0 && { exempt: [...new Set(exempt)] }),
+    };
+  };
+  return { ...judgement, problems: judgement.problems.map(revise), consequences: judgement.consequences.map(revise) };
+}
+
+function present({ problems, consequences }: Judgement): readonly FoundProblem[] {
+  return [...problems, ...consequences];
+}
+
+/** Two orders that are withheld for one reason give it once. */
+function swap(text: string, order: string, instead: string): string {
+  const reason = instead.slice(instead.indexOf(": "));
+  const isSaid = !instead.startsWith(order) && text.includes(reason);
+  return isSaid ? text.replace(` ${order}`, "") : text.replace(order, () => instead);
+}
+
+/** `instead` is undefined if the order stands as it is. */
+function weigh(judgement: Judgement, order: Given): { readonly allowed: readonly string[]; readonly instead?: string } {
+  const targets = targetsOf(judgement, order);
+  const objections = (targets.length === 0 ? [undefined] : targets).flatMap((node) => {
+    const why = objectTo(judgement, order, node);
+    return why === undefined ? [] : [{ node, why }];
+  });
+  const [first] = objections;
+  if (first === undefined) return { allowed: targets };
+  const allowed = targets.filter((name) => objections.every(({ node }) => node !== name));
+  if (order.at === "closed-nodes" && allowed.length > 0) {
+    const spared = objections.map(({ node, why }) => refusal(order, node, why));
+    return { allowed, instead: [fill(order.text, { cluster: judgement.cluster }), ...spared].join(" ") };
+  }
+  return { allowed: [], instead: refusal(order, order.at === undefined ? first.node : undefined, first.why) };
+}
+
+function targetsOf({ nodes }: Judgement, { at, found }: Given): readonly string[] {
+  if (at === undefined) return found.node === undefined ? [] : [found.node];
+  return nodes
+    .filter((view) => at !== "closed-nodes" || (!isOpen(view) && view.word?.state !== "removed"))
+    .map(({ name }) => name);
+}
+
+function refusal({ orders }: Given, node: string | undefined, why: string): string {
+  const target = node ?? "any node";
+  return `Do not ${orders === "stop" || orders === "wipe" ? `${orders} ${target}` : actOf(orders, target)} now: ${why}`;
+}
+
+/** Without a node, only what is forbidden for the whole cluster counts. */
+function objectTo(judgement: Judgement, order: Given, node: string | undefined): string | undefined {
+  const { cluster, lead } = judgement;
+  const isChosen = order.at === "chosen-nodes";
+  const costsVote =
+    BANS[order.orders].includes("restart") && !isChosen && node !== undefined && mayVote(judgement, node);
+  const problems = present(judgement).filter(
+    (other) =>
+      !isOwn(judgement, order, other) &&
+      (costsVote || !ABOUT_QUORUM.has(other.name)) &&
+      (node !== undefined || other.node === undefined),
+  );
+  // Which of several clusters or leaders goes is for a person to say, so "it has its data" is no reason there.
+  const bans = isChosen ? BANS.stop : BANS[order.orders];
+  const [ban] = bans.flatMap((remedy) => objectionsTo({ problems, consequences: [] }, remedy, node));
+  if (ban !== undefined) return `${ban.why}.`;
+  if (order.orders === "wipe" && !isChosen && !isLed(lead))
+    return `${cluster} has no known leader, so this data may be needed.`;
+  return costsVote ? objectToAbsence(judgement, node) : undefined;
+}
+
+function isOwn(judgement: Judgement, { problem }: Given, other: FoundProblem): boolean {
+  return (
+    other.name === problem.name ||
+    present(judgement).some(({ name, node }) => name === problem.name && followsFrom(other, problem, node))
+  );
+}
+
+function mayVote({ topology }: Judgement, node: string): boolean {
+  return topology.seats.some(
+    ({ name, voter, part }) => name === node && voter && ["unsealed", "unseen"].includes(part),
+  );
+}
+
+/**
+ * An unsealed node counts whatever autopilot says, because a sick leader calls the others unhealthy. A cluster that is
+ * too small to spare a node has no other cure.
+ */
+function objectToAbsence(judgement: Judgement, node: string): string | undefined {
+  const { topology } = judgement;
+  const seats = topology.seats.map((seat): Seat => (seat.part === "unsealed" ? { ...seat, health: "healthy" } : seat));
+  const isWhole = seats.every(({ name, voter, health }) => name === node || !voter || health === "healthy");
+  if (isWhole || topology.entry?.hidesNodes === true) return undefined;
+  return objectToLoss({ ...judgement, topology: { ...topology, seats } }, [node]);
+}
+
+/** The nodes that an order stops although `other` forbids their restart. */
+function exemptions(order: Given, allowed: readonly string[], other: FoundProblem): readonly string[] {
+  if (!BANS[order.orders].includes("restart") || other.name === order.found.name) return [];
+  if (order.at === "chosen-nodes" || order.at === "every-node") return [];
+  return allowed.filter((node) => objectionsTo({ problems: [other], consequences: [] }, "restart", node).length > 0);
+}
