@@ -11,8 +11,9 @@ import type { Dated, Fact, FactReads, SlowRead, Told } from "./fact.ts";
 import { FACTS, type FactName } from "./facts/index.ts";
 import type { Operations } from "./facts/operations.ts";
 import type { Progress } from "./facts/progress.ts";
+import { withLead } from "./heartbeats.ts";
 import { judge, type Judgement, type Memory } from "./judge.ts";
-import { findLead, leaderOf } from "./lead.ts";
+import { leaderOf } from "./lead.ts";
 import { viewCluster, type Look } from "./picture.ts";
 import type { Problem, Seen } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
@@ -97,7 +98,7 @@ export function createDiagnosis(
         cluster.oneAddress.recall((await memory.load(cluster.name))?.last.layout?.value.survey);
       const [probes, before] = await Promise.all([reads.everyProbe(), memory.load(cluster.name)]);
       const view = viewCluster(cluster, probes, at);
-      const look = { ...view, lead: findLead(view.nodes, view.entry) };
+      const look = await withLead(reads, view);
       const [facts] = await Promise.all([
         readFacts({ ...reads, look, slowly: slowReads(cluster.name, clock) }, { before, denials }),
         rememberIdentity(reads, view),

@@ -2,13 +2,13 @@ import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
 import type { Member } from "../../diagnosis/facts/members.ts";
+import { reachesLeader } from "../../diagnosis/heartbeats.ts";
 import type { Judgement } from "../../diagnosis/judge.ts";
 import { hearsLeader } from "../../diagnosis/lead.ts";
 import { objectionsTo } from "../../diagnosis/objections.ts";
 import { objectToPeersJson } from "../../diagnosis/topology.ts";
-import { toFailure, FailureError } from "../../lib/failure.ts";
+import { FailureError } from "../../lib/failure.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
-import { forwardedCall } from "../../vault/endpoints/health.ts";
 import type { ActionContext } from "../action.ts";
 import { defineCheck } from "../action.ts";
 import { listed, naming } from "../sentence.ts";
@@ -120,12 +120,8 @@ async function throwIfNotLost(
   });
 }
 
-/** A standby reports the heartbeat of a dead leader for some seconds, but its forwarding fails at once. */
 async function stillHears(context: ActionContext, { state, view, node }: NodeReading): Promise<boolean> {
-  if (state !== "unsealed" || !hearsLeader(view)) return false;
-  return await node
-    .read(forwardedCall, nodeRead(context))
-    .catch((error: unknown) => !["standby", "no-leader"].includes(toFailure(error).reason));
+  return state === "unsealed" && hearsLeader(view) && (await reachesLeader(node, nodeRead(context)));
 }
 
 async function describeLed(context: ActionContext, readings: readonly NodeReading[]): Promise<string | undefined> {

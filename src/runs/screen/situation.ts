@@ -41,11 +41,11 @@ function maintenanceLine({ condition, problems: { length } }: ToldCluster): stri
   return `up, with ${length} maintenance ${length === 1 ? "warning" : "warnings"}.`;
 }
 
-/** Whether the reading is old, or from before the run's last call or task ended. */
-export function isOutdated({ steps }: OpenRun, { at }: ToldCluster, now: Timestamp): boolean {
+/** Whether the reading is old, or from before the run began or its last call or task ended. */
+export function isOutdated({ steps, startedAt }: OpenRun, { at }: ToldCluster, now: Timestamp): boolean {
   const changedSince = ({ kind, attempts, endedAt = 0 }: StepRecord): boolean =>
     (kind === "do" || kind === "manual") && attempts > 0 && endedAt > at;
-  return now - at > STALE_MS || steps.some(changedSince);
+  return now - at > STALE_MS || at < startedAt || steps.some(changedSince);
 }
 
 /** What the run's first diagnosis found, for a surface that does not read the cluster itself. */

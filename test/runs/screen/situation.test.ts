@@ -18,6 +18,10 @@ it.each([
   expect(sentences(toldProblem("The other.", other), own)).toEqual([first, SEALED.doNot[0]]);
 });
 
+it("a card shows no reading from before its run began", () => {
+  expect(situationOf(run, { ...SEALED, at: run.startedAt - 1 }, T0)).toMatchObject({ condition: "Unknown" });
+});
+
 it("a card has one prohibition at most", () => {
   expect(sentences(toldProblem("Sealed on purpose. Do not unseal."))).toHaveLength(1);
 });

@@ -1,0 +1,30 @@
+import { toFailure } from "../lib/failure.ts";
+import type { CallOptions } from "../vault/call.ts";
+import { forwardedCall } from "../vault/endpoints/health.ts";
+import type { VaultNode } from "../vault/node.ts";
+import { callBudget } from "./call-budget.ts";
+import { findLead, viewOf, type Lead } from "./lead.ts";
+import type { Look, NodeView } from "./picture.ts";
+import type { Reads } from "./reads.ts";
+
+/** A standby reports the heartbeat of a dead leader for some seconds, but its forwarding fails at once. */
+export async function reachesLeader(standby: VaultNode, call: CallOptions): Promise<boolean> {
+  return await standby
+    .read(forwardedCall, call)
+    .catch((error: unknown) => !["standby", "no-leader"].includes(toFailure(error).reason));
+}
+
+/** Finds who leads. A leader that takes no connection from us counts only if a standby still reaches it. */
+export async function withLead(reads: Reads, look: Look): Promise<Look & { readonly lead: Lead }> {
+  const lead = findLead(look.nodes, look.entry);
+  if (lead.by !== "others") return { ...look, lead };
+  const contact = viewOf(look.nodes, lead.node)?.contact;
+  if (contact !== "closed" && contact !== "unreached") return { ...look, lead };
+  const check = async (view: NodeView): Promise<NodeView> => {
+    if (view.contact !== "answers" || view.word.health === undefined || !lead.hearing.includes(view.name)) return view;
+    if (await reachesLeader(reads.cluster.node(view.name), callBudget(reads, 0.1))) return view;
+    return { ...view, word: { ...view.word, health: { ...view.word.health, haConnectionHealthy: false } } };
+  };
+  const nodes = await Promise.all(look.nodes.map(check));
+  return { ...look, nodes, lead: findLead(nodes, look.entry) };
+}
