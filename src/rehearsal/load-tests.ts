@@ -11,7 +11,7 @@ import { loadCatalog, type CatalogEntry } from "../runbook/catalog/load.ts";
 import { compileProgram } from "../runs/runner/compile-program.ts";
 import type { CompileRun } from "../runs/runner/timeline.ts";
 import type { OwnCalls } from "./answer.ts";
-import { castOf } from "./people.ts";
+import { castOf } from "./cast.ts";
 import { readTestFile } from "./read-test-file.ts";
 import { type RunbookTestFile, settingOf, type Rehearsed } from "./test-file.ts";
 

@@ -1,12 +1,13 @@
-import type { Actor } from "../people/access/person.ts";
-import { CONTINUE, isWithdrawn } from "../runs/engine/guard.ts";
-import type { Asking, FinishedRun, Manual, OpenRun, Phase } from "../runs/engine/run.ts";
+import { isWithdrawn } from "../runs/engine/guard.ts";
+import type { FinishedRun, OpenRun } from "../runs/engine/run.ts";
 import { watchedStops } from "../runs/engine/stops.ts";
-import type { RunRequest } from "../runs/runner/ports.ts";
-import { isInShipped, isShippedPrompt } from "./shipped-steps.ts";
+import { personNamed } from "./cast.ts";
+import { requestOf } from "./scene-request.ts";
+import { actorsOf, deedOf, defaultScene, fits, sceneWords, unscriptedConfirmation } from "./scenes.ts";
+import { isExcused, isInShipped, isShippedPrompt } from "./shipped-steps.ts";
 import type { Instance } from "./stage/instance.ts";
 import type { Stage } from "./stage/stage.ts";
-import { ALERT, deedsOf, type Deed, type Rehearsed, type RunbookTestFile, type Scene } from "./test-file.ts";
+import { ALERT, type Rehearsed, type Scene } from "./test-file.ts";
 
 /** `ended`: people aborted the run, because after the crash its call had an unknown or only partial effect. */
 type Acted = { readonly did: "nothing" | "something" | "ended" } | { readonly did: "problem"; readonly why: string };
@@ -17,6 +18,8 @@ export type People = {
   readonly act: (run: OpenRun, instance: Instance) => Promise<Acted>;
   /** Describes the scenes that the run never reached. */
   readonly leftOver: (run: OpenRun | FinishedRun | undefined) => readonly string[];
+  /** Describes the refusals that were not tried, which in a test that passes means that their step is not asked. */
+  readonly unchecked?: () => readonly string[];
 };
 
 /** A scene is repeated at most this often after a crash has voided it. */
@@ -108,10 +111,20 @@ class ScriptedPeople implements People {
   leftOver = (run: OpenRun | FinishedRun | undefined): readonly string[] => {
     if (run !== undefined) this.#noteExpiry(run);
     if (this.#around.stage.crashed()) return [];
+    const { entry } = this.#around;
+    const course = {
+      played: [...this.#played],
+      wasAborted: run?.status === "finished" && run.result === "aborted",
+    };
     return this.#unplayed()
-      .filter(({ at }) => !this.#isShipped(at))
+      .filter((scene) => !isExcused(entry, scene, course))
       .map((scene) => `the run never came to where ${sceneWords(scene)}`);
   };
+
+  unchecked = (): readonly string[] =>
+    this.#unplayed()
+      .filter(({ refused }) => refused !== undefined)
+      .map(sceneWords);
 
   /** An `expire` scene ends when its gate closes. */
   #noteExpiry(run: OpenRun | FinishedRun): void {
@@ -186,20 +199,6 @@ class ScriptedPeople implements People {
   }
 }
 
-/** A test need not script the confirmation of a point of no return, which an included runbook may gain at any time. */
-function unscriptedConfirmation({ phase }: OpenRun, next: Scene | undefined): Scene | undefined {
-  if (phase.name !== "asking" || phase.guard === undefined) return undefined;
-  const isScripted = next?.at === phase.step && next.answer !== undefined;
-  return isScripted ? undefined : { at: phase.step, by: "starter", answer: CONTINUE };
-}
-
-function defaultScene(phase: Asking | Manual): Scene {
-  const here = { at: phase.step, by: "starter" };
-  if (phase.name === "manual") return { ...here, confirm: true };
-  const answer = "default" in phase.answer ? phase.answer.default : undefined;
-  return answer === undefined ? { ...here, skip: "the test has no answer" } : { ...here, answer };
-}
-
 /** Whether the program died during a call, and that same step is now unknown or stuck. */
 function isLeftToPeople({ phase }: OpenRun, stage: Stage): boolean {
   return (phase.name === "unknown" || phase.name === "stuck") && phase.step === stage.diedInCallOf();
@@ -219,132 +218,9 @@ function nobody(run: OpenRun, scene: Scene | undefined): Acted {
   return { did: "problem", why: `${standing(run)} and waits for a human, but ${next}${cause}` };
 }
 
-function sceneWords(scene: Scene): string {
-  return `${actorsOf(scene).join(" and ") || "nobody"} does "${deedOf(scene)}" at "${scene.at}"`;
-}
-
-/** The people that every test has. */
-const DEFAULT_PEOPLE: RunbookTestFile["people"] = {
-  starter: { role: "responder", groups: [] },
-  approver: { role: "approver", groups: [] },
-  second: { role: "approver", groups: [] },
-  admin: { role: "admin", groups: [] },
-  viewer: { role: "viewer", groups: [] },
-};
-
-export function castOf(people: RunbookTestFile["people"]): ReadonlyMap<string, Actor> {
-  return new Map(
-    Object.entries({ ...DEFAULT_PEOPLE, ...people }).map(([name, { role, groups }]) => [
-      name,
-      { id: name, name: `the ${name}`, role, groups: [...groups] },
-    ]),
-  );
-}
-
-function deedOf(scene: Scene): Deed {
-  const [deed] = deedsOf(scene);
-  if (deed === undefined) throw new Error("a scene without a deed was let pass by its schema");
-  return deed;
-}
-
-/** Empty for what the clock or Alertmanager does. */
-function actorsOf(scene: Scene): readonly string[] {
-  const deed = deedOf(scene);
-  if (deed === "expire" || deed === "alert") return [];
-  return typeof scene.by === "string" ? [scene.by] : scene.by;
-}
-
-/** The phases in which a run waits, for people or for the cluster. */
-const STANDS: readonly Phase["name"][] = ["gate", "asking", "manual", "waiting", "locking", "held", "stuck", "unknown"];
-
-/**
- * The phases in which each deed is possible. Other deeds are possible whenever the run waits, or any time with `after`.
- */
-const PHASES: Partial<Record<Deed, readonly Phase["name"][]>> = {
-  approve: ["gate"],
-  reject: ["gate"],
-  expire: ["gate"],
-  breakGlass: ["gate"],
-  confirm: ["manual"],
-  answer: ["asking"],
-  retry: ["stuck", "unknown"],
-  reopen: ["held"],
-  skip: ["stuck", "waiting", "manual", "asking", "locking", "held"],
-  markDone: ["unknown"],
-};
-
-/**
- * Whether the scene can be played now. A scene that expects a refusal can be played in any waiting phase of its step.
- */
-function fits(scene: Scene, run: OpenRun): boolean {
-  const { phase } = run;
-  if (phase.name === "between" || phase.step !== scene.at) return false;
-  if (scene.refused !== undefined) return STANDS.includes(phase.name);
-  if (scene.confirm !== undefined && isWithdrawn(phase)) return false;
-  const possible = PHASES[deedOf(scene)] ?? STANDS;
-  return possible.includes(phase.name) || (possible === STANDS && scene.after !== undefined);
-}
-
 function waitsForHuman({ phase }: OpenRun): boolean {
   if (phase.name === "manual") return phase.watch === undefined && !isWithdrawn(phase);
   return ["gate", "held", "asking", "stuck", "unknown"].includes(phase.name);
-}
-
-// oxlint-disable-next-line complexity -- one case a deed
-function requestOf(scene: Scene, by: Actor, { run, cast }: Standing): RunRequest {
-  const { id: runId, phase, cluster } = run;
-  const { at: step } = scene;
-  const gateId = phase.name === "gate" ? phase.gate.id : (run.gates.at(-1)?.gate.id ?? "none");
-  const common = { runId, by };
-  const deed = deedOf(scene);
-  const words = String(scene[deed]);
-  switch (deed) {
-    case "approve":
-      return {
-        ...common,
-        type: "approve",
-        gateId,
-        ...seen(phase),
-        ...(scene.approve === true ? {} : { phrase: words }),
-      };
-    case "breakGlass":
-      return { ...common, type: "approve", gateId, phrase: cluster, breakGlass: { reason: words } };
-    case "reject":
-      return { ...common, type: "reject", gateId, reason: words };
-    case "confirm":
-      return { ...common, type: "confirm-manual", step };
-    case "answer":
-      return { ...common, type: "answer", step, value: words };
-    case "retry":
-      return { ...common, type: "retry", step, ...(scene.retry === true ? {} : { reason: words }) };
-    case "reopen":
-      return { ...common, type: "reopen", step };
-    case "skip":
-      return { ...common, type: "skip", step, reason: words };
-    case "markDone":
-      return { ...common, type: "mark-done", step, reason: words };
-    case "note":
-      return { ...common, type: "note", text: words };
-    case "assign":
-      return { ...common, type: "assign", to: personNamed(cast, words) };
-    case "breakLock":
-      return { ...common, type: "break-lock", reason: words };
-    default:
-      return { ...common, type: "abort", reason: words };
-  }
-}
-
-type Standing = { readonly run: OpenRun; readonly cast: ReadonlyMap<string, Actor> };
-
-/** Throws for an unknown name, which `readTestFile` has ruled out. */
-export function personNamed(cast: ReadonlyMap<string, Actor>, name: string): Actor {
-  const person = cast.get(name);
-  if (person === undefined) throw new Error(`nobody is called ${name}`);
-  return person;
-}
-
-function seen(phase: Phase): { readonly planHash?: string } {
-  return phase.name === "gate" ? { planHash: phase.gate.planHash } : {};
 }
 
 export function standing({ phase }: OpenRun): string {

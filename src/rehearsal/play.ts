@@ -1,8 +1,9 @@
 import type { RunEvent } from "../runs/engine/events.ts";
 import { initialRun, replay } from "../runs/engine/evolve.ts";
 import type { FinishedRun, OpenRun, Run } from "../runs/engine/run.ts";
+import { personNamed } from "./cast.ts";
 import { notingOutputs } from "./outputs.ts";
-import { createPeople, personNamed, standing, type People } from "./people.ts";
+import { createPeople, standing, type People } from "./people.ts";
 import { createInstance, type Instance } from "./stage/instance.ts";
 import type { ClusterEnd } from "./stage/simulated-cluster.ts";
 import { openStage, type Boundaries, type CrashPoint, type Stage, type StagedCall } from "./stage/stage.ts";
@@ -18,6 +19,8 @@ export type Performance = {
   readonly cluster: ClusterEnd;
   /** What went wrong during the play, in sentences. */
   readonly problems: readonly string[];
+  /** The refusals that the test expects and that were never tried. */
+  readonly unchecked?: readonly string[] | undefined;
   readonly boundaries: Boundaries;
   readonly crashed: boolean;
   /** The type of the last event that was stored before the crash. */
@@ -119,6 +122,7 @@ class Play {
       outputs: [...this.#outputs],
       cluster: cluster.now(),
       problems: this.#problems.length > 0 ? this.#problems : this.#people.leftOver(run),
+      unchecked: this.#people.unchecked?.(),
       boundaries: { appends: this.#stage.appends(), calls: this.#stage.leftCalls() },
       crashed: this.#stage.crashed(),
       lastEvent: this.#stage.lastEvent(),

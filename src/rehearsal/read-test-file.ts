@@ -7,7 +7,7 @@ import { allSteps, definitionPath, stepAtPath } from "../runbook/steps.ts";
 import type { OwnCalls } from "./answer.ts";
 import { NODE_CHANGES, type Change } from "./change.ts";
 import { checkAnswers, type Problem } from "./check-answers.ts";
-import { castOf } from "./people.ts";
+import { castOf } from "./cast.ts";
 import { isGone } from "./shipped-steps.ts";
 import { nodeNames, RunbookTestFile, settingOf, type ClusterSetting, type Rehearsal } from "./test-file.ts";
 

@@ -24,6 +24,8 @@ type TestResult = {
   readonly crashes: number;
   /** How many of those plays ended with a call whose effect people had to check. */
   readonly leftToPeople: number;
+  /** Refusals at steps that a shipped runbook no longer asks. */
+  readonly unchecked?: readonly string[];
 };
 
 export type SuiteResult = {
@@ -71,8 +73,10 @@ async function resultOf(
     const flop = { crash: undefined, point: undefined, differences, timeline: timelineText(played.events) };
     return { name, flops: [flop], crashes: 0, leftToPeople: 0 };
   }
-  if (!crashEverywhere) return { name, flops: [], crashes: 0, leftToPeople: 0 };
-  return { name, ...(await crashAt(choosePoints(crashPoints(played.boundaries)), rehearsed, played)) };
+  const { unchecked = [] } = played;
+  const passed = { name, ...(unchecked.length > 0 && { unchecked }) };
+  if (!crashEverywhere) return { ...passed, flops: [], crashes: 0, leftToPeople: 0 };
+  return { ...passed, ...(await crashAt(choosePoints(crashPoints(played.boundaries)), rehearsed, played)) };
 }
 
 async function crashAt(
@@ -92,10 +96,14 @@ async function crashAt(
   return { flops, crashes: points.length, leftToPeople };
 }
 
-export function testText({ name, flops, crashes, leftToPeople }: TestResult): readonly string[] {
+export function testText({ name, flops, crashes, leftToPeople, unchecked = [] }: TestResult): readonly string[] {
   const killed =
     crashes === 0 ? "" : ` (killed ${crashes} times${leftToPeople === 0 ? "" : `, ${leftToPeople} left to people`})`;
-  return [`${flops.length === 0 ? "ok    " : "FAILED"} ${name}${killed}`, ...flops.flatMap(flopText)];
+  return [
+    `${flops.length === 0 ? "ok    " : "FAILED"} ${name}${killed}`,
+    ...unchecked.map((scene) => `  not checked, because this step is no longer asked here: ${scene}`),
+    ...flops.flatMap(flopText),
+  ];
 }
 
 export function coverageText({ runbook, coverage }: SuiteResult): readonly string[] {

@@ -1,6 +1,12 @@
 import type { CatalogEntry } from "../runbook/catalog/load.ts";
-import { parentOf, stepAtPath } from "../runbook/steps.ts";
-import type { Expectation } from "./test-file.ts";
+import { definitionPath, parentOf, stepAtPath } from "../runbook/steps.ts";
+import type { Expectation, Scene } from "./test-file.ts";
+
+/** The steps that release 1.0.0 put to people in cases in which the runbook now goes on without them. */
+const ASKED_LESS: Readonly<Record<string, readonly string[]>> = {
+  "emergency-seal": ["holders", "evidence", "healing"],
+  upgrade: ["between", "notes.read", "notes_of_target"],
+};
 
 /**
  * Whether a team's test names a step inside a shipped runbook that its own includes. Those steps change from release to
@@ -13,6 +19,33 @@ export function isInShipped(entry: CatalogEntry, path: string): boolean {
   return (
     (step !== undefined && "include" in step && entry.shippedIncludes.includes(step.include)) ||
     isInShipped(entry, parent)
+  );
+}
+
+function isAskedLess(entry: CatalogEntry, path: string): boolean {
+  for (let parent = parentOf(path)?.path; parent !== undefined; parent = parentOf(parent)?.path) {
+    const step = stepAtPath(entry, parent);
+    if (step !== undefined && "include" in step)
+      return ASKED_LESS[step.include]?.includes(definitionPath(path.slice(parent.length + 1))) === true;
+  }
+  return false;
+}
+
+type Course = { readonly played: readonly Scene[]; readonly wasAborted: boolean };
+
+/**
+ * Whether a release explains why the run never came to this scene. Any other scene that was not played is a claim that
+ * nothing checked.
+ */
+export function isExcused(entry: CatalogEntry, scene: Scene, { played, wasAborted }: Course): boolean {
+  if (!isInShipped(entry, scene.at)) return false;
+  if (isAskedLess(entry, scene.at)) return true;
+  if (scene.refused !== undefined) return false;
+  // A release may leave out what depended on a skipped step.
+  const hasSkipped = played.some(({ at, skip, refused }) => skip !== undefined && !refused && isInShipped(entry, at));
+  return (
+    (scene.skip !== undefined && hasSkipped) ||
+    (scene.abort !== undefined && wasAborted && isShippedPrompt(entry, scene.at))
   );
 }
 

@@ -17,20 +17,21 @@ async function report(suite: Parameters<typeof rehearse>[0], name: string): Prom
 }
 
 describe("people inside an included shipped runbook", () => {
-  it.each([
-    "questions and tasks that nobody is listed for",
-    "a task that is not asked",
-    "another order",
-    "an abort at a task that is not asked",
-  ])("%s: passes there, and fails in the team's own", async (name) => {
-    expect(await report(shipped, name)).toMatch(/^ok/u);
-    expect(await report(own, name)).toContain("waits for a human");
-  });
+  it.each(["questions and tasks that nobody is listed for", "another order", "an abort at a task that is not asked"])(
+    "%s: passes there, and fails in the team's own",
+    async (name) => {
+      expect(await report(shipped, name)).toMatch(/^ok/u);
+      expect(await report(own, name)).toContain("waits for a human");
+    },
+  );
 
   it.each([
     ["nobody at the gate", '"inc.move" (gate) and waits for a human'],
     ["nobody at the team's task", '"ticket" (manual) and waits for a human'],
     ["a scene too many at the team's task", "the run never came to"],
+    ["a task that is not asked", 'never came to where starter does "confirm" at "inc.announce"'],
+    ["a refusal that is not tried", 'never came to where viewer does "confirm" at "inc.announce"'],
+    ["an approval that is not asked for", 'never came to where approver does "approve" at "inc.move"'],
     ["a call that is not made", "- vault.step-down on vault-0"],
   ])("%s: fails", async (name, why) => {
     expect(await report(shipped, name)).toContain(why);
@@ -41,5 +42,18 @@ describe("people inside an included shipped runbook", () => {
     const source = { file, id: "outer", text: JSON.stringify({ runbook: "outer", tests: [test] }) };
     expect(readTestFile({ ...source, entry }).ok).toBe(true);
     expect(readTestFile({ ...source, entry: own.entry })).toMatchObject({ findings: [{ rule: "unknown-step" }] });
+  });
+});
+
+describe("a test that was written for release 1.0.0", () => {
+  it("passes with entries at steps that are no longer asked, and is told of a refusal that was not tried", async () => {
+    const path = fileURLToPath(new URL("../fixtures/rehearsal-shipped/sealing.test.yaml", import.meta.url));
+    const [suite] = (await loadTests([path])).suites;
+    const { tests } = await rehearse(suite, { crashEverywhere: false, wanted: () => true });
+
+    expect(tests.flatMap(testText)).toEqual([
+      "ok     the checklist comes before the gate",
+      '  not checked, because this step is no longer asked here: viewer does "confirm" at "inc.holders"',
+    ]);
   });
 });

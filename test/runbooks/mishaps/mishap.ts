@@ -1,5 +1,6 @@
 import type { Change } from "../../../src/rehearsal/change.ts";
-import { createPeople, personNamed, type People } from "../../../src/rehearsal/people.ts";
+import { personNamed } from "../../../src/rehearsal/cast.ts";
+import { createPeople, type People } from "../../../src/rehearsal/people.ts";
 import { play } from "../../../src/rehearsal/play.ts";
 import type { Stage } from "../../../src/rehearsal/stage/stage.ts";
 import { nodeNames, type Rehearsed, type Scene } from "../../../src/rehearsal/test-file.ts";

@@ -1,0 +1,56 @@
+import type { Actor } from "../people/access/person.ts";
+import type { OpenRun, Phase } from "../runs/engine/run.ts";
+import type { RunRequest } from "../runs/runner/ports.ts";
+import { personNamed } from "./cast.ts";
+import { deedOf } from "./scenes.ts";
+import type { Scene } from "./test-file.ts";
+
+// oxlint-disable-next-line complexity -- one case a deed
+export function requestOf(scene: Scene, by: Actor, { run, cast }: Standing): RunRequest {
+  const { id: runId, phase, cluster } = run;
+  const { at: step } = scene;
+  const gateId = phase.name === "gate" ? phase.gate.id : (run.gates.at(-1)?.gate.id ?? "none");
+  const common = { runId, by };
+  const deed = deedOf(scene);
+  const words = String(scene[deed]);
+  switch (deed) {
+    case "approve":
+      return {
+        ...common,
+        type: "approve",
+        gateId,
+        ...seen(phase),
+        ...(scene.approve === true ? {} : { phrase: words }),
+      };
+    case "breakGlass":
+      return { ...common, type: "approve", gateId, phrase: cluster, breakGlass: { reason: words } };
+    case "reject":
+      return { ...common, type: "reject", gateId, reason: words };
+    case "confirm":
+      return { ...common, type: "confirm-manual", step };
+    case "answer":
+      return { ...common, type: "answer", step, value: words };
+    case "retry":
+      return { ...common, type: "retry", step, ...(scene.retry === true ? {} : { reason: words }) };
+    case "reopen":
+      return { ...common, type: "reopen", step };
+    case "skip":
+      return { ...common, type: "skip", step, reason: words };
+    case "markDone":
+      return { ...common, type: "mark-done", step, reason: words };
+    case "note":
+      return { ...common, type: "note", text: words };
+    case "assign":
+      return { ...common, type: "assign", to: personNamed(cast, words) };
+    case "breakLock":
+      return { ...common, type: "break-lock", reason: words };
+    default:
+      return { ...common, type: "abort", reason: words };
+  }
+}
+
+type Standing = { readonly run: OpenRun; readonly cast: ReadonlyMap<string, Actor> };
+
+function seen(phase: Phase): { readonly planHash?: string } {
+  return phase.name === "gate" ? { planHash: phase.gate.planHash } : {};
+}

@@ -1,0 +1,65 @@
+import { CONTINUE, isWithdrawn } from "../runs/engine/guard.ts";
+import type { Asking, Manual, OpenRun, Phase } from "../runs/engine/run.ts";
+import { deedsOf, type Deed, type Scene } from "./test-file.ts";
+
+/** A test need not script the confirmation of a point of no return, which an included runbook may gain at any time. */
+export function unscriptedConfirmation({ phase }: OpenRun, next: Scene | undefined): Scene | undefined {
+  if (phase.name !== "asking" || phase.guard === undefined) return undefined;
+  const isScripted = next?.at === phase.step && next.answer !== undefined;
+  return isScripted ? undefined : { at: phase.step, by: "starter", answer: CONTINUE };
+}
+
+export function defaultScene(phase: Asking | Manual): Scene {
+  const here = { at: phase.step, by: "starter" };
+  if (phase.name === "manual") return { ...here, confirm: true };
+  const answer = "default" in phase.answer ? phase.answer.default : undefined;
+  return answer === undefined ? { ...here, skip: "the test has no answer" } : { ...here, answer };
+}
+
+export function deedOf(scene: Scene): Deed {
+  const [deed] = deedsOf(scene);
+  if (deed === undefined) throw new Error("a scene without a deed was let pass by its schema");
+  return deed;
+}
+
+/** Empty for what the clock or Alertmanager does. */
+export function actorsOf(scene: Scene): readonly string[] {
+  const deed = deedOf(scene);
+  if (deed === "expire" || deed === "alert") return [];
+  return typeof scene.by === "string" ? [scene.by] : scene.by;
+}
+
+/** The phases in which a run waits, for people or for the cluster. */
+const STANDS: readonly Phase["name"][] = ["gate", "asking", "manual", "waiting", "locking", "held", "stuck", "unknown"];
+
+/**
+ * The phases in which each deed is possible. Other deeds are possible whenever the run waits, or any time with `after`.
+ */
+const PHASES: Partial<Record<Deed, readonly Phase["name"][]>> = {
+  approve: ["gate"],
+  reject: ["gate"],
+  expire: ["gate"],
+  breakGlass: ["gate"],
+  confirm: ["manual"],
+  answer: ["asking"],
+  retry: ["stuck", "unknown"],
+  reopen: ["held"],
+  skip: ["stuck", "waiting", "manual", "asking", "locking", "held"],
+  markDone: ["unknown"],
+};
+
+/**
+ * Whether the scene can be played now. A scene that expects a refusal can be played in any waiting phase of its step.
+ */
+export function fits(scene: Scene, run: OpenRun): boolean {
+  const { phase } = run;
+  if (phase.name === "between" || phase.step !== scene.at) return false;
+  if (scene.refused !== undefined) return STANDS.includes(phase.name);
+  if (scene.confirm !== undefined && isWithdrawn(phase)) return false;
+  const possible = PHASES[deedOf(scene)] ?? STANDS;
+  return possible.includes(phase.name) || (possible === STANDS && scene.after !== undefined);
+}
+
+export function sceneWords(scene: Scene): string {
+  return `${actorsOf(scene).join(" and ") || "nobody"} does "${deedOf(scene)}" at "${scene.at}"`;
+}
