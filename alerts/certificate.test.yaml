@@ -26,8 +26,8 @@ tests:
                 The certificate that vault-0 of prod shows ends in 2d 0h 0m 0s.
               description: >-
                 From its end on, every client that checks it fails at vault-0. What ends may be the certificate of an
-                authority in its chain. Next: Is a new one on its disk? Send SIGHUP to the process of vault-0: it then
-                shows the new one. Else renew it first. No restart is needed.
+                authority in its chain. Next: Renew it, unless a new one is on its disk. Then send SIGHUP to the process
+                of vault-0: it shows the new one. No restart is needed.
               runbook_url: "https://sealwatch.example.org/runbooks/certificate-expiry?cluster=prod"
 
   - name: "fires: after the end too, and without the collector problems"

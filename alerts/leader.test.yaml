@@ -257,7 +257,7 @@ tests:
                 Too many nodes of prod are sealed: no node can lead, and no request is answered.
               description: >-
                 Sealed: vault-1, vault-2. Next: Unseal them. With key shares, the holders enter them at each sealed
-                node; with auto-unseal, look first whether the key service works. Restart no node that is unsealed. No
+                node; with auto-unseal, look first whether the key service works. Do not restart an unsealed node. No
                 removal from raft now: the sealed nodes have their data. No `peers.json` now: the sealed nodes have
                 their data.
               runbook_url: "https://sealwatch.example.org/runbooks/no-leader?cluster=prod"

@@ -452,3 +452,4 @@ steps:
       - { when: has(steps.freeze), say: Resume what you paused. }
       - Do not trust snapshots from that time. Take a new one, and check that it ends with `SHA256SUMS.sealed`.
       - { when: "!key_works", say: "Find out what changed, and give the key deletion protection and an audit alert." }
+      - { elseWhen: "!all_unsealed", say: "Find out why a node was sealed: search the audit log for `sys/seal`." }

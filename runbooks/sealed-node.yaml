@@ -36,6 +36,7 @@ names:
   spared: "has(steps.deliberate) ? steps.deliberate.nodes.sealed_on_purpose : []"
   intent_unknown: '!has(steps.deliberate) || steps.deliberate.is.sealed_on_purpose == "unknown"'
   shares_rejected: has(steps.look.problems) && steps.look.problems.is.rejected_shares == "there"
+  by_kms: "!has(steps.seal) || (steps.seal.auto_unseal && !steps.seal.migration)"
 goal:
   - check: vault.health
     with: &node { node: "${inputs.node}" }
@@ -126,11 +127,13 @@ steps:
         title: It was removed from the cluster
         when: is_stale || (has(steps.has_data) && steps.has_data.removed)
         say:
-          - when: is_stale
-            say: "`${inputs.node}` was removed from raft, and serves old secrets. Take it out of the load balancer."
+          - { when: is_stale, say: "`${inputs.node}` was removed from raft, and serves old secrets." }
           - else: "`${inputs.node}` was removed from raft. Do not unseal it."
           - { when: has(steps.spare) && steps.spare.objection == "", say: Stop it now. }
-          - { elseWhen: has(steps.spare), say: "Do not stop it: ${steps.spare.objection}" }
+          - {
+              elseWhen: has(steps.spare),
+              say: "Take it out of the load balancer. Do not stop it: ${steps.spare.objection}",
+            }
           - &rejoin It can rejoin only with empty raft data. Do not wipe any other node.
         finish: stopped
       - { id: seal, title: Read its seal, check: vault.seal-status, with: *node }
@@ -179,7 +182,7 @@ steps:
           sealed anyway, and use the key shares of the cluster that the snapshot is from.
   - id: tolerance
     title: Impact
-    when: leader.known && nodes.margin == 0
+    when: leader.known && nodes.margin == 0 && !by_kms
     say: ${inputs.cluster} is up, but one more failure takes it down. Do not restart other nodes.
   - point: before-unseal
   - id: migration
@@ -211,7 +214,7 @@ steps:
     steps: [{ use: unseal, with: { node: "${node}" } }]
   - id: kms
     title: Restore auto-unseal
-    when: "!has(steps.seal) || (steps.seal.auto_unseal && !steps.seal.migration)"
+    when: by_kms
     include: kms-unavailable
   - { use: rejoined, phase: Verify, with: *node }
   - id: others
@@ -238,4 +241,7 @@ steps:
           `clusters[].token` with the policy from `sealwatch policy all`, and `raftNodeId` where raft's ids differ.
       - when: steps.after.sealed_nodes.exists(n, !(n in spared))
         say: "Still sealed: ${steps.after.sealed_nodes.filter(n, !(n in spared))}. Start this runbook for one of them."
-      - "Find out why it was sealed: check its log for a restart, and its audit log for `sys/seal`."
+      - {
+          when: "!by_kms",
+          say: "Find out why it was sealed: check its log for a restart, and its audit log for `sys/seal`.",
+        }

@@ -155,3 +155,21 @@ tests:
       gates: [{ step: pause, outcome: rejected }, { step: pause, outcome: expired }, { step: pause, outcome: voided }]
       failures: [&refused { step: pause, reason: refused }, *refused, *refused, *refused]
       outcome: resolved
+
+  - name: an upgrade that skips two minor versions has the notes of each release confirmed
+    cluster: { version: 2.4.1 }
+    people:
+      - { at: between, answer: 2 }
+      - { at: "notes[0].read", answer: 2.5.0 }
+      - { at: "notes[1].read", answer: 2.6.0 }
+      - { at: notes_of_target, confirm: true }
+      - { at: rehearsed, confirm: true }
+    expect: { outcome: resolved, says: [after 2.4.1 and before 2.7.2] }
+
+  - name: nobody counts the releases, and the checklist still asks for their notes
+    cluster: { version: 2.4.1 }
+    people:
+      - { at: between, skip: read last week }
+      - { at: notes_of_target, confirm: true }
+      - { at: rehearsed, confirm: true }
+    expect: { outcome: resolved, says: [Follow the upgrade notes of *every* release after 2.4.1] }

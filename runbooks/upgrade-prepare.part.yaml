@@ -33,7 +33,9 @@ steps:
   - id: versions
     title: Is ${inputs.version} an upgrade?
     check: vault.versions
-    with: { target: "${inputs.version}", releases: 1.20.0 1.21.0 2.0.0 2.0.1 2.0.2 2.1.0 }
+    with:
+      target: ${inputs.version}
+      releases: 1.17.0 1.18.0 1.19.0 1.20.0 1.21.0 2.0.0 2.0.1 2.0.2 2.1.0 2.2.0 2.3.0 2.4.0 2.5.0 2.6.0 2.7.0 2.8.0
     expect: "!result.target_older && !result.edition_skew && result.unknown_names.size() == 0"
     otherwise:
       finish: stopped
@@ -124,6 +126,30 @@ steps:
     title: Pause the rolling update
     when: steps.kubernetes.acts && has(steps.set) && steps.set.rolling
     do: kubernetes.pause-rollout
+  - id: long_jump
+    when: has(steps.versions) && crossed.filter(each, each.endsWith(".0")).size() > 2
+    steps:
+      - id: between
+        title: How many releases lie between?
+        ask: >-
+          This upgrade skips several minor versions. Count the releases after ${steps.ready.remaining_versions} and before
+          ${inputs.version}: what each requires applies even if you skip it.
+        answer: { type: int, min: 0, max: 20 }
+      - id: notes
+        title: Read the notes of each release between
+        forEach: >-
+          [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20]
+          .filter(i, has(steps.between) && i <= steps.between.answer)
+        as: number
+        steps:
+          - id: read
+            title: Read the notes of release ${number} of ${steps.between.answer}
+            ask: Oldest first. Do what its upgrade guide requires, then answer with its version.
+            answer: { type: string, pattern: "[0-9][0-9A-Za-z.+-]{0,30}" }
+      - id: notes_of_target
+        title: Read the notes of ${inputs.version}
+        manual: Look for removed features, changed defaults, plugins and refused settings.
+        labels: { done: Nothing speaks against it }
   - id: rehearsed
     title: Prepare for ${inputs.version}
     manual:

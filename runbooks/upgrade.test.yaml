@@ -311,7 +311,7 @@ tests:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
-      says: ["Do not stop `vault-0`."]
+      says: ["Do not upgrade `vault-0` now."]
 
   - name: no new node leads, and one that was recovered goes on alone
     cluster: *leaderIsLeft

@@ -3,6 +3,7 @@ export type Machines = Readonly<
   Record<"seal" | "unseal" | "stop" | "start" | "install", (node: string) => Promise<void> | void>
 > & {
   readonly slowDisk: (isSlow: boolean) => Promise<void> | void;
+  readonly setKms?: (isAvailable: boolean) => void;
   readonly unsealed: () => Promise<readonly string[]>;
   readonly leader: string;
   readonly standby: string;
@@ -15,6 +16,8 @@ export type Figures = Readonly<Record<"messages" | "words" | "wordsBeforeFix" | 
 /** The usual path through a runbook on three nodes. Steps are named by their own id. */
 export type Emergency = {
   readonly runbook: string;
+  /** Names a path on a cluster with auto-unseal. */
+  readonly variant?: string;
   readonly inputs?: (machines: Machines) => string;
   readonly breakIt?: (machines: Machines) => Promise<void> | void;
   readonly answers?: Readonly<Record<string, string>>;
@@ -94,5 +97,38 @@ export const FIVE: readonly Emergency[] = [
     },
     fix: "swap",
     limits: { messages: 12, words: 700, wordsBeforeFix: 300, clicks: 8, cardWords: 65 },
+  },
+];
+
+/** A disabled key takes three requests, and so more words than the other ways to a sealed node. */
+export const WITH_AUTO_UNSEAL: readonly Emergency[] = [
+  {
+    runbook: "sealed-node",
+    variant: "with a KMS that works",
+    inputs: ({ standby }) => standby,
+    breakIt: async ({ seal, standby }) => await seal(standby),
+    answers: { state: "works" },
+    work: {
+      again: async ({ stop, start }, node) => {
+        await stop(node);
+        await start(node);
+      },
+    },
+    fix: "again",
+    limits: { messages: 4, words: 200, wordsBeforeFix: 120, clicks: 3, cardWords: 65 },
+  },
+  {
+    runbook: "sealed-node",
+    variant: "with a disabled key",
+    inputs: ({ standby }) => standby,
+    breakIt: async ({ setKms, stop, start, standby }) => {
+      setKms?.(false);
+      await stop(standby);
+      await start(standby);
+    },
+    answers: { state: "disabled" },
+    work: { returns: ({ setKms }) => setKms?.(true) },
+    fix: "returns",
+    limits: { messages: 5, words: 275, wordsBeforeFix: 190, clicks: 4, cardWords: 65 },
   },
 ];

@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { expect, it } from "@jest/globals";
 import { openPage, PHONE, startChromium } from "../../web/browser.ts";
 import { startPlays, type PlaysWorld } from "../slack-plays-world.ts";
-import { FIVE, type Figures, type Machines } from "./five.ts";
+import { FIVE, WITH_AUTO_UNSEAL, type Figures, type Machines } from "./five.ts";
 import { browserHands, protocolHands } from "./hands.ts";
 import { measureThread } from "./measure.ts";
 
@@ -26,12 +26,14 @@ function machinesOf({ cluster }: PlaysWorld): Machines {
   };
 }
 
-it.concurrent.each(FIVE)(
-  "the thread of $runbook stays within its limits",
-  async (emergency) => {
-    await using world = await startPlays("socket");
+it.concurrent.each(
+  [...FIVE, ...WITH_AUTO_UNSEAL].map((each) => [`${each.runbook} ${each.variant ?? ""}`.trim(), each]),
+)(
+  "the thread of %s stays within its limits",
+  async (name, emergency) => {
+    await using world = await startPlays("socket", emergency.variant === undefined ? "shamir" : "awskms");
     await using browser = SCREENS === undefined ? undefined : await startChromium();
-    const file = `${SCREENS}/${emergency.runbook}`;
+    const file = `${SCREENS}/${name.replaceAll(" ", "-")}`;
     const opened = browser && (await openPage(browser, world.slack.pageUrl, PHONE));
     const hands = opened === undefined ? protocolHands(world.slack) : browserHands(world.slack, opened.page, file);
     const { figures, thread, run } = await measureThread({ world, machines: machinesOf(world), hands }, emergency);
