@@ -161,7 +161,7 @@ tests:
     people:
       - { at: between, answer: 2 }
       - { at: "notes[0].read", answer: 2.5.0 }
-      - { at: "notes[1].read", answer: 2.6.0 }
+      - { at: "notes[1].read", skip: read last week }
       - { at: notes_of_target, confirm: true }
       - { at: rehearsed, confirm: true }
     expect: { outcome: resolved, says: [after 2.4.1 and before 2.7.2] }
@@ -170,6 +170,6 @@ tests:
     cluster: { version: 2.4.1 }
     people:
       - { at: between, skip: read last week }
-      - { at: notes_of_target, confirm: true }
+      - { at: notes_of_target, skip: read last week }
       - { at: rehearsed, confirm: true }
     expect: { outcome: resolved, says: [Follow the upgrade notes of *every* release after 2.4.1] }

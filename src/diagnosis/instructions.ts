@@ -1,6 +1,6 @@
 import { exhaustive } from "../lib/exhaustive.ts";
 import { ALL_PROBLEMS, type Instruction } from "../lib/manual-remedy.ts";
-import type { FoundProblem, Judgement } from "./judge.ts";
+import type { FoundProblem, Judgement } from "./judgement.ts";
 import { isLed, viewOf } from "./lead.ts";
 import { ABOUT_QUORUM, objectionsTo, type Objection } from "./objections.ts";
 import { ON_PURPOSE } from "./on-purpose.ts";

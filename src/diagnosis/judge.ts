@@ -1,70 +1,13 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { FactName, Facts } from "./facts/index.ts";
-import type { FiringAlerts } from "./firing.ts";
-import { leaderOf, type Lead } from "./lead.ts";
+import type { FoundProblem, Judgement, UnknownProblem } from "./judgement.ts";
+import { leaderOf } from "./lead.ts";
 import { yieldToSeals } from "./on-purpose.ts";
-import type { NodeView } from "./picture.ts";
 import { fill, followsFrom, type Finding, type Problem, type Remedy, type Seen } from "./problem.ts";
 import { withSafeAdvice } from "./safe-advice.ts";
-import type { Topology } from "./topology.ts";
 import { topologyOf } from "./topology.ts";
 
-/** A problem that is present, with the sentences that every interface shows. */
-export type FoundProblem = Pick<Problem, "name" | "severity" | "alert" | "runbook"> & {
-  /** Undefined if it concerns the whole cluster. */
-  readonly node: string | undefined;
-  readonly since: Timestamp;
-  /** It has lasted longer than a healthy cluster can look like this. */
-  readonly isSettled: boolean;
-  readonly says: string;
-  readonly helps: string;
-  readonly detail: string | undefined;
-  /** The remedies that would do harm now, each with the reason. */
-  readonly forbids: readonly { readonly remedy: Remedy; readonly why: string }[];
-  readonly forbidsAt?: Problem["forbidsAt"];
-  /** The nodes that another problem's cure stops in spite of this one's ban on restarts. */
-  readonly exempt?: readonly string[];
-  /** `helps` lacks a remedy that it usually orders, and says why. */
-  readonly isWithheld?: true;
-  /** The problem's usual sentences, if this occurrence has its own. */
-  readonly general?: Pick<Problem, "says" | "helps">;
-  /** A consequence of a seal on purpose. Its alert still fires. */
-  readonly isIntended?: true;
-};
-
-/** What is wrong with a cluster, and what could not be determined. */
-export type Judgement = {
-  readonly cluster: string;
-  readonly at: Timestamp;
-  readonly nodes: readonly NodeView[];
-  readonly lead: Lead;
-  readonly topology: Topology;
-  /** Raft's members as a leader last reported them. Without a leader, HashiCorp's Vault does not report them. */
-  readonly members: Seen["last"]["members"];
-  /** The worst first. */
-  readonly problems: readonly FoundProblem[];
-  /** Problems that are only a consequence of one in `problems`. */
-  readonly consequences: readonly FoundProblem[];
-  /** Problems that can be neither confirmed nor ruled out, each with the reason. */
-  readonly unknown: readonly UnknownProblem[];
-  /** Problems that were not looked for, because their collector is off. */
-  readonly unchecked?: readonly UnknownProblem[];
-  /** What people are doing to the cluster through sealwatch. */
-  readonly operations?: Facts["operations"] | undefined;
-  /** Only in looks that show the cluster's status to people. */
-  readonly alerts?: FiringAlerts;
-  readonly namespaces?: Seen["facts"]["namespaces"];
-};
-
-export type UnknownProblem = {
-  readonly name: string;
-  readonly why: string;
-  /** A second look a few seconds later can decide it. */
-  readonly needsSecondLook: boolean;
-  /** This product never reports it, so there is nothing to fix. */
-  readonly isNeverTold?: true;
-  readonly isOff?: true;
-};
+export type { FoundProblem, Judgement, UnknownProblem };
 
 /** What one look passes on to the next. Plain JSON. */
 export type Memory = {

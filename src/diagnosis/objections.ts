@@ -1,4 +1,4 @@
-import type { FoundProblem, Judgement } from "./judge.ts";
+import type { FoundProblem, Judgement } from "./judgement.ts";
 import type { Remedy } from "./problem.ts";
 
 export type Objection = Pick<FoundProblem, "name" | "says"> & { readonly why: string };

@@ -1,6 +1,6 @@
 import { isOpen } from "./facts/operations.ts";
 import { objectToLoss } from "./instructions.ts";
-import type { FoundProblem, Judgement } from "./judge.ts";
+import type { FoundProblem, Judgement } from "./judgement.ts";
 import { isLed } from "./lead.ts";
 import { ABOUT_QUORUM, objectionsTo } from "./objections.ts";
 import { fill, followsFrom, type Order, type Problem, type Remedy } from "./problem.ts";
