@@ -20,6 +20,28 @@ tests:
               description: "Next: Are two other nodes unsealed? Then end the process of vault-0 with SIGKILL: another node leads within seconds. No step-down now: vault-0 would never answer it. No removal from raft now: vault-0 is silent, not lost. No `peers.json` now: vault-0 hangs, and the majority is there."
               runbook_url: "/runbooks/no-leader?cluster=prod"
 
+  - name: "fires: a leader that hangs, without the kill while that would do harm"
+    interval: 30s
+    input_series:
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader",severity="critical"}',
+          values: "1x20",
+        }
+      - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="hanging-leader"}', values: "1x20" }
+      - {
+          series: 'sealwatch_problem_advice_withheld{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader"}',
+          values: "1x20",
+        }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: VaultLeaderHangs
+        exp_alerts:
+          - exp_labels: { vault_cluster: prod, vault_node: vault-0, severity: critical, runbook: no-leader }
+            exp_annotations:
+              summary: "vault-0 leads prod by its heartbeats and answers no request. No other node takes over by itself."
+              description: "Next: The usual next step is not safe now: `sealwatch status` says why. No step-down now: vault-0 would never answer it. No removal from raft now: vault-0 is silent, not lost. No `peers.json` now: vault-0 hangs, and the majority is there."
+              runbook_url: "/runbooks/no-leader?cluster=prod"
+
   - name: "does not fire: for one look during an election"
     interval: 30s
     input_series:

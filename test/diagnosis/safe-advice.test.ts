@@ -5,6 +5,7 @@ import { judge } from "../../src/diagnosis/judge.ts";
 import { fill } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { createProblemsCollector } from "../../src/exporter/collectors/problems.ts";
 import { certificate, judged, member, NOW, seen } from "./seen.ts";
 
 /** What a text orders, told from its words alone. The most dangerous first. */
@@ -80,6 +81,18 @@ describe("advice that would do harm", () => {
     ],
   ])("gives way to the reason: %s", (name, sketch, helps) => {
     expect(helpsOf(name, sketch)).toEqual(helps);
+  });
+
+  it("is named in a series, by which the alerts leave it out too", async () => {
+    const withheldAt = async (sketch) => {
+      const families = await createProblemsCollector({ look: async () => judged(sketch) }).collect({});
+      return families.find(({ name }) => name === "sealwatch_problem_advice_withheld").samples;
+    };
+
+    expect(await withheldAt(HANGS)).toEqual([]);
+    expect(await withheldAt({ ...HANGS, facts: disabledKey })).toEqual([
+      { labels: { problem: "hanging-leader", vault_node: "vault-0" }, value: 1 },
+    ]);
   });
 
   it("stands when nothing else forbids it", () => {

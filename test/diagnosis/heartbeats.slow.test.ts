@@ -1,0 +1,28 @@
+import { expect, it } from "@jest/globals";
+import { createLookAtCluster } from "../../src/app/diagnose.ts";
+import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
+import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { createVaultCluster } from "../../src/vault/create-cluster.ts";
+import { openBaoForTest } from "../support/openbao.ts";
+import { describeWith } from "../support/real.ts";
+
+describeWith(["vault", "openssl"], "a real HashiCorp Vault", () => {
+  it("is Down at the first look after its leader and a standby were killed", async () => {
+    await using servers = await openBaoForTest({ product: "vault", nodes: 3 });
+    const nodes = servers.nodes.map(({ name, address }) => ({ name, address }));
+    const cluster = createVaultCluster(
+      { name: "prod", product: "auto", nodes, tls: { caFile: servers.caFile } },
+      { env: {} },
+    );
+    const leader = await servers.activeNode();
+    const [standby] = servers.nodes.filter(({ name }) => name !== leader.name);
+    await Promise.all([leader.kill(), standby.kill()]);
+
+    const look = createLookAtCluster(createDiagnosis(), { now: () => Date.now() });
+    const judgement = await look(cluster, { signal: AbortSignal.timeout(30_000) });
+    await cluster.close();
+
+    expect(tellCluster(judgement).condition).toBe("Down");
+    expect(judgement.problems[0].name).toBe("majority-lost");
+  });
+});
