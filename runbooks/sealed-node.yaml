@@ -116,13 +116,11 @@ steps:
           say: >-
             `${inputs.node}` is empty, not sealed, and found no node to join. Do not initialize it: that creates a second
             cluster. Check that the right volume is mounted. If its data is lost, start the runbook lost-peer.
-      - {
-          id: spare,
-          title: May it be stopped?,
-          when: is_stale,
-          check: cluster.remedy,
-          with: { kind: stop, nodes: "${[inputs.node]}" },
-        }
+      - id: spare
+        title: May it be stopped?
+        when: is_stale
+        check: cluster.remedy
+        with: { kind: stop, nodes: "${[inputs.node]}" }
       - id: member
         title: It was removed from the cluster
         when: is_stale || (has(steps.has_data) && steps.has_data.removed)
@@ -130,10 +128,8 @@ steps:
           - { when: is_stale, say: "`${inputs.node}` was removed from raft, and serves old secrets." }
           - else: "`${inputs.node}` was removed from raft. Do not unseal it."
           - { when: has(steps.spare) && steps.spare.objection == "", say: Stop it now. }
-          - {
-              elseWhen: has(steps.spare),
-              say: "Take it out of the load balancer. Do not stop it: ${steps.spare.objection}",
-            }
+          - elseWhen: has(steps.spare)
+            say: "Take it out of the load balancer. Do not stop it: ${steps.spare.objection}"
           - &rejoin It can rejoin only with empty raft data. Do not wipe any other node.
         finish: stopped
       - { id: seal, title: Read its seal, check: vault.seal-status, with: *node }
@@ -241,7 +237,5 @@ steps:
           `clusters[].token` with the policy from `sealwatch policy all`, and `raftNodeId` where raft's ids differ.
       - when: steps.after.sealed_nodes.exists(n, !(n in spared))
         say: "Still sealed: ${steps.after.sealed_nodes.filter(n, !(n in spared))}. Start this runbook for one of them."
-      - {
-          when: "!by_kms",
-          say: "Find out why it was sealed: check its log for a restart, and its audit log for `sys/seal`.",
-        }
+      - when: "!by_kms"
+        say: "Find out why it was sealed: check its log for a restart, and its audit log for `sys/seal`."

@@ -58,7 +58,10 @@ function present({ problems, consequences }: Judgement): readonly FoundProblem[]
 function swap(text: string, order: string, instead: string): string {
   const reason = instead.slice(instead.indexOf(": "));
   const isSaid = !instead.startsWith(order) && text.includes(reason);
-  return isSaid ? text.replace(` ${order}`, "") : text.replace(order, () => instead);
+  return text
+    .replace(order, () => (isSaid ? "" : instead))
+    .replace("  ", " ")
+    .trim();
 }
 
 /** `instead` is undefined if the order stands as it is. */
