@@ -271,7 +271,17 @@ describe("the runbooks", () => {
     const order = runbook("upgrade").steps.flatMap((step) =>
       "manual" in step || "do" in step || "forEach" in step ? [step.id] : [],
     );
-    expect(order).toEqual(["pause", "rehearsed", "snapshot", "storage_backup", "image", "rolling", "resume"]);
+    expect(order).toEqual([
+      "pause",
+      "notes",
+      "notes_of_target",
+      "rehearsed",
+      "snapshot",
+      "storage_backup",
+      "image",
+      "rolling",
+      "resume",
+    ]);
   });
 
   it("need no token in rebuild-from-snapshot until the node has shown that it is the old cluster", () => {
