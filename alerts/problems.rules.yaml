@@ -29,7 +29,7 @@ groups:
           runbook: audit-device-failure
         annotations:
           summary: "{{ $labels.vault_node }} writes nothing to one of its audit devices, although `vault audit list` shows it."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='audit-device-left-out'}\" $labels.vault_cluster $labels.vault_node | query }}Make its path writable on every node. Then disable the device and enable it again with the same options (`vault audit list -detailed`), so that Vault opens it. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Make its path writable on every node. Then disable the device and enable it again with the same options (`vault audit list -detailed`), so that Vault opens it. Or let another node lead, which opens it too.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='audit-device-left-out'}` $labels.vault_cluster $labels.vault_node | query }}Make its path writable on every node. Then disable the device and enable it again with the same options (`vault audit list -detailed`), so that Vault opens it. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Make its path writable on every node. Then disable the device and enable it again with the same options (`vault audit list -detailed`), so that Vault opens it. Or let another node lead, which opens it too.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/audit-device-failure?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultBalancerDown
         expr: |
@@ -71,7 +71,7 @@ groups:
           runbook: certificate-expiry
         annotations:
           summary: "The certificate of {{ $labels.vault_node }} has ended: clients of {{ $labels.vault_cluster }} that check it are not served there. The node itself runs."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='certificate-ended'}\" $labels.vault_cluster $labels.vault_node | query }}Renew it, unless a new one is on its disk. No restart is needed. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Renew it, unless a new one is on its disk. Then send SIGHUP to the process of {{ $labels.vault_node }}: it shows the new one, if certificate and key belong together. No restart is needed.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data. No `peers.json` now: the nodes whose certificates ended run and have their data."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='certificate-ended'}` $labels.vault_cluster $labels.vault_node | query }}Renew it, unless a new one is on its disk. No restart is needed. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Renew it, unless a new one is on its disk. Then send SIGHUP to the process of {{ $labels.vault_node }}: it shows the new one, if certificate and key belong together. No restart is needed.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data. No `peers.json` now: the nodes whose certificates ended run and have their data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/certificate-expiry?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCertificateEndsSoon
         expr: |
@@ -85,7 +85,7 @@ groups:
           runbook: certificate-expiry
         annotations:
           summary: "The certificate that {{ $labels.vault_node }} of {{ $labels.vault_cluster }} shows ends soon."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='certificate-ends-soon'}\" $labels.vault_cluster $labels.vault_node | query }}Renew it, unless a new one is on its disk. No restart is needed. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Renew it, unless a new one is on its disk. Then send SIGHUP to the process of {{ $labels.vault_node }}: it shows the new one. No restart is needed.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='certificate-ends-soon'}` $labels.vault_cluster $labels.vault_node | query }}Renew it, unless a new one is on its disk. No restart is needed. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Renew it, unless a new one is on its disk. Then send SIGHUP to the process of {{ $labels.vault_node }}: it shows the new one. No restart is needed.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/certificate-expiry?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCertificateNotBegun
         expr: |
@@ -99,7 +99,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "By the clock of sealwatch, the certificate of {{ $labels.vault_node }} is not valid yet, so sealwatch learns nothing from it."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='certificate-not-begun'}\" $labels.vault_cluster $labels.vault_node | query }}Check the clock of the machine that runs sealwatch: `chronyc tracking`, or `timedatectl`. If it is right, clients refuse {{ $labels.vault_node }} too: give it a certificate that is valid now. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Check the clock of the machine that runs sealwatch: `chronyc tracking`, or `timedatectl`. If it is right, clients refuse {{ $labels.vault_node }} too: give it a certificate that is valid now. Then send SIGHUP to its process.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='certificate-not-begun'}` $labels.vault_cluster $labels.vault_node | query }}Check the clock of the machine that runs sealwatch: `chronyc tracking`, or `timedatectl`. If it is right, clients refuse {{ $labels.vault_node }} too: give it a certificate that is valid now. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Check the clock of the machine that runs sealwatch: `chronyc tracking`, or `timedatectl`. If it is right, clients refuse {{ $labels.vault_node }} too: give it a certificate that is valid now. Then send SIGHUP to its process.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCertificateOtherName
         expr: |
@@ -141,7 +141,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_cluster }} is another cluster than before: it has another id, and with it other secrets and other tokens."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='changed-cluster'}\" $labels.vault_cluster $labels.vault_node | query }}Was a snapshot of another cluster restored, or was {{ $labels.vault_cluster }} initialised again? If that was on purpose, set clusters[].clusterId to the new id: until then sealwatch changes nothing there. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Was a snapshot of another cluster restored, or was {{ $labels.vault_cluster }} initialised again? If that was on purpose, set clusters[].clusterId to the new id: until then sealwatch changes nothing there. If not, restore the newest snapshot of the old cluster, and unseal with the old cluster's key shares.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='changed-cluster'}` $labels.vault_cluster $labels.vault_node | query }}Was a snapshot of another cluster restored, or was {{ $labels.vault_cluster }} initialised again? If that was on purpose, set clusters[].clusterId to the new id: until then sealwatch changes nothing there. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Was a snapshot of another cluster restored, or was {{ $labels.vault_cluster }} initialised again? If that was on purpose, set clusters[].clusterId to the new id: until then sealwatch changes nothing there. If not, restore the newest snapshot of the old cluster, and unseal with the old cluster's key shares.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultClientCertificateRefused
         expr: |
@@ -183,7 +183,7 @@ groups:
           runbook: lost-peer
         annotations:
           summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} has no contact with the leader: it may lack new data, and cannot pass requests on."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='cut-off-standby'}\" $labels.vault_cluster $labels.vault_node | query }}Do {{ $labels.vault_node }} and the leader reach each other's cluster port (8201)? Does `vault operator raft list-peers` have {{ $labels.vault_node }} at the address of its own `cluster_addr`? The usual next step is not safe now: `sealwatch status` says why.{{ else }}Do {{ $labels.vault_node }} and the leader reach each other's cluster port (8201)? Does `vault operator raft list-peers` have {{ $labels.vault_node }} at the address of its own `cluster_addr`? If not, stop {{ $labels.vault_node }}, empty its data directory, start it and unseal it: it joins again.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='cut-off-standby'}` $labels.vault_cluster $labels.vault_node | query }}Do {{ $labels.vault_node }} and the leader reach each other's cluster port (8201)? Does `vault operator raft list-peers` have {{ $labels.vault_node }} at the address of its own `cluster_addr`? The usual next step is not safe now: `sealwatch status` says why.{{ else }}Do {{ $labels.vault_node }} and the leader reach each other's cluster port (8201)? Does `vault operator raft list-peers` have {{ $labels.vault_node }} at the address of its own `cluster_addr`? If not, stop {{ $labels.vault_node }}, empty its data directory, start it and unseal it: it joins again.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
       - alert: VaultNodeEmpty
         expr: |
@@ -226,7 +226,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_node }} belongs to another cluster than {{ $labels.vault_cluster }}: clients that reach it are refused, or get other secrets."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='foreign-node'}\" $labels.vault_cluster $labels.vault_node | query }}Take {{ $labels.vault_node }} out of the load balancer. Is only its address in sealwatch's configuration wrong? Correct that. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Take {{ $labels.vault_node }} out of the load balancer. Was it initialised by mistake instead of joined? See that nothing needed was written to it, stop it, empty its data directory and let it join {{ $labels.vault_cluster }}. Is only its address in sealwatch's configuration wrong? Correct that.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='foreign-node'}` $labels.vault_cluster $labels.vault_node | query }}Take {{ $labels.vault_node }} out of the load balancer. Is only its address in sealwatch's configuration wrong? Correct that. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Take {{ $labels.vault_node }} out of the load balancer. Was it initialised by mistake instead of joined? See that nothing needed was written to it, stop it, empty its data directory and let it join {{ $labels.vault_cluster }}. Is only its address in sealwatch's configuration wrong? Correct that.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultLeaderHangs
         expr: |
@@ -241,7 +241,7 @@ groups:
           runbook: no-leader
         annotations:
           summary: "{{ $labels.vault_node }} leads {{ $labels.vault_cluster }} by its heartbeats and answers no request. No other node takes over by itself."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='hanging-leader'}\" $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Are two other nodes unsealed? Then end the process of {{ $labels.vault_node }} with SIGKILL: another node leads within seconds.{{ end }} No step-down now: {{ $labels.vault_node }} would never answer it. No removal from raft now: {{ $labels.vault_node }} is silent, not lost. No `peers.json` now: {{ $labels.vault_node }} hangs, and the majority is there."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='hanging-leader'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Are two other nodes unsealed? Then end the process of {{ $labels.vault_node }} with SIGKILL: another node leads within seconds.{{ end }} No step-down now: {{ $labels.vault_node }} would never answer it. No removal from raft now: {{ $labels.vault_node }} is silent, not lost. No `peers.json` now: {{ $labels.vault_node }} hangs, and the majority is there."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultTakeoverHangs
         expr: |
@@ -256,7 +256,7 @@ groups:
           runbook: no-leader
         annotations:
           summary: "{{ $labels.vault_node }} was elected to lead {{ $labels.vault_cluster }} and has not begun: until it does, no request is answered."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='hanging-takeover'}\" $labels.vault_cluster $labels.vault_node | query }}Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. Is it the disk of {{ $labels.vault_node }} alone, and are two other nodes unsealed? Then end its process with SIGKILL: another node is elected. Do the same if the setup did complete: then it led, and hangs now.{{ end }} No restart now: {{ $labels.vault_node }} could come back sealed, and the next node would wait for the same audit device. No removal from raft now: {{ $labels.vault_node }} is busy, not lost. No `peers.json` now: {{ $labels.vault_node }} is busy, and the majority is there. No SIGHUP now: {{ $labels.vault_node }} would wait for the audit device once more."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='hanging-takeover'}` $labels.vault_cluster $labels.vault_node | query }}Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. Is it the disk of {{ $labels.vault_node }} alone, and are two other nodes unsealed? Then end its process with SIGKILL: another node is elected. Do the same if the setup did complete: then it led, and hangs now.{{ end }} No restart now: {{ $labels.vault_node }} could come back sealed, and the next node would wait for the same audit device. No removal from raft now: {{ $labels.vault_node }} is busy, not lost. No `peers.json` now: {{ $labels.vault_node }} is busy, and the majority is there. No SIGHUP now: {{ $labels.vault_node }} would wait for the audit device once more."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultKmsKeyExpiresSoon
         expr: |
@@ -285,7 +285,7 @@ groups:
           runbook: no-leader
         annotations:
           summary: "{{ $labels.vault_node }} leads {{ $labels.vault_cluster }} and answers, but no write comes to its end: its disk seems to hang. No other node takes over by itself."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='leader-writes-nothing'}\" $labels.vault_cluster $labels.vault_node | query }}Look at the disk of {{ $labels.vault_node }} before it comes back. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Are two other nodes unsealed? Then end the process of {{ $labels.vault_node }} with SIGKILL: another node leads within seconds. Look at the disk of {{ $labels.vault_node }} before it comes back.{{ end }} No step-down now: {{ $labels.vault_node }} would hang as well, and no longer answer reads. No `peers.json` now: the majority is there."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='leader-writes-nothing'}` $labels.vault_cluster $labels.vault_node | query }}Look at the disk of {{ $labels.vault_node }} before it comes back. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Are two other nodes unsealed? Then end the process of {{ $labels.vault_node }} with SIGKILL: another node leads within seconds. Look at the disk of {{ $labels.vault_node }} before it comes back.{{ end }} No step-down now: {{ $labels.vault_node }} would hang as well, and no longer answer reads. No `peers.json` now: the majority is there."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultManyTokensEnded
         expr: |
@@ -313,7 +313,7 @@ groups:
           runbook: lost-peer
         annotations:
           summary: "Raft of {{ $labels.vault_cluster }} looks for {{ $labels.vault_node }} at another address than its own: after the next change of leader, if not before, it gets no data."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='misplaced-member'}\" $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Does another process run with the node id of {{ $labels.vault_node }}? Stop that one first. Then stop {{ $labels.vault_node }}, empty its data directory, start it and unseal it: it joins again, under its own address. Is it the leader? Then do it at a quiet hour, because another node must take over.{{ end }} No step-down now: {{ $labels.vault_node }} would get no data from the next leader."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='misplaced-member'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Does another process run with the node id of {{ $labels.vault_node }}? Stop that one first. Then stop {{ $labels.vault_node }}, empty its data directory, start it and unseal it: it joins again, under its own address. Is it the leader? Then do it at a quiet hour, because another node must take over.{{ end }} No step-down now: {{ $labels.vault_node }} would get no data from the next leader."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
       - alert: VaultStandbyLacksKey
         expr: |
@@ -327,7 +327,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} lacks the key that the leader encrypts with: it cannot read new data, and cannot pass requests on."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='missing-key'}\" $labels.vault_cluster $labels.vault_node | query }}The usual cause is a rotation of the keyring that was cut off. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Restart {{ $labels.vault_node }} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when the quorum looks at risk: one node at a time, and never the leader. The usual cause is a rotation of the keyring that was cut off.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='missing-key'}` $labels.vault_cluster $labels.vault_node | query }}The usual cause is a rotation of the keyring that was cut off. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Restart {{ $labels.vault_node }} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when the quorum looks at risk: one node at a time, and never the leader. The usual cause is a rotation of the keyring that was cut off.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultVersionsDiffer
         expr: |
@@ -341,7 +341,7 @@ groups:
           runbook: upgrade
         annotations:
           summary: "The nodes of {{ $labels.vault_cluster }} run different versions: that is right during an upgrade, and not for days."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='mixed-versions'}\" $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Finish the upgrade: the standbys first, one at a time, and the leader last.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='mixed-versions'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Finish the upgrade: the standbys first, one at a time, and the leader last.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/upgrade?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultNoStandby
         expr: |
@@ -355,7 +355,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_cluster }} has no healthy standby to take over from {{ $labels.vault_node }}."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='no-standby'}\" $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Start and unseal a standby.{{ end }} No restart now: no other node can take over."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='no-standby'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Start and unseal a standby.{{ end }} No restart now: no other node can take over."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultTelemetryOff
         expr: |
@@ -369,7 +369,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_node }} has its metrics switched off, so sealwatch cannot see whether writes, leases, limits and audit devices of {{ $labels.vault_cluster }} are well."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='no-telemetry'}\" $labels.vault_cluster $labels.vault_node | query }}Add a `telemetry` stanza with `prometheus_retention_time` (24 hours) and `disable_hostname` to the file of every node. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Add a `telemetry` stanza with `prometheus_retention_time` (24 hours) and `disable_hostname` to the file of every node. Then restart one after the other, the leader last.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='no-telemetry'}` $labels.vault_cluster $labels.vault_node | query }}Add a `telemetry` stanza with `prometheus_retention_time` (24 hours) and `disable_hostname` to the file of every node. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Add a `telemetry` stanza with `prometheus_retention_time` (24 hours) and `disable_hostname` to the file of every node. Then restart one after the other, the leader last.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultNodeWithoutStorage
         expr: |
@@ -411,7 +411,7 @@ groups:
           runbook: sealed-node
         annotations:
           summary: "Enough key shares were entered at {{ $labels.vault_node }} of {{ $labels.vault_cluster }}, and it is still sealed: they seem not to fit."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='rejected-shares'}\" $labels.vault_cluster $labels.vault_node | query }}Was the unsealing reset, or the node restarted, just then? Then go on. If not, entering the same shares again changes nothing. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Was the unsealing reset, or the node restarted, just then? Then go on. If not, entering the same shares again changes nothing. Was a snapshot restored? Restart {{ $labels.vault_node }}, which is sealed anyway, and use the key shares of the cluster that the snapshot is from.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='rejected-shares'}` $labels.vault_cluster $labels.vault_node | query }}Was the unsealing reset, or the node restarted, just then? Then go on. If not, entering the same shares again changes nothing. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Was the unsealing reset, or the node restarted, just then? Then go on. If not, entering the same shares again changes nothing. Was a snapshot restored? Restart {{ $labels.vault_node }}, which is sealed anyway, and use the key shares of the cluster that the snapshot is from.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/sealed-node?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
       - alert: VaultNodeRemoved
         expr: |
@@ -425,7 +425,7 @@ groups:
           runbook: sealed-node
         annotations:
           summary: "{{ $labels.vault_node }} was removed from {{ $labels.vault_cluster }}: no key share unseals it."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='removed-node'}\" $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Should it come back? Stop it, empty its data directory, start it and unseal it: it joins as a new node. If it is not needed, stop it and take it out of sealwatch's configuration.{{ end }} No unsealing now: {{ $labels.vault_node }} was removed, and Vault refuses every key share."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='removed-node'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Should it come back? Stop it, empty its data directory, start it and unseal it: it joins as a new node. If it is not needed, stop it and take it out of sealwatch's configuration.{{ end }} No unsealing now: {{ $labels.vault_node }} was removed, and Vault refuses every key share."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/sealed-node?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
       - alert: VaultRequestLimit
         expr: |
@@ -482,7 +482,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "The nodes of {{ $labels.vault_cluster }} are several clusters instead of one, and nothing tells which of them is {{ $labels.vault_cluster }}."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='several-clusters'}\" $labels.vault_cluster $labels.vault_node | query }}Nodes were probably initialised one by one instead of joined. To have sealwatch know the right one at once, set clusters[].clusterId to its id. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Nodes were probably initialised one by one instead of joined. Keep the one that has your data; stop the others, empty their data directories and let them join it. To have sealwatch know the right one at once, set clusters[].clusterId to its id.{{ end }} No step-down now: it is not known which node leads {{ $labels.vault_cluster }}. No removal from raft now: it is not known which node has the data. No `peers.json` now: the nodes do not have the same data."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='several-clusters'}` $labels.vault_cluster $labels.vault_node | query }}Nodes were probably initialised one by one instead of joined. To have sealwatch know the right one at once, set clusters[].clusterId to its id. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Nodes were probably initialised one by one instead of joined. Keep the one that has your data; stop the others, empty their data directories and let them join it. To have sealwatch know the right one at once, set clusters[].clusterId to its id.{{ end }} No step-down now: it is not known which node leads {{ $labels.vault_cluster }}. No removal from raft now: it is not known which node has the data. No `peers.json` now: the nodes do not have the same data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultStorageSlow
         expr: |
@@ -511,7 +511,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_node }} was removed from {{ $labels.vault_cluster }} and still answers reads, with the secrets that it had then."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='stale-node'}\" $labels.vault_cluster $labels.vault_node | query }}Take {{ $labels.vault_node }} out of the load balancer at once. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Take {{ $labels.vault_node }} out of the load balancer at once. Then stop it. If it is to come back, empty its data directory before it starts: it joins as a new node.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='stale-node'}` $labels.vault_cluster $labels.vault_node | query }}Take {{ $labels.vault_node }} out of the load balancer at once. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Take {{ $labels.vault_node }} out of the load balancer at once. Then stop it. If it is to come back, empty its data directory before it starts: it joins as a new node.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultStandbyStalled
         expr: |
@@ -554,7 +554,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_cluster }} has fewer voters than it should, and stops if it loses one."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='too-few-voters'}\" $labels.vault_cluster $labels.vault_node | query }}Stop every planned restart and upgrade of it. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Stop every planned restart and upgrade of it. Let a node join in place of the one that was removed: start it with an empty data directory, and unseal it.{{ end }} No restart now: {{ $labels.vault_cluster }} stops while one of its voters is away."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='too-few-voters'}` $labels.vault_cluster $labels.vault_node | query }}Stop every planned restart and upgrade of it. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Stop every planned restart and upgrade of it. Let a node join in place of the one that was removed: start it with an empty data directory, and unseal it.{{ end }} No restart now: {{ $labels.vault_cluster }} stops while one of its voters is away."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultTwoLeaders
         expr: |
@@ -568,7 +568,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "Several nodes lead {{ $labels.vault_cluster }} at the same time: what is written to one, the others do not get."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='two-leaders'}\" $labels.vault_cluster $labels.vault_node | query }}They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer. The usual next step is not safe now: `sealwatch status` says why.{{ else }}They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer. Then stop them, empty their data directories and let them join again.{{ end }} No step-down now: the nodes do not follow one leader. No removal from raft now: it is not known which side has the data that is needed. No `peers.json` now: it would hide what was written on the other side."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='two-leaders'}` $labels.vault_cluster $labels.vault_node | query }}They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer. The usual next step is not safe now: `sealwatch status` says why.{{ else }}They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer. Then stop them, empty their data directories and let them join again.{{ end }} No step-down now: the nodes do not follow one leader. No removal from raft now: it is not known which side has the data that is needed. No `peers.json` now: it would hide what was written on the other side."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultMemberUnheard
         expr: |
@@ -582,7 +582,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "A member of {{ $labels.vault_cluster }} does not answer its leader: it is sealed, stopped or cut off."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='unheard-member'}\" $labels.vault_cluster $labels.vault_node | query }}Run `vault status` on its machine. sealwatch has only one address and cannot ask it. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Run `vault status` on its machine. Then start or unseal it. sealwatch has only one address and cannot ask it.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='unheard-member'}` $labels.vault_cluster $labels.vault_node | query }}Run `vault status` on its machine. sealwatch has only one address and cannot ask it. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Run `vault status` on its machine. Then start or unseal it. sealwatch has only one address and cannot ask it.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultKeySharesDiffer
         expr: |
@@ -596,7 +596,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "Nodes of {{ $labels.vault_cluster }} ask for different numbers of key shares: they do not have the same data."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='unlike-shares'}\" $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Was a snapshot of another cluster restored? Restart the sealed nodes that still ask for the old number, and unseal them with the key shares of the cluster that the snapshot is from.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='unlike-shares'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Was a snapshot of another cluster restored? Restart the sealed nodes that still ask for the old number, and unseal them with the key shares of the cluster that the snapshot is from.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultVoteWithoutNode
         expr: |
@@ -610,5 +610,5 @@ groups:
           runbook: lost-member
         annotations:
           summary: "Raft of {{ $labels.vault_cluster }} counts the vote of a member that does not answer and is no configured node."
-          description: "Next: {{ if printf \"sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='vote-without-node'}\" $labels.vault_cluster $labels.vault_node | query }}If its machine can return, bring it back, and name it in clusters[].nodes. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Is its machine gone for good? The runbook lost-member removes it from raft. If its machine can return, bring it back, and name it in clusters[].nodes.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='vote-without-node'}` $labels.vault_cluster $labels.vault_node | query }}If its machine can return, bring it back, and name it in clusters[].nodes. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Is its machine gone for good? The runbook lost-member removes it from raft. If its machine can return, bring it back, and name it in clusters[].nodes.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-member?cluster={{ $labels.vault_cluster | urlquery }}"

@@ -71,7 +71,7 @@ function adviceOf({ name, helps, orders, forbids = {} }: Problem, labels = "$lab
   const series = `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='${name}'}`;
   const rest = orders.reduce((left, { text }) => left.replace(text, ""), helps);
   const safe = `${rest} ${WITHHELD}`.replaceAll(/ +/gu, " ").trim();
-  const isWithheld = `printf "${series}" ${labels}.vault_cluster ${labels}.vault_node | query`;
+  const isWithheld = `printf \`${series}\` ${labels}.vault_cluster ${labels}.vault_node | query`;
   return [orders.length === 0 ? helps : `{{ if ${isWithheld} }}${safe}{{ else }}${helps}{{ end }}`, ...not].join(" ");
 }
 
