@@ -1,8 +1,9 @@
 import type { Judgement } from "../diagnosis/judge.ts";
-import { awaitsAutopilot, followOnsets, urgentProblems, WATCH_EVERY_MS, type Onsets } from "../diagnosis/urgency.ts";
+import { followOnsets, needsFreshLook, urgentProblems, WATCH_EVERY_MS, type Onsets } from "../diagnosis/urgency.ts";
 import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
+import { createPaced, type Paced } from "../lib/pace.ts";
 import { holdLock, type KeptLock, type TimedLock } from "../lib/timed-lock.ts";
 import type { AlertFact, AlertGroup, AlertStore } from "../runs/runner/ports.ts";
 import type { AlertmanagerClient } from "./alertmanager.ts";
@@ -45,33 +46,63 @@ export class Watch {
   readonly #startedAt: Timestamp;
   readonly #last = new Map<string, { readonly at: Timestamp; readonly onsets: Onsets }>();
   readonly #failures = new Map<string, string>();
+  readonly #paced = new Map<string, Paced>();
+  readonly #following: Paced;
   #lock: KeptLock | undefined;
+  #locking: Promise<KeptLock | undefined> | undefined;
 
   constructor(options: WatchOptions) {
     this.#options = options;
     this.#startedAt = options.clock.now();
+    this.#following = createPaced(async () => await this.#followClusters(), options.timers, WATCH_EVERY_MS);
   }
 
-  /** Returns the pause before the next turn. Never throws. */
-  async turn(signal: AbortSignal): Promise<number> {
-    const { clusters, posts, store, clock } = this.#options;
-    const beganAt = clock.now();
-    // The store reports its own failures, and the diagnosis goes on without it.
-    const firing = posts ? [] : await store.alerts.firing().catch(() => []);
-    let writes: Promise<boolean> | undefined;
-    const watch = async (cluster: WatchedCluster): Promise<void> => {
-      const hasCards = posts || firing.some((group) => isOwnGroup(group, cluster.name));
-      if (!hasCards && (await this.#isScraped(cluster))) return;
-      const seen = await this.#look(cluster, signal);
-      if (hasCards && !signal.aborted && (await (writes ??= this.#isWriter()))) await this.#raise(...seen);
-    };
-    await Promise.all(clusters().map(async (cluster) => await this.#logFailure(cluster.name, watch(cluster))));
-    return Math.max(0, (posts ? WATCH_EVERY_MS : QUIET_EVERY_MS) - cacheAge(beganAt, clock.now()));
+  /** Each cluster keeps its own beat, so one that hangs delays no other's card. */
+  start(): void {
+    this.#following.start();
   }
 
   /** Lets another replica take over at once. */
-  async release(): Promise<void> {
+  async stop(): Promise<void> {
+    await this.#following.stop();
+    await Promise.all([...this.#paced.values()].map(async (paced) => await paced.stop()));
     await this.#lock?.release();
+  }
+
+  /** Looks at one cluster, and returns the pause before its next turn. Never throws. */
+  async turn(name: string, signal: AbortSignal): Promise<number> {
+    const { clusters, posts, clock } = this.#options;
+    const beganAt = clock.now();
+    const cluster = clusters().find((each) => each.name === name);
+    if (cluster !== undefined) await this.#logFailure(name, this.#watch(cluster, signal));
+    return Math.max(0, (posts ? WATCH_EVERY_MS : QUIET_EVERY_MS) - cacheAge(beganAt, clock.now()));
+  }
+
+  /** A reload adds and removes clusters. */
+  async #followClusters(): Promise<number> {
+    const { clusters, timers } = this.#options;
+    const names = new Set(clusters().map(({ name }) => name));
+    for (const name of names) {
+      const paced = this.#paced.get(name) ?? createPaced(async (signal) => await this.turn(name, signal), timers);
+      this.#paced.set(name, paced);
+      paced.start();
+    }
+    for (const [name, paced] of this.#paced) {
+      if (names.has(name)) continue;
+      await paced.stop();
+      for (const known of [this.#paced, this.#last, this.#failures]) known.delete(name);
+    }
+    return WATCH_EVERY_MS;
+  }
+
+  async #watch(cluster: WatchedCluster, signal: AbortSignal): Promise<void> {
+    const { posts, store } = this.#options;
+    // The store reports its own failures, and the diagnosis goes on without it.
+    const firing = posts ? [] : await store.alerts.firing().catch(() => []);
+    const hasCards = posts || firing.some((group) => isOwnGroup(group, cluster.name));
+    if (!hasCards && (await this.#isScraped(cluster))) return;
+    const seen = await this.#look(cluster, signal);
+    if (hasCards && !signal.aborted && (await this.#isWriter())) await this.#raise(...seen);
   }
 
   async #isScraped({ name, lookedAt }: WatchedCluster): Promise<boolean> {
@@ -82,7 +113,7 @@ export class Watch {
   async #look({ name, look }: WatchedCluster, signal: AbortSignal): Promise<readonly [Judgement, Onsets]> {
     const { posts, clock } = this.#options;
     const before = this.#last.get(name)?.onsets;
-    const isFresh = posts && before !== undefined && awaitsAutopilot(before, clock.now());
+    const isFresh = posts && before !== undefined && needsFreshLook(before, clock.now());
     const judgement = await look({ signal, isFresh });
     const onsets = followOnsets(judgement, before);
     this.#last.set(name, { at: judgement.at, onsets });
@@ -91,8 +122,14 @@ export class Watch {
 
   async #isWriter(): Promise<boolean> {
     const { store, clock, timers } = this.#options;
-    if (this.#lock?.lost.aborted !== false)
-      this.#lock = await holdLock({ lock: store.timedLock, name: "own-alerts", ttlMs: LOCK_MS, clock, timers });
+    if (this.#lock?.lost.aborted === false) return true;
+    // Clusters share the attempt: a second one would find the lock held, by this very replica.
+    this.#locking ??= holdLock({ lock: store.timedLock, name: "own-alerts", ttlMs: LOCK_MS, clock, timers });
+    try {
+      this.#lock = await this.#locking;
+    } finally {
+      this.#locking = undefined;
+    }
     return this.#lock !== undefined;
   }
 

@@ -1,9 +1,7 @@
 import type { AlertmanagerClient } from "../alerting/alertmanager.ts";
 import { Watch, type WatchedCluster } from "../alerting/watch.ts";
 import { postsProblems } from "../config/sections/slack.ts";
-import { WATCH_EVERY_MS } from "../diagnosis/urgency.ts";
 import { usedCollectors } from "../exporter/modules.ts";
-import { createPaced } from "../lib/pace.ts";
 import { createLookAtCluster } from "./diagnose.ts";
 import type { Part } from "./parts.ts";
 import { onGroup, type Served } from "./start-server.ts";
@@ -31,12 +29,10 @@ export function watchPart(served: Served): Part {
       timers: systemTimers,
       logger,
     });
-    const paced = createPaced(async (signal) => await watch.turn(signal), systemTimers, WATCH_EVERY_MS);
-    paced.start();
+    watch.start();
     stop = async () => {
-      await paced.stop();
+      await watch.stop();
       silences?.close();
-      await watch.release();
     };
   };
   return { name: "watch", start, stop: async () => await stop?.() };

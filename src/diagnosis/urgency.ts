@@ -1,7 +1,8 @@
 import type { Timestamp } from "../lib/clock.ts";
+import { FACTS } from "./facts/index.ts";
 import { isOpen } from "./facts/operations.ts";
 import type { FoundProblem, Judgement } from "./judge.ts";
-import { isLed, viewOf } from "./lead.ts";
+import { isLed, leaderOf, viewOf } from "./lead.ts";
 import { ON_PURPOSE } from "./on-purpose.ts";
 import { PROBLEMS } from "./problems/index.ts";
 
@@ -11,6 +12,9 @@ export const WATCH_EVERY_MS = 5000;
 /** Five looks in a row, which outlast an election or a quick restart. Less than their 20 s, because timers jitter. */
 const CONFIRMED_MS = 18_000;
 
+/** Three looks, of which the last two read afresh. The first may come 15 s after the fault: audited reads are shared. */
+const CONFIRMED_AFRESH_MS = 8000;
+
 /** Autopilot calls a stopped node unhealthy within this time. */
 const AUTOPILOT_MS = 30_000;
 
@@ -19,9 +23,14 @@ const UPGRADE_MS = 30 * 60_000;
 
 const QUORUM = "quorum-at-risk";
 
-/** Ordinary work looks like these for minutes, as when a new namespace awaits its key holders. */
-const SLOW: ReadonlySet<string> = new Set(
-  PROBLEMS.filter(({ name, settlesMs }) => settlesMs >= 120_000 && name !== QUORUM).map(({ name }) => name),
+/** An upgrade that replaces nodes removes a voter minutes before the next one joins. */
+const TOO_FEW_VOTERS = "too-few-voters";
+
+/** The problems that only an audited read shows. The quorum is dated by its nodes instead. */
+const AUDITED: ReadonlySet<string> = new Set(
+  PROBLEMS.filter(({ needs }) => needs.some((fact) => FACTS[fact].policy.length > 0))
+    .map(({ name }) => name)
+    .filter((name) => name !== QUORUM && name !== TOO_FEW_VOTERS),
 );
 
 /** The ways of having no leader. One outage may pass through several. */
@@ -36,18 +45,28 @@ export type Onsets = {
   readonly outage: Timestamp | undefined;
   /** The nodes that are sealed or do not answer. */
   readonly away: ReadonlyMap<string, Timestamp>;
+  /** Who leads and who is away, and since when that is so. A change makes every read at once. */
+  readonly roles: { readonly are: string; readonly since: Timestamp };
+  /** An audited read has shown a critical problem that is not confirmed yet. */
+  readonly hasSuspicion: boolean;
 };
 
-export function followOnsets({ at, nodes, problems }: Judgement, before: Onsets | undefined): Onsets {
+export function followOnsets({ at, nodes, problems, lead }: Judgement, before: Onsets | undefined): Onsets {
+  const away = new Map(nodes.filter((view) => !isOpen(view)).map(({ name }) => [name, before?.away.get(name) ?? at]));
+  const are = JSON.stringify([leaderOf(lead), ...away.keys()]);
   return {
     outage: problems.some(({ name }) => OUTAGES.has(name)) ? (before?.outage ?? at) : undefined,
-    away: new Map(nodes.filter((view) => !isOpen(view)).map(({ name }) => [name, before?.away.get(name) ?? at])),
+    away,
+    roles: before?.roles.are === are ? before.roles : { are, since: at },
+    hasSuspicion: problems.some(
+      ({ name, severity, since }) => severity === "critical" && AUDITED.has(name) && at - since < CONFIRMED_MS,
+    ),
   };
 }
 
-/** True if a node has been away for so long that only autopilot's current word on it is missing. */
-export function awaitsAutopilot({ away }: Onsets, now: Timestamp): boolean {
-  return [...away.values()].some((since) => now - since >= CONFIRMED_MS && now - since < AUTOPILOT_MS);
+/** True if a card waits only for a second opinion, or for autopilot's current word on a node that is away. */
+export function needsFreshLook({ away, hasSuspicion }: Onsets, now: Timestamp): boolean {
+  return hasSuspicion || [...away.values()].some((since) => now - since >= CONFIRMED_MS && now - since < AUTOPILOT_MS);
 }
 
 /** The critical problems that people must hear of now, each dated from its first sign. */
@@ -55,8 +74,15 @@ export function urgentProblems(judgement: Judgement, onsets: Onsets): readonly F
   return judgement.problems
     .filter(({ severity }) => severity === "critical")
     .map((found) => ({ ...found, since: Math.min(found.since, onsetOf(found, onsets) ?? Infinity) }))
-    .filter(({ name, since, isSettled }) => isSettled || (!SLOW.has(name) && judgement.at - since >= CONFIRMED_MS))
+    .filter((found) => found.isSettled || isConfirmed(found, onsets, judgement.at))
     .filter((found) => !isPartOfUpgrade(found, judgement));
+}
+
+function isConfirmed({ name, since }: FoundProblem, { roles }: Onsets, at: Timestamp): boolean {
+  if (name === TOO_FEW_VOTERS) return false;
+  if (at - since >= CONFIRMED_MS) return true;
+  // No election or restart explains it while the roles have lasted that long.
+  return AUDITED.has(name) && at - since >= CONFIRMED_AFRESH_MS && at - roles.since >= CONFIRMED_MS;
 }
 
 function onsetOf({ name }: FoundProblem, { outage, away }: Onsets): Timestamp | undefined {

@@ -1,3 +1,4 @@
+import { writeFile } from "node:fs/promises";
 import { expect, it } from "@jest/globals";
 import { openAlertmanager } from "../../src/app/open-alertmanager.ts";
 import { systemClock } from "../../src/app/system.ts";
@@ -10,7 +11,8 @@ import { ACTIONS } from "../../src/slack/ids.ts";
 import { postAlerts, startAlertmanager } from "../support/alertmanager.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { portsOfWorker } from "../support/ports.ts";
-import { describeOnBoth } from "../support/real.ts";
+import { ROLE, startPostgresql } from "../support/postgresql.ts";
+import { describeOnBoth, describeWith } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { holds, PEOPLE, reconfigure, startSurroundings, type Surroundings } from "./night-world.ts";
 import { serveProcess } from "./served-process.ts";
@@ -28,23 +30,43 @@ async function hasSeen({ directory, env }: Surroundings, problem: string): Promi
   return memories.some(({ memory }) => memory.includes(problem)) || undefined;
 }
 
+/** Two replicas, of which the first is killed while the card is open. */
+async function expectOneCard(around: Surroundings, changes: Readonly<Record<string, unknown>> = {}): Promise<void> {
+  const { cluster, slack, env } = around;
+  const file = await reconfigure(around, { alertmanager: undefined, exporter: undefined, ...changes });
+  await using first = await serveProcess(file, env);
+  await using _second = await serveProcess(file, env);
+  const node = await cluster.activeNode();
+
+  await node.seal();
+  const card = await cardWith(around, `${node.name} of prod is sealed`);
+  await slack.as(PEOPLE.alice).click(card.ts, ACTIONS.openRunbook);
+  await slack.waitForMessage((reply) => reply.threadTs === card.ts && holds(reply, "operator unseal"), PATIENCE_MS);
+  await first.kill("SIGKILL");
+  await node.unseal();
+  await cardWith(around, "VaultNodeSealed", ":white_check_mark: *Resolved*");
+
+  expect(cardsOf(around)).toEqual(["Resolved: VaultNodeSealed"]);
+}
+
+describeWith(["vault", "postgresql"], "two replicas on PostgreSQL, which nothing scrapes,", () => {
+  it("post a sealed leader once, and resolve it after one of them has died", async () => {
+    await using server = await startPostgresql();
+    await using around = await startSurroundings({ product: "vault", nodes: 3, multiplier: 5 });
+    const { host, port } = server;
+    const file = `${around.directory}/password`;
+    await writeFile(file, ROLE.password);
+    const login = { user: ROLE.user, password: { file }, tls: { mode: "disable" } };
+    await expectOneCard(around, {
+      store: { postgres: { host, port, database: await server.createDatabase(), ...login } },
+    });
+  }, 240_000);
+});
+
 describeOnBoth(["vault", "openbao", "alertmanager"], "sealwatch, which nothing scrapes,", (product) => {
   it("posts a sealed leader once from two replicas, but not the election, opens its runbook and resolves", async () => {
     await using around = await startSurroundings({ product, nodes: 3, multiplier: 5 });
-    const { cluster, slack, env } = around;
-    const file = await reconfigure(around, { alertmanager: undefined });
-    await using _first = await serveProcess(file, env);
-    await using _second = await serveProcess(file, env);
-    const node = await cluster.activeNode();
-
-    await node.seal();
-    const card = await cardWith(around, `${node.name} of prod is sealed`);
-    await slack.as(PEOPLE.alice).click(card.ts, ACTIONS.openRunbook);
-    await slack.waitForMessage((reply) => reply.threadTs === card.ts && holds(reply, "operator unseal"), PATIENCE_MS);
-    await node.unseal();
-    await cardWith(around, "VaultNodeSealed", ":white_check_mark: *Resolved*");
-
-    expect(cardsOf(around)).toEqual(["Resolved: VaultNodeSealed"]);
+    await expectOneCard(around);
   }, 240_000);
 
   it("posts nothing for a restart with auto-unseal, and the quorum for a node that stays down", async () => {

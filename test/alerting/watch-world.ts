@@ -55,7 +55,7 @@ export function watchWorld(options: Partial<WatchOptions> = {}) {
     const turn = async (shown: Sketch): Promise<number> => {
       sketch = shown;
       for (const renew of renewals.splice(0)) renew();
-      return await watch.turn(new AbortController().signal);
+      return await watch.turn("prod", new AbortController().signal);
     };
     const see = async (shown: Sketch, seconds: number): Promise<void> => {
       const until = now + seconds * 1000;

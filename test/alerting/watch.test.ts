@@ -1,6 +1,13 @@
 import { describe, expect, it } from "@jest/globals";
 import { createAccepts, type Silence } from "../../src/alerting/silence.ts";
-import { NOW, type Sketch } from "../diagnosis/seen.ts";
+import { Watch } from "../../src/alerting/watch.ts";
+import { judge, type Memory } from "../../src/diagnosis/judge.ts";
+import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
+import { wait } from "../../src/lib/clock.ts";
+import { silentLogger } from "../../src/lib/logger.ts";
+import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
+import { NOW, seen, type Sketch } from "../diagnosis/seen.ts";
+import { createManualTime } from "../runs/runner/manual-time.ts";
 import { ALL_SEALED, HEALTHY, membersWithout, ONE_SEALED, watchWorld } from "./watch-world.ts";
 
 const ELECTION: Sketch = { nodes: { "vault-0": { state: "standby" } } };
@@ -135,6 +142,100 @@ describe("the watch", () => {
     expect(told).toEqual(["firing"]);
     await other.see(HEALTHY, 20);
     expect(told).toEqual(["firing", "resolved"]);
+  });
+});
+
+describe("a problem that an audited read shows", () => {
+  const withFacts = (facts: Sketch["facts"], sketch = HEALTHY): Sketch => ({
+    ...sketch,
+    facts: { ...sketch.facts, ...facts },
+  });
+  const slow = { auditing: { leader: "vault-0", answer: "slow" } } as const;
+
+  it.each<[string, Sketch["facts"]]>([
+    ["VaultAuditBlocked vault-0", slow],
+    ["VaultAuditBlocked vault-0", { auditing: { leader: "vault-0", answer: "refused" } }],
+    ["VaultKmsUnavailable prod", { keyService: { leader: "vault-0", isUsable: false, lastUsedAt: undefined } }],
+    ["VaultNamespaceSealed prod", { namespaces: { tenure: "", all: [{ path: "pay/", isSealed: true }] } }],
+  ])("raises %s after two fresh looks, because the first may be 15 s late", async (alert, facts) => {
+    const { see, alerts, looks } = watchWorld();
+    await see(HEALTHY, 60);
+    await see(withFacts(facts), 10);
+    expect(await alerts()).toEqual([]);
+    await see(withFacts(facts), 5);
+    expect([await alerts(), looks.slice(-3)]).toEqual([[`firing ${alert}`], [false, true, true]]);
+    await see(withFacts(facts), 15);
+    expect(looks.at(-1)).toBe(false);
+  });
+
+  it("takes five looks after an election", async () => {
+    const { see, alerts } = watchWorld();
+    await see(HEALTHY, 60);
+    await see(ELECTION, 5);
+    await see(withFacts(slow), 20);
+    expect(await alerts()).toEqual([]);
+    await see(withFacts(slow), 5);
+    expect(await alerts()).toEqual(["firing VaultAuditBlocked vault-0"]);
+  });
+
+  it("leaves 15 minutes to replace a voter", async () => {
+    const { see, alerts } = watchWorld();
+    const two = withFacts({ members: membersWithout().slice(0, 2) });
+    await see(two, 900);
+    expect(await alerts()).toEqual([]);
+    await see(two, 5);
+    expect(await alerts()).toEqual(["firing VaultTooFewVoters prod"]);
+  });
+});
+
+describe("a watch of several clusters", () => {
+  /** In each of them a node is sealed. `lookMs` has how long a look takes, by name. */
+  function start(lookMs: Map<string, number>) {
+    const { clock, timers, advance, pending } = createManualTime();
+    const memories = new Map<string, Memory>();
+    const posted: string[] = [];
+    const clusterOf = ([name, milliseconds]: [string, number]) => ({
+      name,
+      lookedAt: async () => undefined,
+      look: async ({ signal }: { signal: AbortSignal }) => {
+        const at = clock.now();
+        await wait(milliseconds, timers, signal);
+        const judged = judge(PROBLEMS, { ...seen({ ...ONE_SEALED, at }), cluster: name }, memories.get(name));
+        memories.set(name, judged.memory);
+        return judged.judgement;
+      },
+    });
+    const watch = new Watch({
+      clusters: () => [...lookMs].map(clusterOf),
+      posts: true,
+      store: createMemoryStore(),
+      onGroup: async ({ alerts }) => void posted.push(alerts[0]?.labels["vault_cluster"] ?? ""),
+      clock,
+      timers,
+      logger: silentLogger,
+    });
+    watch.start();
+    return { watch, advance, pending, posted, memories };
+  }
+
+  it("posts for the others in time while one hangs, and leaves no timer when it stops", async () => {
+    const { watch, advance, pending, posted } = start(new Map(Object.entries({ frozen: 60_000, prod: 10, stage: 10 })));
+    await advance(25_010);
+    expect(posted).toEqual(["prod", "stage"]);
+    await watch.stop();
+    expect(pending()).toBe(0);
+  });
+
+  it("follows a reload", async () => {
+    const clusters = new Map([["old", 10]]);
+    const { watch, advance, posted, memories } = start(clusters);
+    await advance(6000);
+    clusters.delete("old");
+    clusters.set("new", 10);
+    memories.clear();
+    await advance(30_000);
+    expect([posted, [...memories.keys()]]).toEqual([["new"], ["new"]]);
+    await watch.stop();
   });
 });
 
