@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import type { Timestamp } from "../lib/clock.ts";
+import type { Timers, Timestamp } from "../lib/clock.ts";
 import { FailureError, type FailureReason, type Obstacle } from "../lib/failure.ts";
 import type { Json } from "../lib/json.ts";
 import { parseUntrusted } from "../lib/parse-untrusted.ts";
@@ -185,11 +185,23 @@ export function parseAnswer<T>(
   });
 }
 
+const TIMERS: Timers = {
+  after: (milliseconds, callback) => {
+    const timer = setTimeout(callback, milliseconds);
+    return () => clearTimeout(timer);
+  },
+};
+
 /**
  * Waits for a task that several calls share, but only as long as this call may take. Then it throws `timeout` or
  * `aborted`, and the task goes on.
  */
-export async function withinCall<T>(task: Promise<T>, { signal, timeoutMs }: CallOptions, what: string): Promise<T> {
+export async function withinCall<T>(
+  task: Promise<T>,
+  { signal, timeoutMs }: CallOptions,
+  what: string,
+  timers: Timers = TIMERS,
+): Promise<T> {
   const { promise: over, reject } = Promise.withResolvers<never>();
   const giveUp = (reason: "timeout" | "aborted"): void => {
     const why = reason === "timeout" ? "there was no time left" : "the caller gave up";
@@ -198,13 +210,13 @@ export async function withinCall<T>(task: Promise<T>, { signal, timeoutMs }: Cal
   const onAbort = (): void => {
     giveUp((signal?.reason as Error | undefined)?.name === "TimeoutError" ? "timeout" : "aborted");
   };
-  const timer = timeoutMs === undefined ? undefined : setTimeout(() => giveUp("timeout"), timeoutMs);
+  const cancel = timeoutMs === undefined ? undefined : timers.after(timeoutMs, () => giveUp("timeout"));
   signal?.addEventListener("abort", onAbort, { once: true });
   if (signal?.aborted === true) onAbort();
   try {
     return await Promise.race([task, over]);
   } finally {
-    clearTimeout(timer);
+    cancel?.();
     signal?.removeEventListener("abort", onAbort);
   }
 }

@@ -1,6 +1,6 @@
 import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
 import { toFailure, type FailureReason } from "../lib/failure.ts";
-import type { CallOptions, ListenerProbe, VaultRequest, VaultTransport } from "./call.ts";
+import { withinCall, type CallOptions, type ListenerProbe, type VaultRequest, type VaultTransport } from "./call.ts";
 
 /** Longer than a scrape interval of a minute, and shorter than the five minutes after which Vault closes a connection. */
 const IDLE_MS = 70_000;
@@ -42,7 +42,7 @@ export function keepConnections(open: (idleMs?: number) => VaultTransport, time:
     const [used, before] = [pool, listener];
     const seen = probe.then((found) => (listener = identify(found, brief.address))).catch(() => undefined);
     if (used.since === undefined) return;
-    const now = await within(PROBE_MS, seen, time.timers);
+    const now = await withinCall(seen, { timeoutMs: PROBE_MS }, "probe", time.timers).catch(() => undefined);
     if (now === undefined || now !== before) retire(used);
   };
   const route = async <T>(asked: Asked, send: Send<T>): Promise<T> => {
@@ -100,7 +100,8 @@ async function sendOnOld<T>(send: Send<T>, attempt: Attempt): Promise<T> {
   const begunAt = clock.now();
   const first = send(old, {});
   const ended = outcomeOf(first);
-  const outcome = await (isStatus ? within(Math.min(SILENCE_MS, (timeoutMs ?? Infinity) / 2), ended, timers) : ended);
+  const patience = isStatus ? { timeoutMs: Math.min(SILENCE_MS, (timeoutMs ?? Infinity) / 2) } : {};
+  const outcome = await withinCall(ended, patience, asked.path, timers).catch(() => undefined);
   if (outcome === "timeout") retire();
   if (outcome !== undefined && outcome !== "unreachable") return await first;
   retire();
@@ -114,9 +115,4 @@ async function outcomeOf(answer: Promise<unknown>): Promise<FailureReason | "ans
     () => "answered" as const,
     (error: unknown) => toFailure(error).reason,
   );
-}
-
-async function within<T>(milliseconds: number, work: Promise<T>, timers: Timers): Promise<T | undefined> {
-  const { promise: late, resolve } = Promise.withResolvers<undefined>();
-  return await Promise.race([work, late]).finally(timers.after(milliseconds, () => resolve(undefined)));
 }
