@@ -42,10 +42,18 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
   const options = { ...limits, cluster, ...createSharedReads(limits) };
   const kept = cluster.keptAnswers?.isOn() === true ? cluster.keptAnswers : undefined;
   const asker = { reader, clock, at: kept === undefined ? 0 : clock.now() };
-  const pacing: Pacing = { kept, asker, cueOf: async (cue) => await readCue(cue, reads, names), got: new Map() };
+  let hasOtherStorage = false;
+  const pacing: Pacing = {
+    kept,
+    asker,
+    cueOf: async (cue) => await readCue(cue, reads, names),
+    hasOtherStorage: () => hasOtherStorage,
+    got: new Map(),
+  };
   const paced = (probe: NodeProbe): NodeProbe => ({ ...probe, node: kept ? paceNode(probe.node, pacing) : probe.node });
   const everyProbe = once(async () => {
     const all = await probeNodes(options);
+    hasOtherStorage = all.some(({ seal }) => !["raft", "", undefined].includes(seal?.storageType));
     kept?.follow(signalsOf(cluster, all), clock.now());
     return all.map(paced);
   });

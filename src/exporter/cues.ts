@@ -5,6 +5,7 @@ import type { Timestamp } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { Cue } from "../vault/endpoint.ts";
+import { healthLicense } from "../vault/endpoints/enterprise.ts";
 import { fitsAny } from "./native/family-rules.ts";
 
 /** What each node says without a token, as far as it stays the same while nothing happens. */
@@ -30,6 +31,8 @@ export async function readCue(cue: Cue, reads: Reads, names: readonly string[]):
       const { servers } = await (await reads.active()).autopilotState(callBudget(reads, SHARE));
       return inOrder(servers.map(({ id, address, status }) => [id, address, status]));
     }
+    if (cue === "license")
+      return JSON.stringify(await (await reads.active()).read(healthLicense, callBudget(reads, SHARE)));
     if (!names.includes(cue.metric)) return undefined;
     const fits = fitsAny([cue.metric]);
     const samples = (await reads.native()).filter(({ name }) => fits(name));

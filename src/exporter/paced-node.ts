@@ -10,6 +10,8 @@ export type Pacing = {
   readonly kept: KeptAnswers | undefined;
   readonly asker: Asker;
   readonly cueOf: (cue: Cue) => Promise<string | undefined>;
+  /** False until the nodes have named their storage. */
+  readonly hasOtherStorage: () => boolean;
   /** Filled with the shared answers that this look got, by `readName`. */
   readonly got: Map<string, Answer<unknown>>;
 };
@@ -22,7 +24,7 @@ export function readName(node: string, { path }: Pick<StreamedEndpoint, "path">)
  * A node for one look. Each read is made once, however many collectors want it, within the first one's time limit. A
  * read that declares a pace may get the answer of an earlier look.
  */
-export function paceNode(node: VaultNode, { kept, asker, cueOf, got }: Pacing): VaultNode {
+export function paceNode(node: VaultNode, { kept, asker, cueOf, hasOtherStorage, got }: Pacing): VaultNode {
   const reads = new Map<string, Map<unknown, Promise<unknown>>>();
   const paced = async <T>({ pace, ...request }: StreamedEndpoint, read: () => Promise<T>, call: CallOptions = {}) => {
     if (kept === undefined || pace === undefined) return await read();
@@ -30,7 +32,11 @@ export function paceNode(node: VaultNode, { kept, asker, cueOf, got }: Pacing): 
     const cue = pace.cue && cueOf(pace.cue);
     // A first read does not wait for it.
     cue?.catch(() => undefined);
-    const answer = await kept.get({ key, what, intervals: pace.intervals, cue, call, read }, asker);
+    const lasting = {
+      intervals: pace.intervals,
+      intervalsIfAbsent: hasOtherStorage() ? pace.intervalsWithoutRaft : undefined,
+    };
+    const answer = await kept.get({ ...lasting, key, path: request.path, what, cue, call, read }, asker);
     got.set(what, answer);
     return answer.value;
   };

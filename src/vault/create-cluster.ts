@@ -52,13 +52,11 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
     clusterId: () => config.clusterId ?? dependencies.identityMemory.load(config.name)?.clusterId,
   };
   const tokens = createClusterTokens(config, { env: dependencies.env ?? {}, ...reach });
-  const { discovery, report = () => {} } = dependencies;
+  const { discovery, report = () => {}, readIntervalMs } = dependencies;
   const open = createOpener(config, tokens, dependencies);
-  const [configured, ...others] = config.nodes;
+  const keptAnswers = readIntervalMs && createKeptAnswers(readIntervalMs);
   const lone =
-    configured === undefined || others.length > 0 || discovery !== undefined
-      ? undefined
-      : createOneAddress({ configured, expectedNodes: config.expectedNodes, open, clusterId: reach.clusterId });
+    discovery === undefined ? loneAddressOf(config, { open, clusterId: reach.clusterId, keptAnswers }) : undefined;
   const live = createLiveNodes({ configured: config.nodes, discovery, report, transportFor: open, ...lone?.source });
   const question = () => ({
     cluster: config.name,
@@ -78,7 +76,7 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
     },
     ...(discovery === undefined ? {} : { discovery }),
     oneAddress: lone?.oneAddress,
-    keptAnswers: dependencies.readIntervalMs && createKeptAnswers(dependencies.readIntervalMs),
+    keptAnswers,
     runsInPods: config.kubernetes !== undefined || discovery?.kind === "kubernetes",
     node: (name) => live.named(name) ?? noSuchNode(config.name, live.current(), name),
     activeNode: async (options) =>
@@ -104,6 +102,14 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
     },
   };
   return cluster;
+}
+
+function loneAddressOf(
+  { nodes: [configured, ...others], expectedNodes }: ClusterAddress,
+  options: Omit<Parameters<typeof createOneAddress>[0], "configured" | "expectedNodes">,
+): ReturnType<typeof createOneAddress> | undefined {
+  if (configured === undefined || others.length > 0) return undefined;
+  return createOneAddress({ ...options, configured, expectedNodes });
 }
 
 function createOpener(

@@ -9,16 +9,21 @@ import type { VaultRequest } from "./call.ts";
  */
 
 /**
- * What shows that a setting may have changed: autopilot's members, or one of Vault's own metrics, by its value or by
- * which of its series grow.
+ * What shows that a setting may have changed: autopilot's members, the licence in `sys/health`, or one of Vault's own
+ * metrics, by its value or by which of its series grow.
  */
-export type Cue = "members" | { readonly metric: string; readonly by: "value" | "growth" };
+export type Cue = "members" | "license" | { readonly metric: string; readonly by: "value" | "growth" };
 
 /**
  * For how many times `exporter.readInterval` scrapes, pages and the bot share an answer, unless its cue changes. A read
  * without a pace is made at every look. Of two endpoints with the same request, only one may have a pace.
  */
-export type Pace = { readonly intervals: number; readonly cue?: Cue };
+export type Pace = {
+  readonly intervals: number;
+  readonly cue?: Cue;
+  /** For a `not-found` from a cluster whose storage is not raft. No cue changes that. */
+  readonly intervalsWithoutRaft?: number;
+};
 
 /** By default 15 seconds, 5 minutes and 10 minutes. */
 export const PACE = { state: { intervals: 1 }, setting: { intervals: 20 }, rare: { intervals: 40 } } as const;

@@ -1,6 +1,8 @@
 import { cacheAge, type Clock, type Timestamp } from "../lib/clock.ts";
 import { toFailure, type FailureReason } from "../lib/failure.ts";
 import { withinCall, type CallOptions } from "./call.ts";
+import type { Endpoint } from "./endpoint.ts";
+import { raftConfiguration, type RaftConfiguration } from "./endpoints/raft.ts";
 
 /**
  * - `scrape` sets the beat: once in each interval it reads anew, whoever else has read in between.
@@ -11,9 +13,12 @@ export type Reader = "scrape" | "view" | "fresh";
 
 type Question<T> = {
   readonly key: string;
+  readonly path: string;
   /** For errors: `sys/audit on vault-0`. */
   readonly what: string;
   readonly intervals: number;
+  /** For a `not-found` that no cue can change. */
+  readonly intervalsIfAbsent?: number | undefined;
   /** The answer is outdated when this changes. Without a result, it lasts one interval. */
   readonly cue?: Promise<string | undefined> | undefined;
   readonly call: CallOptions;
@@ -32,13 +37,21 @@ export type KeptAnswers = {
   readonly follow: (signals: ReadonlyMap<string, string>, now: Timestamp) => void;
   /** An answer that is due is never given again: if the new read fails, so does this. */
   readonly get: <T>(question: Question<T>, asker: Asker) => Promise<Answer<T>>;
+  /**
+   * Raft's configuration if a look has just read it, or found it still valid. Makes no request. It is the same object
+   * until it is read again.
+   */
+  readonly members: () => Promise<RaftConfiguration | undefined>;
 };
 
-type Kept = Pick<Question<unknown>, "cue"> & {
+type Kept = Pick<Question<unknown>, "cue" | "path"> & {
   readonly answer: Promise<Answer<unknown>>;
   readonly at: Timestamp;
   readonly scrapedAt: Timestamp | undefined;
   intervals: number;
+  /** The last look that read it or compared its cue. */
+  checkedBy: Asker;
+  isAbsent?: true;
 };
 
 /** The part of an interval by which a scrape may be early or late. */
@@ -51,15 +64,19 @@ export function createKeptAnswers(intervalMs: () => number): KeptAnswers {
   const answers = new Map<string, Kept>();
   const lastSignals = new Map<string, string>();
 
-  const renew = async <T>({ key, intervals, cue, read }: Question<T>, by: Asker): Promise<Answer<T>> => {
+  const renew = async <T>(
+    { key, path, intervals, intervalsIfAbsent, cue, read }: Question<T>,
+    by: Asker,
+  ): Promise<Answer<T>> => {
     const begunAt = by.clock.now();
     const answer = read().then((value) => ({ value, by, tookMs: by.clock.now() - begunAt }));
     const scrapedAt = by.reader === "scrape" ? by.at : answers.get(key)?.scrapedAt;
-    const kept = { answer, at: by.at, scrapedAt, intervals, cue };
+    const kept: Kept = { answer, at: by.at, scrapedAt, intervals, cue, path, checkedBy: by };
     answers.set(key, kept);
     return await answer.catch((error: unknown) => {
       const { reason } = toFailure(error);
       if (reason !== "not-found") kept.intervals = 1;
+      else if (intervalsIfAbsent !== undefined) [kept.intervals, kept.isAbsent] = [intervalsIfAbsent, true];
       if (!LASTING.has(reason) && answers.get(key) === kept) answers.delete(key);
       throw error;
     });
@@ -68,10 +85,12 @@ export function createKeptAnswers(intervalMs: () => number): KeptAnswers {
     const { key, cue, call, what } = question;
     const kept = answers.get(key);
     if (kept === undefined || isDue(kept, asker, intervalMs())) return await renew(question, asker);
-    if (cue !== undefined) {
-      const intervals = await withinCall(intervalsByCue(kept, cue), call, what).catch(() => kept.intervals);
+    if (cue !== undefined && kept.isAbsent !== true) {
+      const intervals = await withinCall(intervalsByCue(kept, cue), call, what).catch(() => undefined);
       if (answers.get(key) !== kept) return await get(question, asker);
-      if (isDue({ ...kept, intervals }, asker, intervalMs())) return await renew(question, asker);
+      if (intervals !== undefined && isDue({ ...kept, intervals }, asker, intervalMs()))
+        return await renew(question, asker);
+      if (intervals !== undefined) kept.checkedBy = asker;
     }
     try {
       return (await withinCall(kept.answer, call, `cannot read ${what}`)) as Answer<T>;
@@ -90,7 +109,14 @@ export function createKeptAnswers(intervalMs: () => number): KeptAnswers {
         if (hasChanged || cacheAge(at, now) > (intervals + 1) * intervalMs()) answers.delete(key);
     },
     get,
+    members: async () => await currentOf(raftConfiguration, answers.values(), intervalMs()),
   };
+}
+
+async function currentOf<T>({ path }: Endpoint<T>, all: Iterable<Kept>, intervalMs: number): Promise<T | undefined> {
+  const isCurrent = ({ at, clock }: Asker): boolean => cacheAge(at, clock.now()) < (1 + 2 * JITTER) * intervalMs;
+  const kept = [...all].find((each) => each.path === path && isCurrent(each.checkedBy));
+  return (await kept?.answer.catch(() => undefined))?.value as T | undefined;
 }
 
 function isDue({ at, scrapedAt, intervals }: Kept, asker: Asker, intervalMs: number): boolean {

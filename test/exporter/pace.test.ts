@@ -2,9 +2,8 @@ import { describe, expect, it } from "@jest/globals";
 import { systemClock } from "../../src/app/system.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { startRelay } from "../support/relay.ts";
-import { startPacedWatch, valuesOf } from "./paced-watch.ts";
+import { startPacedWatch, UNAUDITED, valuesOf } from "./paced-watch.ts";
 
-const UNAUDITED = ["sys/health", "sys/seal-status", "sys/leader", "sys/rekey/init"];
 const STATE = [
   "auth/token/lookup-self",
   "sys/generate-root/attempt",

@@ -14,6 +14,8 @@ import { serve, type ServeOptions } from "./serve.ts";
 
 export const INTERVAL_MS = 15_000;
 
+export const UNAUDITED = ["sys/health", "sys/seal-status", "sys/leader", "sys/rekey/init"];
+
 type Watched = {
   readonly nodes: readonly { readonly name: string; readonly address: string }[];
   readonly rootToken: string;

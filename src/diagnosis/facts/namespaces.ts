@@ -1,17 +1,29 @@
 import { cacheAge, type Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { listNamespaces, namespacePath, NAMESPACES_POLICY } from "../../vault/endpoints/namespaces.ts";
+import {
+  isUnsealedNamespace,
+  listNamespaces,
+  namespacePath,
+  NAMESPACES_POLICY,
+} from "../../vault/endpoints/namespaces.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, type FactReads } from "../fact.ts";
 import { leaderOf, viewOf } from "../lead.ts";
 import { product } from "./server.ts";
 
 /** `path` starts at the root namespace. `askedAt` is absent until the present leader was asked. */
-type Namespace = { readonly path: string; readonly isSealed?: boolean; readonly askedAt?: Timestamp };
+type Namespace = {
+  readonly path: string;
+  readonly isSealed?: boolean;
+  readonly askedAt?: Timestamp;
+  readonly listedAt?: Timestamp | undefined;
+};
 
 export type Namespaces = {
   /** The leader and since when it leads: a restart seals every namespace that has its own seal. */
   readonly tenure: string;
+  /** The leader's counts of the namespaces that it has sealed and unsealed; undefined without its metrics. */
+  readonly seals?: string | undefined;
   /** The cluster's own namespace first. Those below a sealed one cannot be seen. */
   readonly all: readonly Namespace[];
 };
@@ -19,18 +31,23 @@ export type Namespaces = {
 const SHARE = 0.25;
 /** Limits the requests of one look, for namespaces that are new, that were sealed, and that were unsealed. */
 const PER_LOOK = { new: 200, sealed: 20, unsealed: 5 };
-/** A cluster without namespaces is asked this often whether it has one now. */
-const WITHOUT_ANY_MS = 60_000;
+/** Lists are audited, so the known namespaces take turns at one this often, which finds new ones. */
+const LIST_EVERY_MS = 60_000;
+const SEALS = ["namespace_seal_namespace_count", "namespace_unseal_namespace_count"];
 
 /** Which namespaces are sealed; only OpenBao can seal one. Listing a namespace's children tells that too. */
 export const namespaces = defineFact<Namespaces>({
   policy: NAMESPACES_POLICY,
+  native: SEALS,
   read: async (reads, before) => {
     if ((await product.read(reads, undefined)) === "vault") return { tenure: "", all: [] };
     if (before !== undefined && isStillWithout(before.value, reads)) return before.value;
     const { name } = await reads.active();
     const tenure = `${name} ${viewOf(reads.look.nodes, name)?.word?.leader?.activeTime ?? ""}`;
-    return { tenure, all: await refresh(reads, recall(before?.value, tenure, namespacePath(reads.cluster.namespace))) };
+    const last = before?.value;
+    const seals = (await countSeals(reads)) ?? last?.seals;
+    const known = recall(last, { tenure, seals }, namespacePath(reads.cluster.namespace));
+    return { tenure, seals, all: await refresh(reads, known) };
   },
   isFirst: ({ all }) =>
     !all.some(({ isSealed }) => isSealed === true) && all.some(({ askedAt }) => askedAt === undefined),
@@ -43,25 +60,42 @@ function hasNone({ all }: Namespaces): boolean {
 
 function isStillWithout(before: Namespaces, { look }: FactReads): boolean {
   const age = cacheAge(before.all[0]?.askedAt ?? 0, look.at);
-  return hasNone(before) && (age < WITHOUT_ANY_MS || leaderOf(look.lead) === undefined);
+  return hasNone(before) && (age < LIST_EVERY_MS || leaderOf(look.lead) === undefined);
 }
 
-function recall(before: Namespaces | undefined, tenure: string, own: string): readonly Namespace[] {
+async function countSeals({ native }: FactReads): Promise<string | undefined> {
+  const samples = await native().catch(() => undefined);
+  return samples && SEALS.map((wanted) => samples.find(({ name }) => name === wanted)?.value).join(" ");
+}
+
+function recall(
+  before: Namespaces | undefined,
+  { tenure, seals }: Omit<Namespaces, "all">,
+  own: string,
+): readonly Namespace[] {
   if (before?.all[0]?.path !== own) return [{ path: own }];
-  return before.tenure === tenure ? before.all : before.all.map(({ askedAt: _askedAt, ...rest }) => rest);
+  return before.tenure === tenure && before.seals === seals
+    ? before.all
+    : before.all.map(({ askedAt: _askedAt, ...rest }) => rest);
 }
 
 async function refresh(reads: FactReads, before: readonly Namespace[]): Promise<readonly Namespace[]> {
   const { clock, look } = reads;
   const known = new Map(before.map((each) => [each.path, each]));
-  const due = dueOf(before);
+  const turn = nextToList(before, look.at);
+  const due = [...new Set([...turn, ...dueOf(before)])];
   const endsAt = clock.now() + callBudget(reads, SHARE).timeoutMs;
   for (let asked = 0; asked < PER_LOOK.new && clock.now() <= endsAt; asked++) {
     const path = due.shift();
     if (path === undefined) break;
-    if (!known.has(path)) continue;
+    const last = known.get(path);
+    if (last === undefined) continue;
+    if (!turn.includes(path) && (await isStillOpen(reads, last))) {
+      known.set(path, { ...last, askedAt: look.at });
+      continue;
+    }
     const { isSealed, children } = await ask(reads, path);
-    known.set(path, { path, isSealed, askedAt: look.at });
+    known.set(path, { path, isSealed, askedAt: look.at, listedAt: look.at });
     forgetOthers(known, path, new Set(children));
     for (const child of children.filter((each) => !known.has(each))) {
       known.set(child, { path: child });
@@ -69,6 +103,19 @@ async function refresh(reads: FactReads, before: readonly Namespace[]): Promise<
     }
   }
   return [...known.values()];
+}
+
+/** None, or the one that has waited longest. */
+function nextToList(all: readonly Namespace[], at: Timestamp): readonly string[] {
+  if (all.some(({ listedAt = 0 }) => cacheAge(listedAt, at) < LIST_EVERY_MS)) return [];
+  const oldestFirst = all.toSorted((left, right) => (left.listedAt ?? 0) - (right.listedAt ?? 0));
+  return oldestFirst.slice(0, 1).map(({ path }) => path);
+}
+
+/** Costs no audited request. False also if only a list can tell. */
+async function isStillOpen(reads: FactReads, { path, isSealed, askedAt }: Namespace): Promise<boolean> {
+  if (askedAt === undefined || isSealed === true) return false;
+  return path === "" || (await isUnsealedNamespace(await reads.active(), path, callBudget(reads, SHARE)));
 }
 
 /** Known namespaces take turns, so a thousand of them cost no more per look than five. */

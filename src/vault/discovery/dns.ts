@@ -50,7 +50,7 @@ export function createDnsDiscovery(
     for (const node of nodes) everFound.set(node.name, node);
     return nodes;
   };
-  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: question.refresh, look }, world);
+  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => question.refresh, look }, world);
   return { ...discovery, recall: (name) => everFound.get(name) };
 }
 

@@ -61,7 +61,7 @@ export type DiscoveryWorld = {
 type Polled = {
   readonly kind: NodeDiscovery["kind"];
   /** From the end of one search to the start of the next. */
-  readonly refreshMs: number;
+  readonly refreshMs: () => number;
   /** Must have its own timeout. The signal aborts when the discovery is stopped. */
   readonly look: (signal: AbortSignal) => Promise<readonly DiscoveredNode[]>;
 };
@@ -78,7 +78,7 @@ export function createPolledDiscovery({ kind, refreshMs, look }: Polled, world: 
     } catch (error) {
       if (!ended.signal.aborted) held.failed(toFailure(error));
     }
-    if (!ended.signal.aborted) cancel = world.timers.after(spread(refreshMs, world.chance), () => void lookAgain());
+    if (!ended.signal.aborted) cancel = world.timers.after(spread(refreshMs(), world.chance), () => void lookAgain());
   };
   return {
     kind,

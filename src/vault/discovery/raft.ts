@@ -19,21 +19,27 @@ export type RaftQuestion = ApiPort & {
   /** Members that match one of these are not discovered a second time. */
   readonly configured: readonly ConfiguredNode[];
   /** A function, because the cluster is created after its discovery. */
-  readonly cluster: () => Pick<VaultCluster, "name" | "activeNode" | "knownIdentity">;
+  readonly cluster: () => Pick<VaultCluster, "name" | "activeNode" | "knownIdentity" | "keptAnswers">;
 };
 
 const TIMEOUT_MS = 5000;
 
-/** Asks the active node for raft's members (`read`), including dead ones and non-voters. */
+/** How often to take over the members that scrapes or the watch have read. That makes no request. */
+const SHARED_REFRESH_MS = 5000;
+
+/** Raft's members (`read`), including dead ones and non-voters. Asks the active node unless a look has just done so. */
 export function createRaftDiscovery(question: RaftQuestion, world: DiscoveryWorld): NodeDiscovery {
-  return createPolledDiscovery(
-    {
-      kind: "raft",
-      refreshMs: question.refresh,
-      look: async (signal) => membersToNodes(await readMembers(question, { signal, timeoutMs: TIMEOUT_MS }), question),
-    },
-    world,
-  );
+  let isShared = false;
+  const look = async (signal: AbortSignal): Promise<readonly DiscoveredNode[]> => {
+    const shared = await question.cluster().keptAnswers?.members();
+    isShared = shared !== undefined;
+    return membersToNodes(
+      shared?.servers ?? (await readMembers(question, { signal, timeoutMs: TIMEOUT_MS })),
+      question,
+    );
+  };
+  const refreshMs = (): number => Math.min(question.refresh, isShared ? SHARED_REFRESH_MS : Infinity);
+  return createPolledDiscovery({ kind: "raft", refreshMs, look }, world);
 }
 
 async function readMembers({ cluster }: RaftQuestion, call: CallOptions): Promise<readonly RaftServer[]> {

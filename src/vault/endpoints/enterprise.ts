@@ -15,7 +15,7 @@ type LicenseTimes = Parsed<typeof LicenseTimes>;
 export const licenseStatus: Endpoint<LicenseTimes> = {
   path: "sys/license/status",
   token: "read",
-  pace: PACE.setting,
+  pace: { ...PACE.setting, cue: "license" },
   answer: enveloped(z.object({ autoloaded: LicenseTimes })).transform(({ autoloaded }) => autoloaded),
 };
 

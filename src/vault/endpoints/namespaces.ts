@@ -1,9 +1,9 @@
 import { z } from "zod";
-import { FailureError } from "../../lib/failure.ts";
+import { FailureError, statusCodeOf } from "../../lib/failure.ts";
 import { withChildNamespaces, type PolicyRule } from "../../lib/vault-policy.ts";
 import type { CallOptions } from "../call.ts";
 import { enveloped, escapePath, PACE, type Endpoint } from "../endpoint.ts";
-import type { SysHealth } from "./health.ts";
+import { forwardedCall, type SysHealth } from "./health.ts";
 
 /** The part of `VaultNode` that is used here. That type imports this folder. */
 type Reader = {
@@ -43,6 +43,17 @@ export async function listNamespaces(node: Reader, parent: string, call: CallOpt
     if (error instanceof FailureError && error.reason === "not-found") return [];
     throw error;
   }
+}
+
+/**
+ * True if the namespace is known to exist unsealed. Without auditing it, OpenBao refuses this path in every namespace
+ * but the root, and says if that one is sealed. `path` starts at the root namespace. No token and no effect.
+ */
+export async function isUnsealedNamespace(node: Reader, path: string, call: CallOptions): Promise<boolean> {
+  return await node.read(inNamespace(path, forwardedCall), call).then(
+    () => false,
+    (error: unknown) => error instanceof FailureError && (statusCodeOf(error) === 400 || error.namespace === "locked"),
+  );
 }
 
 /** False for Vault's community edition, which would only write a denied request to its audit log if it were asked. */

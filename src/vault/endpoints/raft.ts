@@ -15,6 +15,8 @@ import {
   type StreamedEndpoint,
 } from "../endpoint.ts";
 
+const WITHOUT_RAFT = { intervalsWithoutRaft: PACE.rare.intervals };
+
 const RaftServer = z
   .object({
     node_id: z.string(),
@@ -35,7 +37,7 @@ export type RaftConfiguration = Parsed<typeof RaftConfiguration>;
 export const raftConfiguration: Endpoint<RaftConfiguration> = {
   path: "sys/storage/raft/configuration",
   token: "read",
-  pace: { ...PACE.rare, cue: "members" },
+  pace: { ...PACE.rare, cue: "members", ...WITHOUT_RAFT },
   answer: enveloped(z.object({ config: RaftConfiguration }).transform(({ config }) => config)),
 };
 
@@ -86,7 +88,7 @@ export type AutopilotState = Parsed<typeof AutopilotState>;
 export const autopilotState: Endpoint<AutopilotState> = {
   path: "sys/storage/raft/autopilot/state",
   token: "read",
-  pace: PACE.state,
+  pace: { ...PACE.state, ...WITHOUT_RAFT },
   answer: enveloped(AutopilotState),
 };
 

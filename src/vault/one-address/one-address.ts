@@ -3,12 +3,14 @@ import { toFailure } from "../../lib/failure.ts";
 import type { CallOptions, VaultTransport } from "../call.ts";
 import { readSysHealth } from "../endpoints/health.ts";
 import type { SysHealth } from "../endpoints/health.ts";
+import type { KeptAnswers } from "../kept-answers.ts";
 import type { LiveNodesOptions, NodeAddress } from "../live-nodes.ts";
 import { createVaultNode } from "../node.ts";
 import type { VaultNode } from "../node.ts";
 import { createForwardedLeader, detectRotation } from "./forwarding.ts";
+import { createLister } from "./peers.ts";
 import { survey } from "./survey.ts";
-import type { Survey } from "./survey.ts";
+import type { Survey, Surveying } from "./survey.ts";
 import { peerTransport, repeatUntilLeader, toLeader } from "./to-leader.ts";
 import type { Rotation } from "./to-leader.ts";
 
@@ -39,6 +41,7 @@ type Options = {
   readonly expectedNodes: number | undefined;
   readonly open: (node: NodeAddress) => VaultTransport;
   readonly clusterId: () => string | undefined;
+  readonly keptAnswers: KeptAnswers | undefined;
 };
 
 type State = {
@@ -81,6 +84,7 @@ export function createOneAddress(options: Options): Parts {
   const transport = repeatUntilLeader({ transport: open(configured), rotation });
   const leader = toLeader({ transport, rotation });
   const plain = createVaultNode(transport, configured.raftNodeId ?? configured.name);
+  const asking = { entry: plain, list: createLister(plain, options.keptAnswers) };
   const forwarded = createForwardedLeader(plain);
   const readLeader: VaultNode["leader"] = async (call) => {
     const said = await (hasPeers(state) ? plain.leader(call) : forwarded(call));
@@ -92,7 +96,7 @@ export function createOneAddress(options: Options): Parts {
     oneAddress: {
       entry: () => entryOf(configured, state),
       refresh: async (signal) =>
-        await refresh(options, state, plain, { timeoutMs: CALL_MS, ...(signal && { signal }) }).catch(
+        await refresh(options, state, asking, { timeoutMs: CALL_MS, ...(signal && { signal }) }).catch(
           (error: unknown) =>
             toFailure(error).reason === "denied" && state.samplings >= SAMPLINGS ? RARE_REFRESH_MS : REFRESH_MS,
         ),
@@ -130,7 +134,12 @@ function entryOf({ name }: NodeAddress, state: State): Entry | undefined {
   return { name, kind: found.self === undefined ? "balancer" : "node", rotates, hidesNodes: !hasPeers(state) };
 }
 
-async function refresh(options: Options, state: State, entry: VaultNode, call: CallOptions): Promise<number> {
+async function refresh(
+  options: Options,
+  state: State,
+  { entry, list }: Pick<Surveying, "entry" | "list">,
+  call: CallOptions,
+): Promise<number> {
   const { configured, expectedNodes, open } = options;
   const [{ clusterId }, { haEnabled }] = await Promise.all([entry.health(call), entry.leader(call)]);
   if (!haEnabled) return RARE_REFRESH_MS;
@@ -146,7 +155,7 @@ async function refresh(options: Options, state: State, entry: VaultNode, call: C
   };
   const rotates = state.rotation !== undefined;
   const found = await survey(
-    { entry, clusterId, rotates, expectedNodes, healthAt },
+    { entry, list, clusterId, rotates, expectedNodes, healthAt },
     state.survey ?? { size: 0, peers: [] },
     call,
   );

@@ -1,8 +1,10 @@
+import { isDeepStrictEqual } from "node:util";
 import { toFailure } from "../../lib/failure.ts";
 import { hostAndPort } from "../../lib/raft.ts";
 import type { CallOptions } from "../call.ts";
 import { sysHaStatus } from "../endpoints/health.ts";
 import type { HaNode } from "../endpoints/health.ts";
+import type { KeptAnswers } from "../kept-answers.ts";
 import type { VaultNode } from "../node.ts";
 
 /** A node as the cluster lists it. */
@@ -18,6 +20,25 @@ export type ListedPeer = {
 
 /** Only raft also lists the nodes that are sealed or stopped. */
 export type Listing = { readonly peers: readonly ListedPeer[]; readonly hasRaft: boolean };
+
+/**
+ * Lists the nodes, which takes two audited requests. A list is reused while the looks keep the same answer on raft's
+ * members: they drop it when a node or a member changes. The leader goes on listing a restarted node at its old address
+ * for a while, so the list must have come twice, with every node heard.
+ */
+export function createLister(entry: VaultNode, kept: KeptAnswers | undefined): (call: CallOptions) => Promise<Listing> {
+  let last:
+    { readonly members: object | undefined; readonly listing: Listing; readonly isSettled: boolean } | undefined;
+  return async (call) => {
+    const members = await kept?.members();
+    const before = members !== undefined && members === last?.members ? last : undefined;
+    if (before?.isSettled === true) return before.listing;
+    const listing = await listPeers(entry, call);
+    const isSettled = listing.peers.every(({ isHeard }) => isHeard) && isDeepStrictEqual(listing, before?.listing);
+    last = { members, listing, isSettled };
+    return listing;
+  };
+}
 
 export async function listPeers(entry: VaultNode, call: CallOptions): Promise<Listing> {
   const [heard, raft] = await Promise.all([

@@ -2,7 +2,7 @@ import { hostAndPort } from "../../lib/raft.ts";
 import type { CallOptions } from "../call.ts";
 import type { SysHealth, SysLeader } from "../endpoints/health.ts";
 import type { VaultNode } from "../node.ts";
-import { isSafeToAsk, listPeers } from "./peers.ts";
+import { isSafeToAsk } from "./peers.ts";
 import type { ListedPeer, Listing } from "./peers.ts";
 
 type Peer = {
@@ -26,6 +26,7 @@ export type Survey = {
 
 export type Surveying = {
   readonly entry: VaultNode;
+  readonly list: (call: CallOptions) => Promise<Listing>;
   readonly clusterId: string;
   readonly rotates: boolean;
   readonly expectedNodes: number | undefined;
@@ -45,7 +46,7 @@ export async function survey(
   call: CallOptions,
 ): Promise<Survey> {
   const { entry, rotates, expectedNodes } = surveying;
-  const [listed, said] = await Promise.all([listPeers(entry, call), entry.leader(call)]);
+  const [listed, said] = await Promise.all([surveying.list(call), entry.leader(call)]);
   const known = before.peers;
   const listing = listed.hasRaft ? listed : withKnownNames(listed, known);
   const room = listing.hasRaft ? 0 : (expectedNodes ?? before.size) - listing.peers.length;

@@ -57,15 +57,24 @@ describe("sealed-namespace", () => {
     expect(await world.look()).toMatchObject({ sealed: "admin" });
   });
 
-  it("is unknown until each namespace was asked, then asks five at a look, and all again under a new leader", async () => {
+  it("is unknown until each namespace was asked, then lists one a minute, and all again under a new leader", async () => {
     await using world = await start();
     for (let at = 0; at < 220; at++) world.server.setNamespace(`n${at}`, "unsealed");
     expect(await world.look()).toMatchObject({ lists: 200, unknown: [expect.any(String)] });
     expect(await world.look()).toMatchObject(QUIET);
-    expect(await world.look()).toEqual({ ...QUIET, lists: 5 });
+    for (const lists of [0, 0, 0, 1, 0]) expect(await world.look()).toEqual({ ...QUIET, lists });
     world.server.setNamespace("n150", "sealed");
     world.server.seal(world.server.leader() ?? "");
     expect(await world.look()).toMatchObject({ sealed: "n150" });
+  });
+
+  it("finds a new namespace when its parent's turn comes", async () => {
+    await using world = await start();
+    world.server.setNamespace("team", "unsealed");
+    await world.look();
+    world.server.setNamespace("team/new", "sealed");
+    await world.look(60_000);
+    expect(await world.look(60_000)).toMatchObject({ sealed: "team/new" });
   });
 
   it("says nothing to a token whose policy has no rule for namespaces, and does not keep asking", async () => {

@@ -17,7 +17,7 @@ function polled(...answers: Answer[]) {
     if (answer === undefined) throw new Error("looked more often than the test expects");
     return await (answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer));
   };
-  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: 10_000, look }, manual.world);
+  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => 10_000, look }, manual.world);
   return { ...manual, discovery, looks: () => looks };
 }
 
@@ -81,7 +81,7 @@ describe("a polled discovery", () => {
   it("looks no more once it was stopped, and takes no answer that was under way", async () => {
     const { promise, resolve } = Promise.withResolvers<typeof ONE>();
     const { world, time } = manualWorld();
-    const discovery = createPolledDiscovery({ kind: "dns", refreshMs: 10_000, look: () => promise }, world);
+    const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => 10_000, look: () => promise }, world);
     void discovery.start();
 
     discovery.stop();
@@ -99,7 +99,7 @@ describe("a polled discovery", () => {
       signals.push(signal);
       return await new Promise(() => {});
     };
-    const discovery = createPolledDiscovery({ kind: "raft", refreshMs: 10_000, look }, world);
+    const discovery = createPolledDiscovery({ kind: "raft", refreshMs: () => 10_000, look }, world);
     void discovery.start();
 
     discovery.stop();

@@ -1,0 +1,85 @@
+import { describe, expect, it } from "@jest/globals";
+import { systemClock } from "../../src/app/system.ts";
+import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
+import type { SimulationOptions } from "../../src/sandbox/vault/state.ts";
+import { createRaftDiscovery } from "../../src/vault/discovery/raft.ts";
+import { manualWorld } from "../vault/discovery/world.ts";
+import { startPacedWatch, UNAUDITED } from "./paced-watch.ts";
+
+const BEATS = 40;
+
+async function start(simulation: Partial<SimulationOptions>, addresses: number) {
+  const held = new AsyncDisposableStack();
+  const vault = held.use(await startSimulatedCluster({ clock: systemClock, ...simulation }));
+  const watch = held.use(await startPacedWatch({ ...vault, nodes: vault.nodes.slice(0, addresses) }));
+  const audited = async (work: () => Promise<unknown>): Promise<readonly string[]> => {
+    const from = vault.calls.length;
+    await work();
+    return vault.calls.slice(from).flatMap(({ path }) => (UNAUDITED.includes(path) ? [] : path));
+  };
+  return { ...watch, vault, audited, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
+}
+
+async function startAtOneAddress(simulation: Partial<SimulationOptions>) {
+  const world = await start(simulation, 1);
+  const watchFor = async (beats: number): Promise<void> => {
+    for (let beat = 0; beat < beats; beat++) {
+      if (beat % 2 === 0) await world.cluster.oneAddress?.refresh();
+      await world.scrape();
+    }
+  };
+  await watchFor(8);
+  return { ...world, watchFor };
+}
+
+describe("with one address", () => {
+  it.each([
+    { product: "openbao", storage: "raft" },
+    { product: "openbao", storage: "postgresql" },
+  ] as const)("$product on $storage gets at most five audited requests in 15 s", async (simulation) => {
+    await using world = await startAtOneAddress(simulation);
+    const paths = await world.audited(async () => await world.watchFor(BEATS));
+    expect(world.cluster.nodes).toHaveLength(3);
+    expect(paths.length / BEATS).toBeLessThanOrEqual(5);
+  });
+
+  it("the nodes are listed at every turn while one is away, or nothing looks", async () => {
+    await using world = await startAtOneAddress({ product: "vault" });
+    const lists = async (): Promise<boolean> =>
+      (await world.audited(async () => await world.cluster.oneAddress?.refresh())).includes("sys/ha-status");
+    expect(await lists()).toBe(false);
+    world.pass(20_000);
+    expect(await lists()).toBe(true);
+    await world.watchFor(6);
+    expect(await lists()).toBe(false);
+    world.vault.seal("vault-2");
+    await world.scrape();
+    expect([await lists(), await lists(), await lists()]).toEqual([true, true, true]);
+  });
+});
+
+describe("raft discovery", () => {
+  it("takes the members from the scrapes within 5 s, and asks by itself without them", async () => {
+    await using world = await start({ product: "vault" }, 3);
+    const { world: around, time } = manualWorld();
+    const question = { scheme: "http", port: 8200, refresh: 30_000, configured: [] } as const;
+    const discovery = createRaftDiscovery({ ...question, cluster: () => world.cluster }, around);
+    await world.scrape();
+    await world.scrape();
+    expect(await world.audited(discovery.start)).toEqual([]);
+    expect(discovery.nodes()).toHaveLength(3);
+
+    await world.cluster.node("vault-0").change({
+      method: "PUT",
+      path: "sys/storage/raft/remove-peer",
+      body: { server_id: "vault-2" },
+    });
+    await world.scrape();
+    expect(await world.audited(async () => await time.advance(5000))).toEqual([]);
+    expect(discovery.nodes()).toHaveLength(2);
+
+    world.pass(20_000);
+    expect(await world.audited(discovery.start)).toEqual(["sys/storage/raft/configuration"]);
+    discovery.stop();
+  });
+});
