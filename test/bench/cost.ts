@@ -1,7 +1,8 @@
 /*
  * What watching costs, on three real nodes. Times, memory and connections are measured at the real pace: in each 15 s,
  * every side scrapes in a slot of its own, and an empty slot gives Vault's idle CPU. The audit log is counted on a moved
- * clock, for as long as the slowest read takes to come round. SEALWATCH_BENCH_SCRAPES measures more scrapes.
+ * clock, for as long as the slowest read takes to come round. SEALWATCH_BENCH_SCRAPES measures more scrapes, and
+ * SEALWATCH_BENCH_COUNTS=off leaves out the audit log and OpenBao, which a busy machine does not change.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
@@ -15,6 +16,7 @@ import { grow, startBenchCluster } from "./sized-cluster.ts";
 const BASELINE = "934bb50c";
 const PROGRAM = "dist/main.js";
 const SCRAPES = Number(process.env["SEALWATCH_BENCH_SCRAPES"] ?? 7);
+const COUNTS = process.env["SEALWATCH_BENCH_COUNTS"] !== "off";
 const WARM_UP = 2;
 
 const EMPTY = { mounts: 0, quotas: 0, leases: 0 };
@@ -121,7 +123,7 @@ async function compare(cluster: OpenBaoCluster, size: typeof USUAL): Promise<num
 
 await buildProgram();
 const baseline = await buildRelease(BASELINE);
-{
+if (COUNTS) {
   await using cluster = await startBenchCluster("openbao");
   await grow(cluster, EMPTY, USUAL);
   await count(cluster, USUAL);
@@ -131,10 +133,10 @@ const baseline = await buildRelease(BASELINE);
 }
 await using cluster = await startBenchCluster("vault");
 await grow(cluster, EMPTY, USUAL);
-await count(cluster, USUAL);
+if (COUNTS) await count(cluster, USUAL);
 const floor = await compare(cluster, USUAL);
 await grow(cluster, USUAL, LARGE);
-await count(cluster, LARGE);
+if (COUNTS) await count(cluster, LARGE);
 tell({
   what: "vault: memory, large beside usual",
   unit: "MB",
