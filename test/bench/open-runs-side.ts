@@ -5,11 +5,10 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { startWholeApp } from "../../src/app/app.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
+import { keepHeapSmall } from "../../src/lib/package/small-heap.ts";
 import type { Actor } from "../../src/people/access/person.ts";
 import type { RunEvent } from "../../src/runs/engine/events.ts";
-import { loadSettings } from "../app/load-settings.ts";
 
 /** What the side is told. */
 export type OpenRunsSetup = {
@@ -74,9 +73,16 @@ await writeFile(
   }),
 );
 const env = { APP: "xapp-bench", BOT: "xoxb-bench" };
-const settings = await loadSettings(file, env);
-if (!settings.ok) throw new Error(settings.findings.map(({ message }) => message).join("\n"));
-const app = await startWholeApp({ settings: settings.settings, env, logger: silentLogger });
+// In the order of `sealwatch serve`.
+keepHeapSmall("");
+const [{ loadConfig }, { startWholeApp }] = await Promise.all([
+  import("../../src/config/load.ts"),
+  import("../../src/app/app.ts"),
+]);
+const loading = await loadConfig({ file, env });
+if (!loading.ok) throw new Error(loading.findings.map(({ message }) => message).join("\n"));
+const settings = { file, config: loading.config };
+const app = await startWholeApp({ settings, env, logger: silentLogger });
 const { runs } = app.core;
 
 for (let index = 0; index < RUNS; index += 1) {
@@ -105,7 +111,7 @@ for (let second = 0; Date.now() < measuredFrom + MEASURE_MS; second += 1) {
     await app.core.store.runs.append(id, version + second, [seen], summary);
     appends.push(performance.now() - began);
   }
-  await pause(measuredFrom + (second + 1) * 1000 - Date.now());
+  await pause(Math.max(0, measuredFrom + (second + 1) * 1000 - Date.now()));
 }
 const status = await readFile("/proc/self/status", "utf8");
 const sorted = appends.sort((left, right) => left - right);
