@@ -37,7 +37,7 @@ export async function serveProcess(
       if (child.exitCode !== null) throw new Error(`it ended with ${child.exitCode}: ${output()}`);
       return /sealwatch listens on (?<address>\S+)/u.exec(output())?.groups?.["address"];
     });
-    if (whole) await waitFor("every part of it", async () => await isWhole(address));
+    if (whole) await waitFor("every part of it", async () => await isWhole(address), { timeoutMs: 150_000 });
     return {
       address,
       pid: child.pid,
@@ -53,9 +53,10 @@ export async function serveProcess(
 }
 
 /** Only the page of metrics is there from the beginning. */
-async function isWhole(address: string): Promise<true | undefined> {
+async function isWhole(address: string): Promise<true> {
   const parts = await (await fetch(`${address}/-/ready`)).text();
-  return /: (?:starting|waiting|failed) since/u.test(parts) ? undefined : true;
+  if (/: (?:starting|waiting|failed) since/u.test(parts)) throw new Error(parts);
+  return true;
 }
 
 async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {

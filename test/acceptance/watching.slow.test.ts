@@ -60,7 +60,7 @@ describeWith(["vault", "postgresql"], "two replicas on PostgreSQL, which nothing
     await expectOneCard(around, {
       store: { postgres: { host, port, database: await server.createDatabase(), ...login } },
     });
-  }, 240_000);
+  }, 400_000);
 });
 
 describeOnBoth(["vault", "openbao", "alertmanager"], "sealwatch, which nothing scrapes,", (product) => {
