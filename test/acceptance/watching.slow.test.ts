@@ -44,7 +44,8 @@ async function expectOneCard(around: Surroundings, changes: Readonly<Record<stri
   await slack.waitForMessage((reply) => reply.threadTs === card.ts && holds(reply, "operator unseal"), PATIENCE_MS);
   await first.kill("SIGKILL");
   await node.unseal();
-  await cardWith(around, "VaultNodeSealed", ":white_check_mark: *Resolved*");
+  // The card shows the end of its run sooner: the alert waits for the dead replica's lock.
+  await slack.waitForMessage(({ text }) => text.startsWith("Resolved: VaultNodeSealed"), PATIENCE_MS);
 
   expect(cardsOf(around)).toEqual(["Resolved: VaultNodeSealed"]);
 }
