@@ -1,5 +1,5 @@
 /*
- * Builds `dist/` from `src/`: what an installed package and the image run. `prepare` calls it, so that a git URL can be installed too.
+ * Builds `dist/` from `src/`: what an installed package and the image run. prepare.js calls it, so that a git URL can be installed too.
  * JavaScript, because it must run on every Node that sealwatch supports. Node strips no types below
  * `node_modules`, so the sources cannot be installed as they are. Files that are read or started at run time are found
  * through src/lib/package/files.ts.

@@ -22,6 +22,7 @@ const EXPECTED = {
     "jest.config.js",
     "knip.jsonc",
     "package-lock.json",
+    "prepare.js",
     "slim.js",
     "stryker.config.js",
   ],
