@@ -64,11 +64,10 @@ details summary{cursor:pointer;color:var(--soft)}
 .wall>section{margin-top:0}
 .tiles{display:grid;grid-template-columns:repeat(auto-fill,minmax(8.5rem,1fr));gap:.5rem;list-style:none;padding:0;margin:.6rem 0}
 .tiles>li{border:1px solid var(--line);border-radius:.5rem;padding:.4rem .6rem}.tiles b{display:block;font-size:1.15rem}
-.charts{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,16rem),1fr));gap:.8rem}
+.charts{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,17rem),1fr));gap:.8rem 1.5rem}
 figure{margin:0}figcaption{font-size:.9rem}.axis{display:flex;justify-content:space-between;gap:.5rem;color:var(--soft);font-size:.75rem}
-svg{display:block;width:100%;height:2rem;overflow:visible}.charts svg{height:5rem}
-svg path{fill:none;stroke:currentColor;stroke-width:2;stroke-linecap:round;stroke-linejoin:round;vector-effect:non-scaling-stroke}
-svg .mark{color:var(--soft);stroke-width:1;stroke-dasharray:3 3}
+svg{display:block;width:100%;height:2rem;overflow:visible;font-family:inherit}.charts svg{height:auto;max-width:26rem}
+svg .ink{color:var(--ink)}svg .quiet{color:var(--soft)}svg .faint{color:var(--line)}svg .paper{color:var(--card)}
 .line0{color:var(--link)}.line1{color:var(--warn)}.line2{color:var(--ok)}.line3{color:var(--bad)}.line4{color:var(--ink)}
 form{margin:.5rem 0}label{display:block;margin:.5rem 0}
 input,select,textarea,button,.button{font:inherit;color:inherit;min-height:2.75rem;border:1px solid var(--soft);border-radius:.4rem;background:var(--card);padding:.45rem .7rem}

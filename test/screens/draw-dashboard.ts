@@ -1,8 +1,10 @@
 /* Draws a dashboard as a page, from its JSON and the answers to its queries. It follows Grafana's grid, not its look. */
 import type { FieldConfig } from "@grafana/grafana-foundation-sdk/dashboard";
-import { init, type EChartsCoreOption } from "echarts";
 import type { DashboardJson, PlacedPanel } from "../../src/cli/docgen/dashboards/dashboard.ts";
 import type { Json } from "../../src/cli/docgen/dashboards/panels.ts";
+import { linear } from "../../src/lib/chart/layout.ts";
+import { textWidth } from "../../src/lib/chart/text-width.ts";
+import { timeTicks, valueTicks } from "../../src/lib/chart/ticks.ts";
 import { display, runPanel, runQuery, type Series, type View } from "../dashboards/grafana.ts";
 
 /** A laptop's window. */
@@ -64,67 +66,63 @@ function drawPanel(panel: PlacedPanel, series: readonly Series[], marks: readonl
     return `<figure>${series.map(tile).join("")}</figure>`;
   }
   const width = ((WIDTH - 32 + GAP) * panel.gridPos.w) / 24 - GAP;
-  const chart = init(null, "dark", { renderer: "svg", ssr: true, width, height: panel.gridPos.h * (ROW + GAP) - 40 });
-  const time = {
-    type: "time",
-    min: view.from * 1000,
-    max: view.to * 1000,
-    splitNumber: 3,
-    axisLine: { show: false },
-    axisTick: { show: false },
-    axisLabel: { hideOverlap: true },
-  };
-  const content = panel.type === "timeseries" ? lines(field, series, marks, view) : bands(field, series, view);
-  chart.setOption({ animation: false, backgroundColor: "transparent", color: PALETTE, xAxis: time, ...content });
-  const svg = chart.renderToSVGString();
-  chart.dispose();
-  return svg;
-}
-
-function lines(field: Field, series: readonly Series[], marks: readonly Mark[], view: View): EChartsCoreOption {
-  const steps = Array.from({ length: (view.to - view.from) / view.step + 1 }, (_, at) => view.from + at * view.step);
-  const ticks = marks.flatMap(({ color, series: { points } }) =>
-    points.map(([time]) => ({ xAxis: time * 1000, lineStyle: { color, opacity: color === COLORS["blue"] ? 0.2 : 1 } })),
+  const height = panel.gridPos.h * (ROW + GAP) - 40;
+  const isLines = panel.type === "timeseries";
+  const x = linear([view.from, view.to], [isLines ? 76 : 96, width - 24]);
+  const plot = { x, view, bottom: height - (isLines ? 46 : 24) };
+  const times = timeTicks(view.from * 1000, view.to * 1000, 4).map(({ at, label }) =>
+    text(label, x(at / 1000), plot.bottom + 16, 'text-anchor="middle"'),
   );
-  const highest = Math.max(...series.flatMap(({ points }) => points.map(([, value]) => value)));
-  return {
-    grid: { left: 76, right: 16, top: 8, bottom: 46 },
-    legend: { left: 8, bottom: 2, padding: 0, itemGap: 24, itemHeight: 4, itemWidth: 14, icon: "rect" },
-    yAxis: {
-      splitNumber: 4,
-      minInterval: field.decimals === 0 ? 1 : 0,
-      ...(field.custom.axisSoftMax === 1 && highest <= 1 && { max: 1, interval: 0.25 }),
-      axisLabel: { formatter: (value: number) => format(field, value) },
-      splitLine: { lineStyle: { color: "#2c3036" } },
-    },
-    series: series.map(({ name, points }, index) => {
-      const byTime = new Map(points);
-      const data = steps.map((time) => [time * 1000, byTime.get(time) ?? null]);
-      const markLine = { symbol: "none", label: { show: false }, data: index === 0 ? ticks : [] };
-      return { type: "line", name, showSymbol: false, data, markLine };
-    }),
-  };
+  const content = isLines ? lines(field, series, marks, plot) : bands(field, series, plot);
+  return `<svg width="${width}" height="${height}" font-size="12" fill="#b9b8ce">${[...times, ...content].join("")}</svg>`;
 }
 
-function bands(field: Field, series: readonly Series[], view: View): EChartsCoreOption {
-  const rows = series.map(({ points }, row) => {
-    const changes = points.filter(([, value], index) => value !== points[index - 1]?.[1]);
-    const data = changes.map(([time, value], index) => {
-      const { word, color } = display(field, value);
-      const end = changes[index + 1]?.[0] ?? view.to;
-      const isWide = end - time > (view.to - view.from) / 8;
-      const label = { show: isWide, position: "insideLeft", color: "#111217", textBorderWidth: 0, formatter: word };
-      const from = { xAxis: time * 1000, yAxis: row + 0.1, itemStyle: { color: COLORS[color] }, label };
-      return [from, { xAxis: end * 1000, yAxis: row + 0.9 }];
-    });
-    return { type: "line", data: [], markArea: { data } };
+type Plot = { readonly x: (time: number) => number; readonly view: View; readonly bottom: number };
+
+const text = (words: string, x: number, y: number, more = ""): string =>
+  `<text x="${x}" y="${y}" ${more}>${words}</text>`;
+
+function lines(field: Field, series: readonly Series[], marks: readonly Mark[], { x, view, bottom }: Plot): string[] {
+  const values = series.flatMap(({ points }) => points.map(([, value]) => value)).filter(Number.isFinite);
+  const levels = valueTicks([0, field.custom.axisSoftMax ?? 0, ...values], field.decimals === 0 ? 1 : 1e-6, 4);
+  const y = linear([levels[0] ?? 0, levels.at(-1) ?? 1], [bottom, 8]);
+  const grid = levels.flatMap((level) => [
+    `<path stroke="#2c3036" d="M${x(view.from)} ${y(level)}H${x(view.to)}"/>`,
+    text(format(field, level), x(view.from) - 8, y(level) + 4, 'text-anchor="end"'),
+  ]);
+  const marked = marks.map(({ color, series: { points } }) => {
+    const path = points.map(([time]) => `M${x(time)} 8V${bottom}`).join("");
+    return `<path stroke="${color}" stroke-dasharray="4 2" opacity="${color === COLORS["blue"] ? 0.2 : 1}" d="${path}"/>`;
   });
-  const axisLabel = {
-    customValues: series.map((_, row) => row + 0.5),
-    formatter: (at: number) => series[at - 0.5]?.name,
-  };
-  const yAxis = { min: 0, max: series.length, inverse: true, splitLine: { show: false }, axisLabel };
-  return { grid: { left: 96, right: 16, top: 0, bottom: 24 }, yAxis, series: rows };
+  let left = 8;
+  const drawn = series.flatMap(({ name, points }, index) => {
+    const known = points.filter(([, value]) => Number.isFinite(value));
+    const path = known.map(([time, value], at) => {
+      const isJoined = time - (known[at - 1]?.[0] ?? -Infinity) < view.step * 1.5;
+      return `${isJoined ? "L" : "M"}${x(time)} ${y(value)}`;
+    });
+    const swatch = left;
+    left += textWidth(name, 12) + 36;
+    const stroke = `fill="none" stroke="${PALETTE[index % PALETTE.length]}" stroke-width="2"`;
+    return [`<path ${stroke} d="${path.join("")}M${swatch} ${bottom + 34}h14"/>`, text(name, swatch + 19, bottom + 38)];
+  });
+  return [...grid, ...marked, ...drawn];
+}
+
+function bands(field: Field, series: readonly Series[], { x, view, bottom }: Plot): string[] {
+  const height = bottom / series.length;
+  return series.flatMap(({ name, points }, row) => {
+    const middle = (row + 0.5) * height + 4;
+    const changes = points.filter(([, value], index) => value !== points[index - 1]?.[1]);
+    const states = changes.map(([time, value], index) => {
+      const { word = "", color } = display(field, value);
+      const end = changes[index + 1]?.[0] ?? view.to;
+      const box = `x="${x(time)}" y="${(row + 0.1) * height}" width="${x(end) - x(time)}" height="${0.8 * height}"`;
+      const label = end - time > (view.to - view.from) / 8 ? text(word, x(time) + 5, middle, 'fill="#111217"') : "";
+      return `<rect ${box} fill="${COLORS[color]}"/>${label}`;
+    });
+    return [text(name, x(view.from) - 8, middle, 'text-anchor="end"')].concat(states);
+  });
 }
 
 function drawTable({ transformations, fieldConfig }: PlacedPanel, series: readonly Series[]): string {

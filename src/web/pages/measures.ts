@@ -1,12 +1,13 @@
 import { VITAL_STEP_MS, type Vital } from "../../exporter/vitals.ts";
-import { scaleOf, writeScaled, type Chart } from "../../lib/chart.ts";
+import { scaleOf, writeScaled } from "../../lib/chart.ts";
+import type { TimedChart } from "../../lib/chart/fit-chart.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { chartsOf } from "../../runs/charts.ts";
 import type { FinishedRun, OpenRun } from "../../runs/engine/run.ts";
 import type { BackupFacts } from "../../slack/insight.ts";
 import type { Measures } from "../sources.ts";
-import { chartFigure, smallChart, type DrawnChart } from "./chart.ts";
+import { chartFigure, smallChart } from "./chart.ts";
 import { clockTag, distance, inline, type Reader } from "./text.ts";
 
 /** A cluster's numbers with their last hours, and its backups. */
@@ -30,7 +31,10 @@ function tile(vital: Vital, { now, mayRead }: Reader): Html {
   return html`<li ${mayRead && why !== undefined && html`title="${why}"`}><span class="soft">${title}</span><b>${shown}</b>${smallChart(chartOf(vital, { from, to: now, marks: [] }))}</li>`;
 }
 
-function chartOf({ title, unit, points }: Vital, frame: Pick<DrawnChart, "from" | "to" | "marks">): DrawnChart {
+function chartOf(
+  { title, unit, points }: Vital,
+  frame: Required<Pick<TimedChart, "from" | "to" | "marks">>,
+): TimedChart {
   const inside = points.filter(([at]) => at + VITAL_STEP_MS > frame.from && at <= frame.to);
   return { ...frame, title, unit, stepMs: VITAL_STEP_MS, series: [{ name: title, points: inside }] };
 }
@@ -68,19 +72,11 @@ export function runCharts(run: OpenRun | FinishedRun, vitals: readonly Vital[], 
   ];
   const frame = { from: run.startedAt - AROUND_MS, to: Math.min(now, end + AROUND_MS), marks };
   const charts = [
-    ...run.steps
-      .flatMap(({ id }) => chartsOf(run, id))
-      .slice(-MOST_CHARTS)
-      .map(framed),
+    ...run.steps.flatMap(({ id }) => chartsOf(run, id)).slice(-MOST_CHARTS),
     ...vitals.map((vital) => chartOf(vital, frame)),
   ];
   const figures = charts.map(chartFigure).filter((figure) => figure !== undefined);
   return figures.length === 0
     ? undefined
     : html`<section><h2>Charts</h2><div class="charts">${figures}</div></section>`;
-}
-
-function framed(chart: Chart): DrawnChart {
-  const times = chart.series.flatMap(({ points }) => points.map(([at]) => at));
-  return { ...chart, from: Math.min(...times), to: Math.max(...times) };
 }

@@ -1,13 +1,18 @@
 import type { Chart } from "../../../lib/chart.ts";
+import { drawSvg } from "../../../lib/chart/draw-svg.ts";
+import { fitChart } from "../../../lib/chart/fit-chart.ts";
+import type { Frame } from "../../../lib/chart/layout.ts";
 import { dependencyFile } from "../../../lib/package/files.ts";
-import { drawSvg } from "./draw-svg.ts";
+
+/** Chosen for a phone that shows the picture 340 points wide. The PNG has 2.5 times as many pixels. */
+export const FRAME: Frame = { width: 480, margin: 14, plotHeight: 160, titleHeight: 34, lastWord: "now" };
 
 /** Only noisy charts compress this badly. They are drawn again at half the size, which loses nothing readable. */
 const MAX_BYTES = 300_000;
 
-/** Draws in this process, and loads about 60 MB to do so. The server uses `drawChart` instead. */
+/** Draws in this process, which keeps the memory for it. The server uses `drawChart` instead. */
 export async function drawPng(chart: Chart): Promise<Uint8Array> {
-  const svg = await drawSvg(chart);
+  const svg = drawSvg(fitChart(chart), FRAME).text;
   const sharp = await toPng(svg, 2.5);
   return sharp.byteLength <= MAX_BYTES ? sharp : await toPng(svg, 1.25);
 }

@@ -5,7 +5,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { Chart } from "../../../../src/lib/chart.ts";
 import { drawChart } from "../../../../src/slack/draw/chart/draw-chart.ts";
 import { drawPng } from "../../../../src/slack/draw/chart/draw-png.ts";
-import { latency, wave } from "./charts.ts";
+import { latency, wave } from "../../../lib/chart/charts.ts";
 
 type Told = { readonly heavy: readonly string[]; readonly globals: number };
 
@@ -41,7 +41,7 @@ describe("drawing a chart in a process of its own", () => {
     const told = JSON.parse(stdout) as Record<"before" | "apart" | "here", Told>;
     expect(told.before.heavy).toEqual([]);
     expect(told.apart.heavy).toEqual([]);
-    expect(told.here.heavy).toEqual(["echarts", "@resvg/resvg-js"]);
+    expect(told.here.heavy).toEqual(["@resvg/resvg-js"]);
     expect(told.here.globals).toBe(told.before.globals);
   });
 });

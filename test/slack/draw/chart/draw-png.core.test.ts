@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import type { Chart } from "../../../../src/lib/chart.ts";
 import { drawPng } from "../../../../src/slack/draw/chart/draw-png.ts";
-import { chartOf, latency, T0, wave } from "./charts.ts";
+import { chartOf, latency, T0, wave } from "../../../lib/chart/charts.ts";
 
 const MOST_BYTES = 300_000;
 

@@ -13,13 +13,13 @@ registerHooks({
 });
 
 const heavy = (): readonly string[] =>
-  ["echarts", "@resvg/resvg-js"].filter((name) => loaded.some((url) => url.includes(`/node_modules/${name}/`)));
+  ["@resvg/resvg-js"].filter((name) => loaded.some((url) => url.includes(`/node_modules/${name}/`)));
 
 const told = (): object => ({ heavy: heavy(), globals: Reflect.ownKeys(globalThis).length });
 
 const { drawChart } = await import("../../../../../src/slack/draw/chart/draw-chart.ts");
 const { drawPng } = await import("../../../../../src/slack/draw/chart/draw-png.ts");
-const { latency } = await import("../charts.ts");
+const { latency } = await import("../../../../lib/chart/charts.ts");
 const before = told();
 await drawChart(latency);
 const apart = told();

@@ -1,4 +1,4 @@
-import type { Chart } from "../../../../src/lib/chart.ts";
+import type { Chart } from "../../../src/lib/chart.ts";
 
 /** 2026-11-22 02:00 UTC. */
 export const T0 = Date.UTC(2026, 10, 22, 2);

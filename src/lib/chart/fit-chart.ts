@@ -1,6 +1,6 @@
-import { scaleOf, type Chart, type ChartSeries, type Scale } from "../../../lib/chart.ts";
-import type { Timestamp } from "../../../lib/clock.ts";
-import { redact } from "../../../lib/secret.ts";
+import { scaleOf, type Chart, type ChartSeries, type Scale } from "../chart.ts";
+import type { Timestamp } from "../clock.ts";
+import { redact } from "../secret.ts";
 
 /** More lines than this cannot be told apart. */
 const MAX_SERIES = 10;
@@ -11,10 +11,19 @@ const LATEST = 8.64e15;
 /** How much time is shown before and after a single point. */
 const AROUND_MS = 5 * 60_000;
 
-/** The points are in the scale's units; an undefined value breaks the line. */
+/** A chart, with what its maker knows of the time. */
+export type TimedChart = Chart & {
+  /** The ends of the time axis. Default: those of the values. */
+  readonly from?: Timestamp;
+  readonly to?: Timestamp;
+  /** Nothing is known between points that are further apart. Default: told from the points, if they are evenly spaced. */
+  readonly stepMs?: number;
+};
+
 export type Line = {
   readonly name: string;
-  readonly points: readonly (readonly [at: Timestamp, value: number | undefined])[];
+  /** The stretches between its gaps, in the scale's units. */
+  readonly strokes: readonly Points[];
   /** Raw, not scaled. */
   readonly first: number;
   readonly last: number;
@@ -33,7 +42,7 @@ export type FittedChart = {
 };
 
 /** Drops values that are not finite, series without values, and whatever is over the limits. */
-export function fitChart(chart: Chart): FittedChart {
+export function fitChart(chart: TimedChart): FittedChart {
   const series = chart.series.map(sound).filter(({ points }) => points.length > 0);
   const drawn = series.slice(0, MAX_SERIES);
   const scale = scaleOf(
@@ -41,10 +50,10 @@ export function fitChart(chart: Chart): FittedChart {
     plainLine(chart.unit, 20),
   );
   const marks = chart.marks.filter(({ at }) => isTime(at)).slice(0, MAX_MARKS);
-  const { from, to } = rangeOf(drawn, marks);
+  const { from, to } = givenRange(chart) ?? rangeOf(drawn, marks);
   return {
     title: plainLine(chart.title, 120),
-    lines: drawn.map((each) => lineOf(each, scale)),
+    lines: drawn.map((each) => lineOf(each, scale, chart.stepMs)),
     leftOut: series.length - drawn.length,
     marks: marks
       .filter(({ at }) => at >= from && at <= to)
@@ -68,9 +77,25 @@ function sound({ name, points }: ChartSeries): Sound {
   return { name: plainLine(name, 80), points: ordered };
 }
 
-function lineOf({ name, points }: Sound, { divisor }: Scale): Line {
-  const thin = thinOut(points, MAX_POINTS).map(([at, value]) => [at, value / divisor] as const);
-  return { name, points: breakAtGaps(thin), first: points[0]?.[1] ?? 0, last: points.at(-1)?.[1] ?? 0 };
+function lineOf({ name, points }: Sound, { divisor }: Scale, stepMs = evenStep(points) ?? Infinity): Line {
+  // Gaps are found before the line is thinned, which makes the distances uneven.
+  const kept = new Set(thinOut(points, MAX_POINTS));
+  const strokes: Point[][] = [];
+  for (const [index, point] of points.entries()) {
+    const before = points[index - 1];
+    if (before === undefined || point[0] - before[0] >= stepMs * 1.5) strokes.push([]);
+    if (kept.has(point) || index === 0 || index === points.length - 1)
+      strokes.at(-1)?.push([point[0], point[1] / divisor]);
+  }
+  const [first = 0, last = 0] = [points[0]?.[1], points.at(-1)?.[1]];
+  return { name, strokes: strokes.filter((stroke) => stroke.length > 0), first, last };
+}
+
+function givenRange({
+  from = Number.NaN,
+  to = Number.NaN,
+}: TimedChart): { from: Timestamp; to: Timestamp } | undefined {
+  return isTime(from) && isTime(to) && from < to ? { from, to } : undefined;
 }
 
 /** From the first to the last value. A mark may extend the range, but not so far that it squeezes the values. */
@@ -86,8 +111,10 @@ function rangeOf(series: readonly Sound[], marks: Chart["marks"]): { from: Times
   return range.from < range.to ? range : { from: Math.max(0, from - AROUND_MS), to: to + AROUND_MS };
 }
 
+type Point = readonly [at: Timestamp, value: number];
+
 /** Values over time, in order, all finite. */
-type Points = readonly (readonly [at: Timestamp, value: number])[];
+export type Points = readonly Point[];
 
 /** Reduces a line to at most `most` points. Keeps the lowest and highest of each bucket, so that no peak is lost. */
 function thinOut(points: Points, most: number): Points {
@@ -109,20 +136,9 @@ function extremes(points: Points): Points {
 }
 
 /**
- * Breaks a line where values are missing. That can only be told if the points are evenly spaced, as those from
- * Prometheus are; irregular measurements stay connected.
+ * The shortest distance, if all others are multiples of it within 5 %, as with Prometheus. Irregular measurements have
+ * none, and stay connected. Needs at least four points.
  */
-function breakAtGaps(points: Points): readonly (readonly [at: Timestamp, value: number | undefined])[] {
-  const step = evenStep(points);
-  if (step === undefined) return points;
-  return points.flatMap((point, index) => {
-    const before = points[index - 1];
-    if (before === undefined || point[0] - before[0] < step * 1.5) return [point];
-    return [[before[0] + step, undefined] as const, point];
-  });
-}
-
-/** The shortest distance, if all others are multiples of it within 5 %. Needs at least four points. */
 function evenStep(points: Points): number | undefined {
   if (points.length < 4) return undefined;
   const distances = points.slice(1).map(([at], index) => at - (points[index]?.[0] ?? at));
