@@ -2,6 +2,7 @@
  * The import rules that ARCHITECTURE.md describes. test/repository/import-rules.core.test.ts plants a violation of each rule,
  * and compares `rooms` with the folders of src.
  */
+import manifest from "./package.json" with { type: "json" };
 
 /** The folders of src, innermost first. A folder knows only those before it, their types included, so there is no circle. */
 export const rooms = [
@@ -90,7 +91,7 @@ export const parts = {
     ["lib/wire", "runbook", "runbook/expression", "people/access", "runs/engine", "runs/screen", "runs/charts"],
     ["@slack/bolt", "zod"],
   ),
-  "slack/draw/chart": edge(["lib/package"], ["@resvg/resvg-js", "echarts"]),
+  "slack/draw/chart": edge(["lib/package"], ["@resvg/resvg-js"]),
   "slack/metrics": edge(["exporter"], ["prom-client"]),
   web: edge(
     [
@@ -134,7 +135,6 @@ const drivers = [
   "@modelcontextprotocol/server",
   "@resvg/resvg-js",
   "@slack/bolt",
-  "echarts",
   "express",
   "google-auth-library",
   "jose",
@@ -235,8 +235,12 @@ export default {
     rule(
       "no-dev-packages",
       { path: "^src/" },
-      { dependencyTypes: ["npm-dev"], pathNot: "node_modules/@types/", ...values },
-      "The image installs without them (npm ci --omit=dev).",
+      {
+        dependencyTypes: ["npm-dev"],
+        pathNot: `node_modules/(@types|${manifest.bundledIntoDist.map(escaped).join("|")})/`,
+        ...values,
+      },
+      "People install without them. Make it a dependency, or name it in `bundledIntoDist` of package.json.",
     ),
     rule("resolvable", { path: "^src/" }, { couldNotResolve: true }, "An import that leads nowhere."),
   ],

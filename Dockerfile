@@ -1,19 +1,17 @@
-# What is built: the same `dist` that `npm install` gives people.
+# What is built: the same `dist` that `npm install` gives people, and the SBOM.
 FROM node:24-slim AS build
 WORKDIR /app
-COPY package.json package-lock.json .npmrc build.js ./
+COPY package.json package-lock.json .npmrc build.js shipped.js ./
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY src src
 RUN node build.js
+RUN node shipped.js sbom > sbom.cdx.json
 
-# The production dependencies, without what no run can load, and their SBOM.
+# The packages that are not bundled into `dist`.
 FROM node:24-slim AS packages
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund
-COPY slim.js ./
-COPY --from=build /app/dist/bundled.json bundled.json
-RUN node slim.js
 
 FROM node:24-slim
 ENV NODE_ENV=production
@@ -21,7 +19,7 @@ ENV NODE_ENV=production
 ENV SEALWATCH_CONFIG=/etc/sealwatch/config.yaml
 WORKDIR /app
 COPY --from=packages /app/node_modules node_modules
-COPY --from=packages /app/sbom.cdx.json sbom.cdx.json
+COPY --from=build /app/sbom.cdx.json sbom.cdx.json
 COPY package.json LICENSE ./
 COPY runbooks runbooks
 COPY alerts alerts

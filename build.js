@@ -22,12 +22,15 @@ const files = (await readdir(src, { recursive: true, withFileTypes: true }))
 const sources = files.filter((file) => extname(file) === ".ts");
 
 /**
- * Packages that are bundled, because finding and reading their many files slows every start. They stay in
- * `dependencies`, where audits look, and dist/PACKAGES.txt names their versions. A fix in one of them reaches people
- * only with a new build, so what speaks to the network (express, undici) is not bundled. Nor are native packages, those
- * that load only when configured, and prom-client, whose registry breaks in a bundle.
+ * The packages of `bundledIntoDist` become part of the program: the SDKs, of whose files it needs a small share, and
+ * those whose many files slow every start. A fix in one of them reaches people only with a new build, so what takes
+ * requests (express, Bolt) is left to npm. So are native packages, and prom-client, whose registry breaks in a bundle.
  */
-const JOINED = ["@marcbachmann/cel-js", "@noble/hashes", "commander", "node-vault", "pino", "re2js", "yaml", "zod"];
+const { dependencies, bundledIntoDist } = JSON.parse(await readFile(join(root, "package.json"), "utf8"));
+const installed = Object.keys(dependencies).filter((name) => !bundledIntoDist.includes(name));
+
+/** Bundled packages take these if they are there. Only tools for development install them, so they must stay out. */
+const OPTIONAL = ["supports-color"];
 
 /**
  * The steps in which `serve` loads, by their first files. Each becomes one chunk, with all that it imports and no
@@ -67,18 +70,12 @@ async function startedByPath() {
   return texts.flatMap((text) => [...text.matchAll(/programFile\("([^"]+[.]ts)"\)/gu)].map(([, path]) => path));
 }
 
-/** Bundles files below `base` to the same places below `dir`. Returns the paths of all files that were read. */
+/** Bundles files below `base` to the same places below `dir`. Returns the paths of all files that went into them. */
 async function bundle(entries, base, dir, groups = []) {
-  const { dependencies } = JSON.parse(await readFile(join(root, "package.json"), "utf8"));
-  // `debug` takes supports-color if it is there. Only a tool for development installs it, so it must not be bundled.
-  const external = [...Object.keys(dependencies).filter((name) => !JOINED.includes(name)), "supports-color"];
-  const inputs = [];
-  const load = (id) => void inputs.push(relative(root, id).replaceAll(sep, "/"));
-  await build({
+  const { output } = await build({
     cwd: root,
     input: Object.fromEntries(entries.map((path) => [path.replace(/[.]ts$/u, ""), join(base, path)])),
-    external: (id) => external.some((name) => `${id}/`.startsWith(`${name}/`)),
-    plugins: [{ name: "list-inputs", load }],
+    external: [...installed, ...OPTIONAL].map((name) => new RegExp(`^${name}(?:/|$)`, "u")),
     platform: "node",
     // A lazy import of a file that `serve` loads anyway still helps the other subcommands in a checkout.
     checks: { ineffectiveDynamicImport: false },
@@ -90,11 +87,13 @@ async function bundle(entries, base, dir, groups = []) {
       // One character beyond Latin-1 would double the memory that V8 needs for the text of its chunk.
       charset: "ascii",
       comments: false,
+      // The SDKs tell errors and signals apart by the names of their classes.
+      keepNames: true,
       sourcemap: true,
       sourcemapExcludeSources: true,
     },
   });
-  return inputs;
+  return output.flatMap(({ moduleIds = [] }) => moduleIds.map((id) => relative(root, id).replaceAll(sep, "/")));
 }
 
 async function compile() {
@@ -103,25 +102,29 @@ async function compile() {
     // These need little of those chunks, so they get chunks of their own.
     bundle(["healthcheck.ts", ...(await startedByPath())], src, dist),
   ]);
-  await nameJoined(bundles.flat());
+  await nameBundled(bundles.flat());
 }
 
-/**
- * Writes the version and the licence of every package that became part of the program, for those who audit it, and
- * their folders for slim.js.
- */
-async function nameJoined(inputs) {
+/** Writes the version and the licence of every package that became part of the program, and their folders for shipped.js. */
+async function nameBundled(inputs) {
   const found = inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/u.exec(path)?.[0] ?? []);
   const folders = [...new Set(found)].sort((left, right) => left.localeCompare(right));
   await writeFile(join(dist, "bundled.json"), JSON.stringify(folders));
-  const texts = folders.map(async (folder) => {
-    const { name, version, license } = JSON.parse(await readFile(join(root, folder, "package.json"), "utf8"));
-    const file = (await readdir(join(root, folder))).find((each) => /^licen[cs]e/iu.test(each));
-    const text = file === undefined ? "" : await readFile(join(root, folder, file), "utf8");
-    const terms = [license].flat().map((each) => each?.type ?? each);
-    return `${name} ${version} (${terms.join(" or ")})\n\n${text.trim()}\n`;
-  });
-  await writeFile(join(dist, "PACKAGES.txt"), (await Promise.all(texts)).join(`\n${"-".repeat(80)}\n\n`));
+  const texts = await Promise.all(folders.map((folder) => termsOf(join(root, folder))));
+  await writeFile(join(dist, "PACKAGES.txt"), [...new Set(texts)].join(`\n${"-".repeat(80)}\n\n`));
+}
+
+/** A package's licence files and notices. Without a licence file, the terms are at the end of its README, or only named. */
+async function termsOf(folder) {
+  const read = (file) => readFile(join(folder, file), "utf8");
+  const { name, version, license } = JSON.parse(await read("package.json"));
+  const names = (await readdir(folder)).sort();
+  const texts = await Promise.all(names.filter((each) => /^(?:licen[cs]e|notice|copying)/iu.test(each)).map(read));
+  const readme = names.find((each) => /^readme/iu.test(each));
+  if (texts.length === 0 && readme !== undefined)
+    texts.push(/^(?:#+ *)?licen[cs]e\s*$[^]*/imu.exec(await read(readme))?.[0] ?? "");
+  const terms = [license].flat().map((each) => each?.type ?? each);
+  return `${name} ${version} (${terms.join(" or ")})\n\n${texts.map((text) => text.trim()).join("\n\n")}\n`;
 }
 
 /** What the program reads at run time (SQL, pages) lies where it lies in `src`. */

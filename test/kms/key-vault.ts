@@ -54,3 +54,27 @@ export async function answerAsKeyVault(vault: KeyVault, request: IncomingMessage
   const [status, body] = answers[`${request.method} ${path}`] ?? refusal(400, "BadParameter");
   response.writeHead(status, { "content-type": "application/json; charset=utf-8" }).end(JSON.stringify(body));
 }
+
+export const GCP_KEY = "projects/acme/locations/global/keyRings/vault/cryptoKeys/unseal";
+
+/** Both clouds' login services and Cloud KMS; the rest is Key Vault's. */
+export async function answerAsClouds(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  const { url = "", headers } = request;
+  const say = (status: number, body: object): void =>
+    void response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+  const token = { access_token: TOKEN, expires_in: 3600, token_type: "Bearer" };
+  const entra = `https://${headers.host}/${TENANT}`;
+  if (url === "/google/token") return say(200, token);
+  if (url === "/google/away") return say(503, {});
+  if (url === `/v1/${GCP_KEY}` && headers.authorization === `Bearer ${TOKEN}`)
+    return say(200, { name: GCP_KEY, primary: { name: `${GCP_KEY}/cryptoKeyVersions/1`, state: "ENABLED" } });
+  if (url.endsWith("/openid-configuration")) {
+    const endpoints = { token_endpoint: `${entra}/token`, authorization_endpoint: `${entra}/authorize` };
+    return say(200, { ...endpoints, issuer: `${entra}/v2.0`, jwks_uri: `${entra}/keys` });
+  }
+  if (!url.startsWith(`/${TENANT}/token`)) return await answerAsKeyVault({ key: bundle() }, request, response);
+  const form = new URLSearchParams(await text(request));
+  if (form.get("client_secret") === "canary-right" && form.get("scope")?.includes("https://vault.example/.default"))
+    return say(200, token);
+  return say(401, { error: "invalid_client", error_description: `AADSTS7000215: ${form.get("client_secret")}` });
+}

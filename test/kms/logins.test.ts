@@ -1,18 +1,16 @@
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
-import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import { expect, it } from "@jest/globals";
 import { createCertificateAuthority } from "../../src/sandbox/openbao/certificates.ts";
 import { startNode } from "../app/child.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { startTunnelProxy } from "../support/tunnel-proxy.ts";
-import { answerAsKeyVault, bundle, TENANT, TOKEN, VAULT_HOST } from "./key-vault.ts";
+import { answerAsClouds, GCP_KEY, TENANT, VAULT_HOST } from "./key-vault.ts";
 
 /* Node reads its authorities at the start, and the SDKs read the environment. The process can reach loopback only. */
 const PROGRAM = `
@@ -29,37 +27,13 @@ const PROGRAM = `
   for (const { says } of await createKeyServices({ clusters: [cluster] }, process).ask(cluster.name, new AbortController())) console.log(says);
 `;
 
-const GCP_KEY = "projects/acme/locations/global/keyRings/vault/cryptoKeys/unseal";
-
-/** Both clouds' login services and Cloud KMS; the rest is Key Vault's. */
-async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const { url = "", headers } = request;
-  const say = (status: number, body: object): void =>
-    void response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
-  const token = { access_token: TOKEN, expires_in: 3600, token_type: "Bearer" };
-  const entra = `https://${headers.host}/${TENANT}`;
-  if (url === "/google/token") return say(200, token);
-  if (url === "/google/away") return say(503, {});
-  if (url === `/v1/${GCP_KEY}` && headers.authorization === `Bearer ${TOKEN}`)
-    return say(200, { name: GCP_KEY, primary: { name: `${GCP_KEY}/cryptoKeyVersions/1`, state: "ENABLED" } });
-  if (url.endsWith("/openid-configuration")) {
-    const endpoints = { token_endpoint: `${entra}/token`, authorization_endpoint: `${entra}/authorize` };
-    return say(200, { ...endpoints, issuer: `${entra}/v2.0`, jwks_uri: `${entra}/keys` });
-  }
-  if (!url.startsWith(`/${TENANT}/token`)) return await answerAsKeyVault({ key: bundle() }, request, response);
-  const form = new URLSearchParams(await text(request));
-  if (form.get("client_secret") === "canary-right" && form.get("scope")?.includes("https://vault.example/.default"))
-    return say(200, token);
-  return say(401, { error: "invalid_client", error_description: `AADSTS7000215: ${form.get("client_secret")}` });
-}
-
 describeWith(["openssl"], "the logins to Google's and Azure's key services, on stand-ins", () => {
   it("give a token for the key service, over TLS and through a proxy, or say that the login failed", async () => {
     await using directory = await temporaryDirectory();
     const { caFile, issue } = await createCertificateAuthority(directory.path, "clouds");
     const { certFile, keyFile } = await issue(VAULT_HOST);
     const tls = { cert: await readFile(certFile), key: await readFile(keyFile) };
-    await using server = createServer(tls, (request, response) => void answer(request, response));
+    await using server = createServer(tls, (request, response) => void answerAsClouds(request, response));
     await once(server.listen(0, "127.0.0.1"), "listening");
     await using proxy = await startTunnelProxy();
     const { port } = server.address() as AddressInfo;

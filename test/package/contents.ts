@@ -1,9 +1,7 @@
-/* Holds the image's `/app`, as a folder `app`, to its SBOM and to the checkout `root`, whose packages are whole. */
+/* Holds the image's `/app`, as a folder `app`, to its SBOM and to the checkout `root`. */
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
-import { isAbsolute, join, relative } from "node:path";
-import { build } from "rolldown";
+import { join, relative } from "node:path";
 
 type Manifest = { readonly name: string; readonly version: string };
 type Component = Manifest & { readonly "bom-ref": string; readonly purl: string; readonly hashes?: readonly unknown[] };
@@ -57,7 +55,9 @@ export async function checkSbom(root: string, app: string): Promise<void> {
     bundled.some((id) => id.startsWith("zod@")),
     "no bundled package was found",
   );
-  assert.deepEqual(components.map(idOf).toSorted(), sorted([...installed, ...bundled]));
+  // A package that only passes on what others export, or has only JSON, is in no source map.
+  const named = await idsOf(root, await readJson<readonly string[]>(app, "dist", "bundled.json"));
+  assert.deepEqual(components.map(idOf).toSorted(), sorted([...installed, ...bundled, ...named]));
   assert.deepEqual(
     components.filter(({ purl, hashes = [] }) => !purl.startsWith("pkg:npm/") || hashes.length === 0),
     [],
@@ -68,55 +68,23 @@ export async function checkSbom(root: string, app: string): Promise<void> {
   );
 }
 
-/** No package is one for development, none has its declarations or source maps, and each has its licence files. */
+/** No installed package is one for development, and each bundled one is named with its licence. */
 export async function checkPackages(root: string, app: string): Promise<void> {
   const lock = await readJson<Lock>(root, "package-lock.json");
-  const files = await filesIn(app, "node_modules");
-  const folders = packagesOf(files);
-  // An engine may have built for another platform, whose native package the checkout lacks.
-  const whole = folders.filter((folder) => existsSync(join(root, folder)));
-  const listed = whole.map(async (folder) => (await readdir(join(root, folder))).map((name) => join(folder, name)));
-  const licences = (await Promise.all(listed)).flat().filter((path) => /(?:licen[cs]e|notice)[^/]*$/iu.test(path));
+  const installed = packagesOf(await filesIn(app, "node_modules"));
+  const notices = await readFile(join(app, "dist", "PACKAGES.txt"), "utf8");
+  const bundled = await bundledIn(app);
+  const listed = bundled.map(async (folder) => (await readdir(join(root, folder))).map((name) => join(folder, name)));
+  const licences = (await Promise.all(listed)).flat().filter((path) => /\/(?:licen[cs]e|notice)[^/]*$/iu.test(path));
+  const texts = await Promise.all(licences.map(async (path) => (await readFile(join(root, path), "utf8")).trim()));
 
-  assert.ok(licences.length > folders.length / 2, "the licence files were not found");
+  assert.ok(licences.length > bundled.length / 2, "the licence files were not found");
   assert.deepEqual(
     {
-      forDevelopment: folders.filter((folder) => lock.packages[folder]?.dev === true),
-      neverLoaded: files.filter((path) => /[.](?:[cm]?ts|map)$/u.test(path)),
-      lostLicences: licences.filter((path) => !existsSync(join(app, path))),
+      forDevelopment: installed.filter((folder) => lock.packages[folder]?.dev === true),
+      unnamed: (await idsOf(root, bundled)).filter((id) => !notices.includes(`${id.replace(/(?<=.)@/u, " ")} (`)),
+      lostLicences: licences.filter((_, index) => !notices.includes(texts[index] ?? "")),
     },
-    { forDevelopment: [], neverLoaded: [], lostLicences: [] },
-  );
-}
-
-/**
- * Follows every `import` and `require` from the checkout's `dist` through its packages, as Node resolves them. That
- * includes what an SDK loads only for one kind of login, which no test here could provoke.
- */
-export async function checkImports(root: string, app: string): Promise<void> {
-  const lock = await readJson<Lock>(root, "package-lock.json");
-  const read: string[] = [];
-  const load = (id: string): string | undefined => {
-    if (isAbsolute(id)) read.push(relative(root, id));
-    // A native addon is not text.
-    return id.endsWith(".node") ? "" : undefined;
-  };
-  await build({
-    cwd: root,
-    input: (await filesIn(root, "dist")).filter((path) => path.endsWith(".js") && !path.includes("/chunks/")),
-    platform: "node",
-    resolve: { conditionNames: ["node", "module-sync", "node-addons"], mainFields: ["main"] },
-    moduleTypes: { ".node": "empty" },
-    plugins: [{ name: "list-files", load }],
-    write: false,
-    logLevel: "silent",
-  });
-  // Packages take some others only if they are there, and the checkout has more of them.
-  const reached = read.filter((path) => lock.packages[packageOf(path) ?? ""]?.dev !== true);
-
-  assert.ok(packagesOf(reached).includes("node_modules/@aws-sdk/credential-provider-sso"), "imports were not followed");
-  assert.deepEqual(
-    reached.filter((path) => !existsSync(join(app, path))),
-    [],
+    { forDevelopment: [], unnamed: [], lostLicences: [] },
   );
 }

@@ -38,12 +38,16 @@ async function readStages(root: string): Promise<readonly (readonly Instruction[
 /** Assembles the image's `/app` by the steps of the Dockerfile, and returns its folder. */
 export async function assembleImage(root: string, work: string): Promise<string> {
   const [build = [], install = [], last = []] = await readStages(root);
-  if (one(build, "RUN") !== "node build.js") throw new Error("the stage `build` does more than `node build.js`");
-  await run("node", ["build.js"], { cwd: root });
+  // The checkout stands in for the stage `build`, whose packages it has.
+  const steps = build.filter(({ name, args }) => name === "RUN" && !args.startsWith("npm ci "));
+  const built = join(work, "build");
+  await mkdir(built);
+  for (const { args } of steps) await run("sh", ["-c", args.replace("> ", `> ${built}/`)], { cwd: root });
+  await cp(join(root, "dist"), join(built, "dist"), { recursive: true });
 
   const packages = join(work, "packages");
   const stages = new Map([
-    ["build", root],
+    ["build", built],
     ["packages", packages],
   ]);
   await copyInto(install, root, packages, stages);

@@ -1,6 +1,5 @@
 /*
- * Installs sealwatch as people do, outside the checkout, and runs it on the Nodes that it supports: the packed tarball, and the git URL of this checkout's last
- * commit; then runs the image.
+ * Installs sealwatch as the manual says, outside the checkout, and runs it on the Nodes that it supports. Runs the image too.
  */
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
@@ -13,15 +12,18 @@ import { delimiter, dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, it, jest } from "@jest/globals";
-import { checkImports, checkPackages, checkSbom } from "./contents.ts";
+import { checkPackages, checkSbom } from "./contents.ts";
 import { findEngine, runRealImage } from "./engine.ts";
 import { assembleImage, runImage } from "./image.ts";
+import { examine, install, LOCAL_GIT, LOCAL_TARBALL, pack, PRINTED } from "./printed-installs.ts";
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, "..", "..");
 const { version } = JSON.parse(await readFile(join(root, "package.json"), "utf8")) as { version: string };
 const engine = await findEngine();
 let [work, home, temporary] = ["", "", ""];
+
+const MOST_MEGABYTES = 120;
 
 jest.setTimeout(900_000);
 
@@ -46,15 +48,6 @@ async function nodeOf(version: string): Promise<string> {
   await writeFile(join(folder, "package.json"), JSON.stringify({ private: true, allowScripts: { node: true } }));
   await run("npm", ["install", "--no-audit", "--no-fund", `node@${version}`], { cwd: folder });
   return file;
-}
-
-/** An empty project with sealwatch in it. */
-async function install(name: string, what: string): Promise<string> {
-  const folder = join(work, name);
-  await mkdir(folder);
-  await writeFile(join(folder, "package.json"), JSON.stringify({ private: true }));
-  await run("npm", ["install", "--no-audit", "--no-fund", what], { cwd: folder });
-  return folder;
 }
 
 type Installed = { readonly folder: string; readonly node: string };
@@ -123,7 +116,7 @@ async function untilScraped(url: string, isAlive: () => boolean): Promise<string
 async function uninstall(folder: string): Promise<void> {
   await run("npm", ["uninstall", "--no-audit", "--no-fund", "sealwatch"], { cwd: folder });
   const left = [...(await readdir(home)), ...(await readdir(temporary)), ...(await readdir(folder))];
-  const project = new Set(["package.json", "package-lock.json", "node_modules"]);
+  const project = new Set(["package.json", "package-lock.json", "node_modules", `sealwatch-${version}.tgz`]);
   const unknown = left.filter((name) => !project.has(name));
   assert.ok(unknown.length === 0, `left behind: ${unknown.join(" ")}`);
   // npm leaves empty folders of scopes, and its own list.
@@ -149,7 +142,6 @@ describe("the image:", () => {
   });
   it("its SBOM names the packages in it, and no others", async () => await checkSbom(root, app));
   it("no package for development, every licence", async () => await checkPackages(root, app));
-  it("every file that an import can reach is in it", async () => await checkImports(root, app));
   it("its own user and another of group 0, nothing but the volume writable, in the clear and with TLS; every part loads", async () => {
     process.stdout.write(await runImage(root, work));
   });
@@ -161,10 +153,22 @@ describe("the image:", () => {
 
 describe("the package:", () => {
   let folder = "";
-  it("npm install of the tarball", async () => {
-    await run("npm", ["pack", "--silent", "--pack-destination", work], { cwd: root });
-    folder = await install("tarball", join(work, `sealwatch-${version}.tgz`));
+  beforeAll(async () => await pack(work));
+  it("the manual installs it globally and locally, from a tarball and from a git URL", () => {
+    const kinds = PRINTED.map((line) => `${line.includes(" -g ")} ${line.includes("GIT_URL")}`);
+    assert.equal(new Set(kinds).size, 4);
   });
+  // from-git.slow.test.ts runs the line that is left out.
+  for (const line of PRINTED.filter((each) => each !== LOCAL_GIT))
+    it(`${line}: every part loads, in at most ${MOST_MEGABYTES} MB`, async () => {
+      const installed = await install(line, work);
+      const found = await examine(installed);
+      process.stdout.write(`  ${line}: ${found.megabytes} MB\n`);
+      assert.equal(found.version, version);
+      assert.ok(found.megabytes <= MOST_MEGABYTES, `it takes ${found.megabytes} MB`);
+      if (line === LOCAL_TARBALL) ({ folder } = installed);
+      else await rm(installed.folder, { recursive: true });
+    });
   for (const line of ["22.19", "22", "24", "26"])
     it(`Node ${line}: --version, serve, runbook lint and test${line === "22.19" ? ", demo --tour" : ""}`, async () => {
       const installed = { folder, node: await nodeOf(line) };
@@ -181,22 +185,6 @@ describe("the package:", () => {
     assert.ok(/^sealwatch: this is Node 20[.]\S+, and sealwatch needs 22[.]19 .*\n$/u.test(told), told);
   });
   it("npm uninstall leaves nothing behind", async () => await uninstall(folder));
-  it("npm install of the git URL: --version", async () => {
-    const { stdout } = await run("git", [
-      "-C",
-      root,
-      "rev-parse",
-      "--path-format=absolute",
-      "--git-common-dir",
-      "HEAD",
-    ]);
-    const [repository = "", commit = ""] = stdout.trim().split("\n");
-    const cloned = await install("git", `git+file://${repository}#${commit}`);
-    assert.ok(
-      (await sealwatch({ folder: cloned, node: process.execPath }, "--version")).trim() === version,
-      "another version",
-    );
-  });
   (existsSync("/usr/bin/systemd-analyze") ? it : it.skip)(
     "systemd-analyze takes the unit of docs/operating.md",
     verifyUnit,

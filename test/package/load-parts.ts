@@ -1,5 +1,5 @@
 /*
- * Given to the image's Node on standard input, in /app. Loads every part that the program loads only when it is
+ * Given to Node on standard input, in the package's folder. Loads every part that the program loads only when it is
  * configured, with its packages, and draws a chart. It connects to nothing.
  */
 import assert from "node:assert/strict";
@@ -8,20 +8,10 @@ import { readdir, readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 
 /** What the search below must find at least, so that it cannot pass by finding nothing. */
-const EXPECTED = [
-  "@aws-sdk/client-kms",
-  "@aws-sdk/client-s3",
-  "@aws-sdk/credential-providers",
-  "@azure/identity",
-  "@azure/keyvault-keys",
-  "@azure/storage-blob",
-  "@google-cloud/storage",
-  "@kubernetes/client-node",
-  "@slack/bolt",
-  "google-auth-library",
-  "pg",
-];
-const IMPORTED_PACKAGE = /(?:^(?:import .*|\}) from |\bawait import\()"(?<name>(?!node:)[@a-z][^"]*)"/gmu;
+const EXPECTED = ["@slack/bolt", "pg", "undici", "ws"];
+const IMPORTED_PACKAGE = /(?:^(?:import .*|\}) from |\bimport\(|\b__require\S*\()"(?<name>(?!node:)[@a-z][^"]*)"/gmu;
+/** `debug` takes it only if it is there. */
+const OPTIONAL = "supports-color";
 
 const chunks = (await readdir("dist/chunks")).filter((name) => name.endsWith(".js"));
 const packages = new Set<string>();
@@ -34,6 +24,7 @@ assert.deepEqual(
   EXPECTED.filter((name) => !packages.has(name)),
   [],
 );
+packages.delete(OPTIONAL);
 for (const name of packages) await import(name);
 
 const chart = { title: "Leases", unit: "", series: [{ name: "prod", points: [[0, 1]] }], marks: [] };

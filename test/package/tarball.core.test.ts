@@ -78,6 +78,20 @@ describe("the package that people install", () => {
     }
   });
 
+  it("has no bundled package that needs another version of an installed one, since it would get ours", async () => {
+    const read = async (path) => JSON.parse(await readFile(join(packageRoot, path), "utf8"));
+    const { dependencies, bundledIntoDist } = await read("package.json");
+    const { packages } = await read("package-lock.json");
+    const installed = Object.keys(dependencies).filter((name) => !bundledIntoDist.includes(name));
+
+    const nested = (await read("dist/bundled.json")).flatMap((folder) =>
+      installed.map((name) => `${folder}/node_modules/${name}`),
+    );
+
+    expect(nested.length).toBeGreaterThan(100);
+    expect(nested.filter((folder) => folder in packages)).toEqual([]);
+  });
+
   it("has the server in a few files, since Node needs a millisecond to find and link each", async () => {
     const server = packed.filter((path) => /^dist\/chunks\/app-[\w-]{8}[.]js$/u.test(path));
 

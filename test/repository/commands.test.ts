@@ -111,6 +111,7 @@ describe("a command of sealwatch that a Markdown file names", () => {
       "--all", // journalctl
       "--cluster.peer", // Alertmanager
       "--force", // kubectl
+      "--install-links", // npm
       "--ipc", // docker
       "--kubelet-certificate-authority", // kube-apiserver
       "--label", // docker

@@ -23,7 +23,7 @@ const EXPECTED = {
     "knip.jsonc",
     "package-lock.json",
     "prepare.js",
-    "slim.js",
+    "shipped.js",
     "stryker.config.js",
   ],
 };

@@ -1,0 +1,60 @@
+/*
+ * node shipped.js audit|sbom: `npm audit`, or an SBOM (CycloneDX), of the packages that reach people: those that npm
+ * installs, and those that build.js bundles. To npm the latter are for development, so `--omit=dev` would miss them.
+ * `audit` needs only the lock file; `sbom` needs `npm ci`, with its build.
+ */
+import { spawnSync } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+const root = import.meta.dirname;
+const readJson = (path) => JSON.parse(readFileSync(join(root, path), "utf8"));
+const manifest = readJson("package.json");
+
+/** Runs npm on a copy of the project in which the bundled packages are `dependencies`. */
+function npm(args, output) {
+  const development = Object.entries(manifest.devDependencies);
+  const isBundled = ([name]) => manifest.bundledIntoDist.includes(name);
+  const dependencies = { ...manifest.dependencies, ...Object.fromEntries(development.filter(isBundled)) };
+  const devDependencies = Object.fromEntries(development.filter((entry) => !isBundled(entry)));
+  const cwd = mkdtempSync(join(tmpdir(), "sealwatch-shipped-"));
+  try {
+    writeFileSync(join(cwd, "package.json"), JSON.stringify({ ...manifest, dependencies, devDependencies }));
+    for (const file of ["package-lock.json", ".npmrc"]) cpSync(join(root, file), join(cwd, file));
+    const stdio = ["ignore", output, "inherit"];
+    const { status, stdout } = spawnSync("npm", [...args, "--package-lock-only"], { cwd, stdio, maxBuffer: 1e8 });
+    if (status !== 0) process.exitCode = status ?? 1;
+    return status === 0 ? stdout : undefined;
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+/** Leaves out what is only for other platforms, and what the SDKs depend on but never load. */
+function cutDown(sbom) {
+  const installed = Object.entries(readJson("package-lock.json").packages)
+    .filter(([folder, { dev }]) => dev !== true && existsSync(join(root, folder, "package.json")))
+    .map(([folder]) => folder);
+  const shipped = [...installed, ...readJson("dist/bundled.json")].map((folder) => readJson(`${folder}/package.json`));
+  const refs = new Set(shipped.map(({ name, version }) => `${name}@${version}`));
+  return {
+    ...sbom,
+    // npm names the program after its folder.
+    metadata: { ...sbom.metadata, component: { ...sbom.metadata.component, name: manifest.name } },
+    components: sbom.components.filter((component) => refs.has(component["bom-ref"])),
+    dependencies: sbom.dependencies
+      .filter(({ ref }) => refs.has(ref))
+      .map(({ ref, dependsOn }) => ({ ref, dependsOn: dependsOn.filter((each) => refs.has(each)) })),
+  };
+}
+
+const [, , task] = process.argv;
+if (task === "audit") npm(["audit", "--omit=dev"], "inherit");
+else if (task === "sbom") {
+  const whole = npm(["sbom", "--sbom-format=cyclonedx", "--sbom-type=application"], "pipe");
+  if (whole !== undefined) process.stdout.write(`${JSON.stringify(cutDown(JSON.parse(whole)), undefined, 2)}\n`);
+} else {
+  process.stderr.write("usage: node shipped.js audit|sbom\n");
+  process.exitCode = 2;
+}
