@@ -79,14 +79,16 @@ export function createBackupWatches(
 
 /** For one entry of `clusters[].backups`. Loads no SDK and opens no connection yet. */
 export function openPlace(backup: Backup, environment: PlaceEnvironment, logger: Logger = silentLogger): BackupPlace {
-  const { name, suffix, opaque, directory, s3 } = backup;
-  if (directory !== undefined) return createDirectoryPlace({ name, directory, prefix: backup.prefix, suffix, opaque });
+  const { name, suffix, otherSuffix, opaque, directory, s3 } = backup;
+  if (directory !== undefined)
+    return createDirectoryPlace({ name, directory, prefix: backup.prefix, suffix, otherSuffix, opaque });
   if (s3 !== undefined) {
     const readCredentials = credentialsOf(s3, environment);
     return createS3Place({
       ...s3,
       name,
       suffix,
+      otherSuffix,
       opaque,
       readCredentials,
       proxies: environment.env,
@@ -95,9 +97,16 @@ export function openPlace(backup: Backup, environment: PlaceEnvironment, logger:
     });
   }
   if (backup.gcs !== undefined)
-    return createBucketPlace({ name, suffix, opaque, clock: systemClock, storage: openGcs(backup.gcs, environment) });
+    return createBucketPlace({
+      name,
+      suffix,
+      otherSuffix,
+      opaque,
+      clock: systemClock,
+      storage: openGcs(backup.gcs, environment),
+    });
   if (backup.azure !== undefined)
-    return createBucketPlace({ name, suffix, opaque, storage: openAzure(backup.azure, environment) });
+    return createBucketPlace({ name, suffix, otherSuffix, opaque, storage: openAzure(backup.azure, environment) });
   const reporting = openReportingPlace(backup, environment);
   if (reporting !== undefined) return reporting;
   throw new Error(`backup ${name} has no place: the configuration was not checked`);

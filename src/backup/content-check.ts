@@ -1,6 +1,7 @@
 import { constants, gunzipSync } from "node:zlib";
 import { SMALLEST_BYTES, type BackupObject, type Doubt, type Findings, type Flaw } from "./listing.ts";
 import { Archived } from "./place.ts";
+import { packingOf } from "./snapshot/unpack.ts";
 
 export type Ends = { readonly first: Uint8Array; readonly last: Uint8Array };
 
@@ -13,8 +14,8 @@ export const LAST_BYTES = 4;
 
 export type ContentCheck = (objects: readonly BackupObject[], readEnds: ReadEnds) => Promise<Findings>;
 
-/** What the first and last bytes reveal. `other` is encrypted, or compressed by another program. */
-type Form = "whole" | "cut-off" | "error" | "text" | "other" | "denied" | "archived";
+/** What the first and last bytes reveal. `packed` may hold a snapshot; `other` is encrypted, or in another format. */
+type Form = "whole" | "packed" | "cut-off" | "error" | "text" | "other" | "denied" | "archived";
 
 /** A denied object is tried again in every twelfth listing: the right may come later, but each denial is audited. */
 const RETRY_EVERY = 12;
@@ -55,7 +56,8 @@ function findingsOf(objects: readonly BackupObject[], forms: readonly (Form | un
     else if (form === "archived") doubts.set(name, form);
     else if (form !== "whole") doubts.set(name, "unknown-format");
   }
-  return { flaws, doubts };
+  const packed = new Set(objects.filter((_, index) => forms[index] === "packed").map(({ name }) => name));
+  return { flaws, doubts, ...(packed.size > 0 && { packed }) };
 }
 
 /** Undefined after a temporary failure; the next listing retries. */
@@ -83,6 +85,7 @@ const TAR_BLOCK = 512;
 function formOf(ends: Ends | undefined): Form {
   if (ends === undefined) return "denied";
   const { first, last } = ends;
+  if (packingOf(Buffer.from(first)) !== undefined) return "packed";
   if (first[0] === 0x1f && first[1] === 0x8b) {
     if (holdsOtherFormat(first)) return "other";
     const length = last.reduceRight((sum, byte) => sum * 256 + byte, 0);

@@ -4,10 +4,12 @@ import { FailureError, toFailure } from "../lib/failure.ts";
 import { suggestion } from "../lib/nearest.ts";
 import type { Flaw } from "./listing.ts";
 import { NoSuchObject, type BackupPlace, type BackupStorage } from "./place.ts";
-import { NotWhole, readSnapshot, type ReadSnapshot } from "./read-snapshot.ts";
+import { readBackup } from "./read-backup.ts";
+import { NotWhole, type ReadSnapshot } from "./read-snapshot.ts";
 import { readMetadata, type SnapshotMetadata } from "./snapshot-metadata.ts";
 import { createByteReader } from "./snapshot/byte-reader.ts";
 import { tarMembers } from "./snapshot/tar.ts";
+import { packingOf, unpack } from "./snapshot/unpack.ts";
 
 export type GoodSnapshot = {
   readonly destination: string;
@@ -38,7 +40,7 @@ export type LastGoodSearch = {
   readonly name?: string | undefined;
   /** A snapshot whose metadata names another id is passed over. */
   readonly clusterId?: string | undefined;
-  /** Reads in place of `readSnapshot`, to keep the bytes too. An error of its own ends the search. */
+  /** Reads in place of `readBackup`, to keep the bytes too. An error of its own ends the search. */
   readonly verify?: (content: AsyncIterable<Uint8Array>, bytes: number | undefined) => Promise<ReadSnapshot>;
 };
 
@@ -162,7 +164,8 @@ const HEAD = { start: 0, length: 2048 };
 async function readWrittenAt(storage: BackupStorage, key: string, signal: AbortSignal): Promise<Timestamp | undefined> {
   const unpacked = async function* (): AsyncGenerator<Uint8Array> {
     const head = Buffer.concat(await Array.fromAsync(storage.read(key, { signal, range: HEAD })));
-    yield gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH });
+    const start = packingOf(head) === undefined ? head : await startOfPacked(storage.read(key, { signal }), signal);
+    yield gunzipSync(start, { finishFlush: constants.Z_SYNC_FLUSH });
   };
   try {
     const first = await tarMembers(createByteReader(unpacked())).next();
@@ -173,11 +176,20 @@ async function readWrittenAt(storage: BackupStorage, key: string, signal: AbortS
   }
 }
 
+async function startOfPacked(file: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<Buffer> {
+  const snapshot = unpack(file, signal);
+  try {
+    return await createByteReader(snapshot).peek(HEAD.length);
+  } finally {
+    await snapshot.return(undefined);
+  }
+}
+
 type Verdict = GoodSnapshot | { readonly flaw: string } | { readonly doubt: string } | { readonly isMissing: true };
 
 async function tryCandidate(candidate: Candidate, search: LastGoodSearch): Promise<Verdict> {
   const { destination, storage, key, bytes, at } = candidate;
-  const { signal, clusterId, verify = async (content) => await readSnapshot(content, { signal }) } = search;
+  const { signal, clusterId, verify = async (content) => await readBackup(content, { signal }) } = search;
   // A snapshot restores without its metadata.
   const metadata = await readMetadata(storage, key, { signal }).catch(() => undefined);
   if (clusterId !== undefined && (metadata?.clusterId ?? clusterId) !== clusterId)

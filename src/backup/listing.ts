@@ -24,7 +24,11 @@ export type Damage = { readonly finding: Exclude<SnapshotFinding, "foreign">; re
 export type Doubt = "unreadable" | "archived" | "unknown-format" | "budget";
 
 /** What the content check found, by name. An object in neither map begins and ends like a snapshot. */
-export type Findings = { readonly flaws: ReadonlyMap<string, Flaw>; readonly doubts: ReadonlyMap<string, Doubt> };
+export type Findings = {
+  readonly flaws: ReadonlyMap<string, Flaw>;
+  readonly doubts: ReadonlyMap<string, Doubt>;
+  readonly packed?: ReadonlySet<string>;
+};
 
 /**
  * The snapshot of a new, empty cluster has over ten times as much, and it is ciphertext, which no program packs smaller.
@@ -69,6 +73,8 @@ export type BackupListing = {
   readonly newest: BackupObject | undefined;
   /** Absent if `newest` begins and ends like a snapshot, or if there is none. */
   readonly doubt?: Doubt;
+  /** `newest` is a gzip, zstd or tar around something, so only reading it can end the doubt. */
+  readonly isPacked?: true;
   /** The newest backup whose content differs from that of `newest`. */
   readonly previous: BackupObject | undefined;
   /** `newest` and the good backups before it, at most eight, newest first, each with another content. */
@@ -91,6 +97,20 @@ export type BackupDestination = {
 };
 
 export type NameKind = "backup" | "pointer" | "partial" | "metadata" | "other";
+
+export type Suffixes = {
+  /** The ending of a finished backup's name. */
+  readonly suffix: string;
+  /** An ending that counts as well. */
+  readonly otherSuffix?: string | undefined;
+};
+
+/** The suffix by which to judge a name. */
+export function suffixFor(name: string, { suffix, otherSuffix }: Suffixes): string {
+  if (otherSuffix === undefined) return suffix;
+  const lower = name.toLowerCase();
+  return lower.endsWith(otherSuffix) || lower.endsWith(`${otherSuffix}.json`) ? otherSuffix : suffix;
+}
 
 /** Endings that upload and copy tools give to unfinished files: `x.snap.tmp`, `x.part`. */
 const UNFINISHED = /[.](?:tmp|temp|part|partial|incomplete)$/u;

@@ -75,7 +75,7 @@ function counted({ backups, order, copies }: Counts): Group {
   return backups[order].count === 0 ? copies : backups[order];
 }
 
-function listingOf(counts: Counts, { flaws, doubts }: Findings): BackupListing {
+function listingOf(counts: Counts, { flaws, doubts, packed }: Findings): BackupListing {
   const { copies, small, smallCopies, links } = counts;
   const held = counted(counts);
   const good = held.newest.filter(({ name }) => !flaws.has(name));
@@ -97,6 +97,7 @@ function listingOf(counts: Counts, { flaws, doubts }: Findings): BackupListing {
       : { brokenSince: broken.toSorted((left, right) => right.modifiedMs - left.modifiedMs) }),
     newest,
     ...(doubt === undefined ? {} : { doubt }),
+    ...(newest !== undefined && packed?.has(newest.name) === true && { isPacked: true }),
     previous: good[1],
     recent: good,
     oldest: oldestOf(held.oldest, good, flaws),

@@ -153,17 +153,17 @@ function remember(known: Map<string, Verification>, key: string, verification: V
 
 /**
  * Why the listing's look at the first and last bytes makes a read useless now. A denied read would be audited at every
- * listing, and a file that still grows would use up the budget.
+ * listing, and a file that still grows would use up the budget. A packed one is read at once: that is what its ends always look like.
  */
 function excuseOfEnds(
   object: BackupObject,
-  { newest, doubt }: BackupListing,
+  { newest, doubt, isPacked }: BackupListing,
   now: Timestamp,
 ): Verification | undefined {
   if (object.name !== newest?.name) return undefined;
   if (doubt === "archived") return { result: "unreadable", why: "it is archived" };
   if (doubt === "unreadable") return { result: "unreadable", why: "sealwatch cannot read it" };
-  return doubt === "unknown-format" && mayBeUnfinished(object, now) ? PENDING : undefined;
+  return doubt === "unknown-format" && isPacked !== true && mayBeUnfinished(object, now) ? PENDING : undefined;
 }
 
 const DAY_MS = 86_400_000;

@@ -3,7 +3,8 @@ import { formatDuration } from "../lib/duration.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import type { BackupObject } from "./listing.ts";
 import type { BackupStorage } from "./place.ts";
-import { NotWhole, readSnapshot } from "./read-snapshot.ts";
+import { readBackup } from "./read-backup.ts";
+import { NotWhole } from "./read-snapshot.ts";
 import type { Verification } from "./verified-listing.ts";
 
 /** A large object may take hours, so only a pause counts as a failure. */
@@ -50,7 +51,7 @@ export async function verifyObject(object: BackupObject, reading: Reading): Prom
     throw new FailureError({ reason: "invalid-answer", retryable: true, message });
   };
   try {
-    const { index, seal } = await readSnapshot(asListed(), { signal });
+    const { index, seal } = await readBackup(asListed(), { signal });
     return { result: "verified", at: clock.now(), index, ...(seal && { seal }) };
   } catch (error) {
     if (error instanceof NotWhole) return judgeFinding(error);

@@ -55,18 +55,22 @@ function checkOverlap({ cluster, backup, path }: Entry, entries: readonly Entry[
   const covered = entries.find((other) => {
     const range = rangeOf(other.backup);
     if (own === undefined || range === undefined || other.cluster === cluster) return false;
-    return range.root === own.root && range.prefix.startsWith(own.prefix) && range.suffix.endsWith(own.suffix);
+    return (
+      range.root === own.root &&
+      range.prefix.startsWith(own.prefix) &&
+      range.suffixes.some((theirs) => own.suffixes.some((ours) => theirs.endsWith(ours)))
+    );
   });
   if (covered === undefined) return [];
   const message = `the backups of cluster ${covered.cluster} count here too; give each cluster a prefix that does not begin another's, such as \`prod/\` or \`prod-\``;
   return [{ path, rule: "shared-place", severity: "warning", message }];
 }
 
-function rangeOf({ directory, prefix = "", s3, gcs, azure, suffix }: Backup) {
+function rangeOf({ directory, prefix = "", s3, gcs, azure, suffix, otherSuffix }: Backup) {
   const range = (root: readonly (string | undefined)[], start: string) => ({
     root: root.join(" "),
     prefix: start,
-    suffix: suffix.toLowerCase(),
+    suffixes: [suffix.toLowerCase(), otherSuffix].filter((each) => each !== undefined),
   });
   if (s3 !== undefined) return range(["s3", s3.endpoint, s3.bucket], s3.prefix);
   if (gcs !== undefined) return range(["gcs", gcs.endpoint, gcs.bucket], gcs.prefix);

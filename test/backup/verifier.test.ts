@@ -132,7 +132,7 @@ describe("the verification of a destination", () => {
 
   it.each([
     ["encrypted", Buffer.concat([Buffer.from("Salted__"), WHOLE])],
-    ["packed again", gzipSync(WHOLE)],
+    ["a gzip of something else", gzipSync(gzipSync(Buffer.concat([Buffer.from("Salted__"), WHOLE])))],
     ["Consul's, without a seal", realSnapshot("consul-1.7.3")],
   ])("counts a backup that is %s, with a doubt", async (_, content) => {
     const { put, look } = verifierOf();

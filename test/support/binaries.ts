@@ -151,6 +151,7 @@ export const TOOLS = {
   ip: { paths: [], names: ["ip"], directories: ["/usr/sbin"], versionArgs: ["-V"], get: "apt-get install iproute2" },
   strace: { paths: [], names: ["strace"], versionArgs: ["-V"], get: "apt-get install strace" },
   zsh: { paths: [], names: ["zsh"], versionArgs: ["--version"], get: "apt-get install zsh" },
+  zstd: { paths: [], names: ["zstd"], versionArgs: ["--version"], get: "apt-get install zstd" },
   fish: { paths: [], names: ["fish"], versionArgs: ["--version"], get: "apt-get install fish" },
   etcd: { paths: [], names: ["etcd"], versionArgs: ["--version"], get: "apt-get install etcd-server" },
   "kube-apiserver": {

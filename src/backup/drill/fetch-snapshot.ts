@@ -1,6 +1,7 @@
 import { FailureError, refusal } from "../../lib/failure.ts";
 import type { BackupPlace, BackupStorage } from "../place.ts";
-import { NotWhole, readSnapshot, type ReadSnapshot } from "../read-snapshot.ts";
+import { readBackup } from "../read-backup.ts";
+import { NotWhole, type ReadSnapshot } from "../read-snapshot.ts";
 import { metadataKey, readMetadata, type SnapshotMetadata } from "../snapshot-metadata.ts";
 
 export type StoredPlace = BackupPlace & { readonly storage: BackupStorage };
@@ -24,14 +25,14 @@ export async function chooseSnapshot(
   throw refusal(`there is no backup in ${storage.where}${skipped}; check the job that takes them`);
 }
 
-/** Verifies the snapshot while `keep` gets its pieces. */
+/** Verifies the snapshot while `keep` gets its pieces, without what a job has packed around it. */
 export async function fetchSnapshot(
   storage: BackupStorage,
   key: string,
   options: { readonly signal: AbortSignal; readonly keep: (piece: Uint8Array) => Promise<void> },
 ): Promise<FetchedSnapshot> {
   const { signal } = options;
-  const snapshot = await readSnapshot(storage.read(key, { signal }), options).catch((error: unknown) => {
+  const snapshot = await readBackup(storage.read(key, { signal }), options).catch((error: unknown) => {
     if (!(error instanceof NotWhole)) throw error;
     throw refusal(`${key} is not a whole snapshot (${error.finding}): ${error.message}; ${error.advice}`);
   });

@@ -1,14 +1,19 @@
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { createContentCheck, FIRST_BYTES, LAST_BYTES, type ContentCheck, type Ends } from "../content-check.ts";
-import { kindOfName, type BackupListing, type BackupObject, type NameKind } from "../listing.ts";
+import {
+  kindOfName,
+  suffixFor,
+  type Suffixes,
+  type BackupListing,
+  type BackupObject,
+  type NameKind,
+} from "../listing.ts";
 import { Archived, type BackupStorage, type StoringPlace } from "../place.ts";
 import { createIgnoredTally, createTally, type IgnoredTally, type Tally } from "../tally.ts";
 
-type BucketOptions = {
+type BucketOptions = Suffixes & {
   readonly name: string;
-  /** Key ending of a finished backup. */
-  readonly suffix: string;
   readonly opaque?: boolean | undefined;
   readonly storage: BackupStorage;
   /** Allows incremental listings, so give it only if the storage obeys `from`. */
@@ -34,8 +39,8 @@ const OVERDUE_GAPS = 1.5;
  * Lists the backups in a storage that has only objects: no folders and no links. If a full listing had many pages and
  * its keys sorted by time, the next ones read only the last keys again and add what the earlier ones counted.
  */
-export function createBucketPlace({ name, suffix, opaque, storage, clock }: BucketOptions): StoringPlace {
-  const bucket = { storage, suffix, prefix: storage.keyOf(""), check: createContentCheck(suffix, opaque) };
+export function createBucketPlace({ name, suffix, otherSuffix, opaque, storage, clock }: BucketOptions): StoringPlace {
+  const bucket = { storage, suffix, otherSuffix, prefix: storage.keyOf(""), check: createContentCheck(suffix, opaque) };
   let last: { readonly head: Head; readonly at: Timestamp } | undefined;
   return {
     name,
@@ -55,9 +60,8 @@ export function createBucketPlace({ name, suffix, opaque, storage, clock }: Buck
   };
 }
 
-type Walk = {
+type Walk = Suffixes & {
   readonly storage: BackupStorage;
-  readonly suffix: string;
   readonly prefix: string;
   readonly check: ContentCheck;
   readonly signal: AbortSignal;
@@ -139,8 +143,8 @@ function watchOrder() {
   };
 }
 
-function entryOf({ suffix, prefix }: Walk, object: BackupObject): Entry {
-  return { kind: kindOfName(object.name, suffix, prefix), object };
+function entryOf(walk: Walk, object: BackupObject): Entry {
+  return { kind: kindOfName(object.name, suffixFor(object.name, walk), walk.prefix), object };
 }
 
 function add({ tally, ignored }: Sums, { kind, object }: Entry): void {

@@ -1,32 +1,39 @@
 import { open, realpath } from "node:fs/promises";
 import path from "node:path";
 import { createContentCheck, FIRST_BYTES, LAST_BYTES, type ContentCheck, type Ends } from "../content-check.ts";
-import { kindOfName, namesLatest, type BackupListing, type BackupObject, type NameKind } from "../listing.ts";
+import {
+  kindOfName,
+  namesLatest,
+  suffixFor,
+  type Suffixes,
+  type BackupListing,
+  type BackupObject,
+  type NameKind,
+} from "../listing.ts";
 import type { StoringPlace } from "../place.ts";
 import { createIgnoredTally, createTally } from "../tally.ts";
 import { ignoreVanished, openEntries, pathOf, readable, readObject } from "./directory-entries.ts";
 import { codeOf, failureOf, REASONS } from "./directory-failure.ts";
 import { createDirectoryStorage } from "./directory-storage.ts";
 
-type DirectoryOptions = {
+type DirectoryOptions = Suffixes & {
   readonly name: string;
   readonly directory: string;
   /** Entries whose name begins otherwise belong to another place. */
   readonly prefix?: string | undefined;
-  /** File name ending of a finished backup. */
-  readonly suffix: string;
   readonly opaque?: boolean | undefined;
 };
 
 /** One directory, without its subdirectories. Symbolic links do not count as backups. */
-export function createDirectoryPlace({ name, directory, prefix = "", suffix, opaque }: DirectoryOptions): StoringPlace {
+export function createDirectoryPlace(options: DirectoryOptions): StoringPlace {
+  const { name, directory, prefix = "", suffix, otherSuffix, opaque } = options;
   const check = createContentCheck(suffix, opaque);
   return {
     name,
     storage: createDirectoryStorage(directory, prefix),
     list: async (signal) => {
       try {
-        return await listDirectory({ directory, prefix, suffix, signal, check });
+        return await listDirectory({ directory, prefix, suffix, otherSuffix, signal, check });
       } catch (error) {
         throw failureOf(error, { directory, task: "list backups", right: "read" });
       }
@@ -34,10 +41,9 @@ export function createDirectoryPlace({ name, directory, prefix = "", suffix, opa
   };
 }
 
-type Walk = {
+type Walk = Suffixes & {
   readonly directory: string;
   readonly prefix: string;
-  readonly suffix: string;
   readonly signal: AbortSignal;
   readonly check: ContentCheck;
 };
@@ -47,13 +53,14 @@ const WORTH_LSTAT: ReadonlySet<NameKind> = new Set(["backup", "pointer"]);
 /**
  * One file at a time, so that a hung network disk blocks only one of libuv's four threads. DNS lookups need them too.
  */
-async function listDirectory({ directory, prefix, suffix, signal, check }: Walk): Promise<BackupListing> {
-  const tally = createTally(suffix);
-  const ignored = createIgnoredTally(suffix);
+async function listDirectory({ directory, prefix, signal, check, ...suffixes }: Walk): Promise<BackupListing> {
+  const tally = createTally(suffixes.suffix);
+  const ignored = createIgnoredTally(suffixes.suffix);
   for await (const entry of await openEntries(directory)) {
     signal.throwIfAborted();
     const name = readable(entry.name);
     if (!name.startsWith(prefix)) continue;
+    const suffix = suffixFor(name, suffixes);
     const kind = kindOfName(name, suffix, prefix);
     if (entry.isDirectory()) ignored.add("folder", name);
     else if (entry.isSymbolicLink() && namesLatest(name, suffix, prefix))

@@ -13,6 +13,7 @@ export type S3Options = S3Login & {
   readonly prefix: string;
   /** Key ending of a finished backup. */
   readonly suffix: string;
+  readonly otherSuffix?: string | undefined;
   readonly opaque?: boolean | undefined;
   /** URL of a server other than Amazon's. */
   readonly endpoint?: string | undefined;

@@ -11,8 +11,8 @@ import { copyObject, uploadObject } from "./s3-upload.ts";
  * contains the credentials.
  */
 export function createS3Place(options: S3Options): StoringPlace {
-  const { name, suffix, opaque, clock } = options;
-  return createBucketPlace({ name, suffix, opaque, clock, storage: createS3Storage(options) });
+  const { name, suffix, otherSuffix, opaque, clock } = options;
+  return createBucketPlace({ name, suffix, otherSuffix, opaque, clock, storage: createS3Storage(options) });
 }
 
 const PUT = "s3:GetObject, s3:PutObject, s3:AbortMultipartUpload and s3:ListBucket";

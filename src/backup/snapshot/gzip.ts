@@ -2,21 +2,13 @@ import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { errorCode } from "../../lib/failure.ts";
 import { createByteReader, type ByteReader } from "./byte-reader.ts";
+import { createMeter } from "./meter.ts";
 import { NotWhole } from "./not-whole.ts";
 import { requireGzip, START_BYTES } from "./other-formats.ts";
 import { BLOCK } from "./tar.ts";
 
-const MIB = 1024 * 1024;
-
 /** The most that goes into zlib or comes out of it at once. Each piece costs a trip to another thread. */
 const PIECE_BYTES = 256 * 1024;
-
-/** Ciphertext does not compress, so real snapshots unpack to little more than their size. */
-const MAX_RATIO = 100;
-const MAX_BYTES_OVER_RATIO = 32 * MIB;
-
-/** Limits the packed bytes that unpack to next to nothing, such as empty blocks or members. */
-const MAX_IDLE_BYTES = 2 * MIB;
 
 /** Gives `read` the content of a gzip, which it must read to its end. Throws `NotWhole`, and what either side throws. */
 export async function readGzip<T>(
@@ -25,7 +17,7 @@ export async function readGzip<T>(
   signal: AbortSignal,
 ): Promise<T> {
   const gunzip = createGunzip({ chunkSize: PIECE_BYTES });
-  const meter = createMeter();
+  const meter = createMeter("gzip");
   let packedBytes = 0;
   let tail = Buffer.alloc(0);
   // If a zero follows the end of the gzip, zlib ends its output and drops the rest.
@@ -77,23 +69,4 @@ function explain(error: unknown, tail: Buffer): unknown {
 
 function trailingData(): NotWhole {
   return new NotWhole("trailing-data", "there is data after the end of its gzip");
-}
-
-/** Throws when one side runs away from the other. An ordinary stretch earns no credit for a later one. */
-function createMeter() {
-  let idle = 0;
-  let overRatio = 0;
-  return {
-    countPacked: (bytes: number): void => {
-      overRatio = Math.max(0, overRatio - bytes * MAX_RATIO);
-      idle += bytes;
-      if (idle > MAX_IDLE_BYTES) throw new NotWhole("endless", "its gzip goes on without any content");
-    },
-    countUnpacked: (bytes: number): void => {
-      idle = Math.max(0, idle - bytes * 2);
-      overRatio += bytes;
-      if (overRatio > MAX_BYTES_OVER_RATIO)
-        throw new NotWhole("endless", `it unpacks to more than ${MAX_RATIO} times its size`);
-    },
-  };
 }

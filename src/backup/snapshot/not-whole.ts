@@ -2,7 +2,7 @@ import { FailureError } from "../../lib/failure.ts";
 
 /**
  * Why a file is not a whole snapshot. The list is closed: metric labels and docs use it. `foreign` does not look like a
- * snapshot at all, and may be a good one that was encrypted or packed again; every other finding is damage.
+ * snapshot at all, and may be a good one that was encrypted or packed in an unknown way; every other finding is damage.
  */
 export const SNAPSHOT_FINDINGS = [
   "empty",

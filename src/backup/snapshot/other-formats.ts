@@ -15,7 +15,11 @@ const FORMATS: readonly (readonly [start: RegExp, what: string, advice: string])
   [/^\x1F\x8B/u, "another gzip", "unpack it once"],
   [/^meta\.json\0[^]{247}ustar/u, "a snapshot without its gzip", "pack it with gzip again, which a server requires"],
   [/^(?:\.\/\0|(?:\.\/)?(?:SHA256SUMS|state\.bin|meta\.json))[^]+ustar/u, "a tar that no server packed", REPACKED],
-  [/^[^]{257}ustar/u, "a tar archive of other files", "if a snapshot is among them, unpack it first"],
+  [
+    /^[^]{257}ustar/u,
+    "a tar archive of other files",
+    "check what the job saves; a snapshot in it needs a name that ends in .snap",
+  ],
   [/^PK\x03\x04/u, "a zip archive", UNPACK],
   [/^\x28\xB5\x2F\xFD/u, "packed with zstd", UNPACK],
   [/^\xFD7zXZ\0/u, "packed with xz", UNPACK],

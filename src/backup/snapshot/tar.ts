@@ -12,6 +12,8 @@ export type TarMember = {
 
 export const BLOCK = 512;
 const TYPE_FILE = new Set(["0", "\0"]);
+/** GNU tar's member that holds the name of the next. */
+const TYPE_LONG_NAME = "L";
 /** A snapshot's extended header holds a size and two times; anything longer is not a snapshot. */
 const MAX_ATTRIBUTE_BYTES = 64 * 1024;
 /** Limits the zeros after the end. A server writes none, and GNU tar less than 10 KiB. */
@@ -19,12 +21,16 @@ const MAX_FILL_BYTES = 1024 * 1024;
 
 /**
  * Streams the regular files of a POSIX or GNU tar archive, including sizes above 8 GiB. Throws `NotWhole` if the
- * archive ends early, or if anything but a few zeros follows its end.
+ * archive ends early, or if anything but a few zeros follows its end. With `isMixed`, folders, links and the like are
+ * passed over.
  */
-export async function* tarMembers(bytes: ByteReader): AsyncGenerator<TarMember> {
+export async function* tarMembers(bytes: ByteReader, { isMixed = false } = {}): AsyncGenerator<TarMember> {
+  let longName: string | undefined;
   for (let header = await nextHeader(bytes); header !== undefined; header = await nextHeader(bytes)) {
-    const { name, type, size, modifiedAt } = header;
-    if (!TYPE_FILE.has(type)) throw new NotWhole("corrupt", "it has a member that is not a regular file");
+    const { type, size, modifiedAt } = header;
+    const name = longName ?? header.name;
+    longName = undefined;
+    if (!TYPE_FILE.has(type) && !isMixed) throw new NotWhole("corrupt", "it has a member that is not a regular file");
     let left = size;
     const content = async function* (): AsyncGenerator<Buffer> {
       while (left > 0) {
@@ -33,7 +39,10 @@ export async function* tarMembers(bytes: ByteReader): AsyncGenerator<TarMember> 
         yield piece;
       }
     };
-    yield { name, size, modifiedAt, content };
+    if (TYPE_FILE.has(type)) yield { name, size, modifiedAt, content };
+    else if (type === TYPE_LONG_NAME && size <= MAX_ATTRIBUTE_BYTES)
+      longName = textOf(Buffer.concat(await Array.fromAsync(content())));
+    else for await (const _ of content());
     if (left > 0) throw new Error(`the member ${name} was not read to its end`);
     await bytes.take(paddingOf(size));
   }
@@ -65,7 +74,8 @@ async function nextHeader(bytes: ByteReader): Promise<Header | undefined> {
   const header = readHeader(await bytes.take(BLOCK));
   if (header.type === "x") throw new NotWhole("endless", "one extended header follows another");
   const size = /^\d+ size=(\d+)$/mu.exec(attributes)?.[1];
-  return size === undefined ? header : { ...header, size: Number(size) };
+  const name = /^\d+ path=(.+)$/mu.exec(attributes)?.[1] ?? header.name;
+  return { ...header, name, size: size === undefined ? header.size : Number(size) };
 }
 
 /** Whether these bytes start with a header whose checksum is right. It counts its own eight bytes as spaces. */

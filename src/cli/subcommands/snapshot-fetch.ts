@@ -4,6 +4,7 @@ import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock } from "../../app/system.ts";
 import type { GoodSnapshot, LastGood, LastGoodSearch } from "../../backup/last-good.ts";
 import { createDirectoryStorage } from "../../backup/places/directory-storage.ts";
+import { unpack } from "../../backup/snapshot/unpack.ts";
 import { writeVerified } from "../../backup/stored-snapshots.ts";
 import { formatBytes } from "../../lib/bytes.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
@@ -44,7 +45,10 @@ export async function snapshotFetch(cli: Cli, settings: ConfigSettings, file: st
   return EXIT.fine;
 }
 
-/** The file appears only when a snapshot has verified, so a damaged one leaves room for the next. */
+/**
+ * The file appears only when a snapshot has verified, so a damaged one leaves room for the next. It is the snapshot
+ * without a job's packing, as a server takes it.
+ */
 function copyTo(file: string, { io, signal }: Cli): NonNullable<LastGoodSearch["verify"]> {
   const directory = createDirectoryStorage(path.dirname(path.resolve(file)));
   return async (content, bytes) => {
@@ -55,7 +59,7 @@ function copyTo(file: string, { io, signal }: Cli): NonNullable<LastGoodSearch["
         yield piece;
       }
     };
-    return await writeVerified(directory, path.basename(file), counted(), signal).finally(progress.end);
+    return await writeVerified(directory, path.basename(file), unpack(counted(), signal), signal).finally(progress.end);
   };
 }
 

@@ -2,7 +2,8 @@ import { existsSync } from "node:fs";
 import { unescape } from "node:querystring";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
-import { NotWhole, readSnapshot, type ReadSnapshot, type SnapshotSeal } from "../../backup/read-snapshot.ts";
+import { readBackup, type ReadBackup } from "../../backup/read-backup.ts";
+import { NotWhole, type SnapshotSeal } from "../../backup/read-snapshot.ts";
 import { DEFAULT_CONFIG_FILE } from "../../config/default-file.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { formatBytes } from "../../lib/bytes.ts";
@@ -92,9 +93,14 @@ async function loadClusters({ io, env }: Cli, file: string, named?: string): Pro
 async function inspect({ io, signal }: Cli, source: SnapshotSource, json: boolean): Promise<number> {
   const name = plain(source.name);
   const progress = createProgressLine(io, systemClock, "reading", source.bytes);
-  const keep = async (piece: Uint8Array): Promise<void> => progress.add(piece.length);
+  const counted = async function* (): AsyncGenerator<Uint8Array> {
+    for await (const piece of source.content) {
+      progress.add(piece.length);
+      yield piece;
+    }
+  };
   try {
-    reportWhole(io, name, await readSnapshot(source.content, { signal, keep }).finally(progress.end), json);
+    reportWhole(io, name, await readBackup(counted(), { signal }).finally(progress.end), json);
     return EXIT.fine;
   } catch (error) {
     if (!(error instanceof NotWhole)) throw error;
@@ -105,8 +111,11 @@ async function inspect({ io, signal }: Cli, source: SnapshotSource, json: boolea
   }
 }
 
-function reportWhole(io: Io, name: string, snapshot: ReadSnapshot, json: boolean): void {
-  const { writtenAt, index, term, members, records, leases, seal } = snapshot;
+const UNPACK_FIRST =
+  "Size and checksum are those of the snapshot inside. Unpack it before a restore; sealwatch snapshot fetch does that.";
+
+function reportWhole(io: Io, name: string, snapshot: ReadBackup, json: boolean): void {
+  const { writtenAt, index, term, members, records, leases, seal, packedIn } = snapshot;
   if (json) {
     const time = writtenAt === undefined ? undefined : formatIsoTime(writtenAt);
     io.out(JSON.stringify({ source: name, whole: true, ...snapshot, writtenAt: time }, undefined, 2));
@@ -123,10 +132,13 @@ function reportWhole(io: Io, name: string, snapshot: ReadSnapshot, json: boolean
     ...(seal?.keyId === undefined ? [] : [["key id", seal.keyId]]),
   ];
   const lines = [
-    `${name} is a whole snapshot.`,
+    packedIn === undefined
+      ? `${name} is a whole snapshot.`
+      : `${name} holds a whole snapshot, in ${packedIn.toReversed().join(" in ")}.`,
     "",
     ...table(rows),
     "",
+    ...(packedIn === undefined ? [] : [UNPACK_FIRST]),
     `A restore needs ${describeNeeds(seal)}.`,
     "It also needs the same product, in the same or a newer version; the file names neither.",
     "Checksums cannot prove that these keys still exist, or that the file was not forged. Only a restore does.",

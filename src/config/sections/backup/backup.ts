@@ -36,7 +36,9 @@ const WrittenBackup = z.strictObject({
   suffix: z
     .string()
     .optional()
-    .describe('Ending of the name of a finished backup, in any letter case; `""` if they have none. Default: `.snap`.'),
+    .describe(
+      'Ending of the name of a finished backup, in any letter case; `""` if they have none. Default: `.snap` or `.snapshot`. Packed snapshots need theirs, such as `.snap.gz`.',
+    ),
   interval: Interval.optional().describe(
     "How often a backup is made; VaultBackupStale fires after two intervals without one. Default: `take.every`, else `24h`.",
   ),
@@ -49,7 +51,7 @@ const WrittenBackup = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "`true` if the backups are encrypted or packed again, or sealwatch is not meant to read them; they are then not verified, and VaultBackupUnverified stays quiet.",
+      "`true` if the backups are encrypted, are no snapshots, or sealwatch is not meant to read them; they are then not verified, and VaultBackupUnverified stays quiet.",
     ),
 });
 
@@ -58,6 +60,8 @@ const DAY_MS = 86_400_000;
 export const Backup = WrittenBackup.superRefine(refuseFileSettings).transform((backup) => ({
   ...backup,
   suffix: backup.suffix ?? ".snap",
+  // OpenBao's snapshot agent names its files so.
+  otherSuffix: backup.suffix === undefined ? ".snapshot" : undefined,
   interval: backup.interval ?? backup.take?.every ?? DAY_MS,
 }));
 export type Backup = z.infer<typeof Backup>;

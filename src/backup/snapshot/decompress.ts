@@ -1,0 +1,120 @@
+/* The gzip or zstd that a backup job has put around a snapshot. gzip.ts reads the server's own, and is stricter. */
+import type { Transform } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { constants, createGunzip, createZstdDecompress } from "node:zlib";
+import { errorCode } from "../../lib/failure.ts";
+import type { ByteReader } from "./byte-reader.ts";
+import { createMeter, type Meter } from "./meter.ts";
+import { NotWhole } from "./not-whole.ts";
+
+const PIECE_BYTES = 256 * 1024;
+
+/** Takes zeros after the end, as gzip does: bsdtar pads what it writes to a pipe. Throws `NotWhole`. */
+export async function* gunzip(bytes: ByteReader): AsyncGenerator<Buffer> {
+  const codec = createGunzip({ chunkSize: PIECE_BYTES });
+  const meter = createMeter("outer gzip");
+  let [read, endOfData] = [0, 0];
+  const packed = async function* (): AsyncGenerator<Buffer> {
+    for await (const piece of bytes.rest(PIECE_BYTES)) {
+      meter.countPacked(piece.length);
+      const last = piece.findLastIndex((byte) => byte !== 0);
+      if (last !== -1) endOfData = read + last + 1;
+      read += piece.length;
+      yield piece;
+    }
+  };
+  try {
+    yield* through(codec, packed(), meter);
+  } catch (error) {
+    if (errorCode(error) === "Z_BUF_ERROR") throw new NotWhole("truncated", "its outer gzip is cut off");
+    if (errorCode(error) !== "Z_DATA_ERROR") throw error;
+    const isAfterEnd = error instanceof Error && error.message === "incorrect header check";
+    throw isAfterEnd ? trailingData("outer gzip") : new NotWhole("corrupt", "its outer gzip is broken");
+  }
+  await drain(packed());
+  if (endOfData > codec.bytesWritten) throw trailingData("outer gzip");
+}
+
+/** 128 MiB, which is also the most that the program zstd takes without `--long`. */
+const ZSTD_OPTIONS = { chunkSize: PIECE_BYTES, params: { [constants.ZSTD_d_windowLogMax]: 27 } };
+
+/** What a frame counts for at least, because each costs a decompressor. */
+const FRAME_COST = 1024;
+
+const FRAME = 0xfd_2f_b5_28;
+
+/** pzstd begins with a skippable frame. */
+export function isZstd(start: Buffer): boolean {
+  return start.length >= 4 && (start.readUInt32LE() === FRAME || start.readUInt32LE() >>> 4 === 0x1_84_d2_a5);
+}
+
+/** Finds the frames itself (RFC 8878): Node may stop after the first, and take a truncated one for complete. */
+export async function* unzstd(bytes: ByteReader): AsyncGenerator<Buffer> {
+  const meter = createMeter("zstd");
+  for (let start = await bytes.peek(4); start.length > 0; start = await bytes.peek(4)) {
+    if (!isZstd(start)) throw trailingData("zstd");
+    meter.countPacked(FRAME_COST);
+    try {
+      if (start.readUInt32LE() === FRAME)
+        yield* through(createZstdDecompress(ZSTD_OPTIONS), frame(bytes, meter), meter);
+      else await drain(portion(bytes, (await bytes.take(8)).readUInt32LE(4), meter));
+    } catch (error) {
+      throw explainZstd(error);
+    }
+  }
+}
+
+async function* frame(bytes: ByteReader, meter: Meter): AsyncGenerator<Buffer> {
+  const start = await bytes.take(5);
+  const flags = start.readUInt8(4);
+  const isOneSegment = (flags & 0x20) !== 0;
+  const sizeBytes = [isOneSegment ? 1 : 0, 2, 4, 8][flags >> 6] ?? 0;
+  const dictionaryBytes = [0, 1, 2, 4][flags & 3] ?? 0;
+  yield Buffer.concat([start, await bytes.take((isOneSegment ? 0 : 1) + dictionaryBytes + sizeBytes)]);
+  for (let isLast = false; !isLast;) {
+    const header = await bytes.take(3);
+    const fields = header.readUIntLE(0, 3);
+    isLast = (fields & 1) === 1;
+    const isRepeatedByte = (fields & 6) === 2;
+    const size = isRepeatedByte ? 1 : fields >> 3;
+    // A block without content still costs a trip to another thread.
+    meter.countPacked(Math.max(size, 64));
+    const checksumBytes = isLast && (flags & 4) !== 0 ? 4 : 0;
+    yield Buffer.concat([header, await bytes.take(size + checksumBytes)]);
+  }
+}
+
+async function* portion(bytes: ByteReader, length: number, meter: Meter): AsyncGenerator<Buffer> {
+  for (let left = length; left > 0;) {
+    const piece = await bytes.some(Math.min(left, PIECE_BYTES));
+    meter.countPacked(piece.length);
+    left -= piece.length;
+    yield piece;
+  }
+}
+
+function explainZstd(error: unknown): unknown {
+  const code = errorCode(error) ?? "";
+  if (!code.startsWith("ZSTD_")) return error;
+  if (/windowTooLarge|dictionary/u.test(code))
+    return new NotWhole("foreign", "its zstd needs a dictionary, or more than 128 MiB of memory", "unpack it first");
+  return new NotWhole("corrupt", "its zstd is broken");
+}
+
+async function* through(codec: Transform, packed: AsyncGenerator<Buffer>, meter: Meter): AsyncGenerator<Buffer> {
+  // An error of either side destroys the codec, and so reaches the loop.
+  const feeding = pipeline(packed, codec).catch(() => undefined);
+  for await (const piece of codec as AsyncIterable<Buffer>) {
+    meter.countUnpacked(piece.length);
+    yield piece;
+  }
+  await feeding;
+}
+
+export async function drain(pieces: AsyncIterator<unknown>): Promise<void> {
+  while ((await pieces.next()).done !== true);
+}
+
+function trailingData(format: string): NotWhole {
+  return new NotWhole("trailing-data", `there is data after the end of its ${format}`);
+}
