@@ -20,7 +20,7 @@ const sorted = (texts: Iterable<string>): readonly string[] => [...new Set(texts
 
 /** The folder of the package that a file belongs to. */
 const packageOf = (path: string): string | undefined =>
-  /node_modules\/(?:.*node_modules\/)?(?:@[^/]+\/)?[^/]+/u.exec(path)?.[0];
+  /node_modules\/(?:.*node_modules\/)?(?:@[^/]+\/)?[^./][^/]*/u.exec(path)?.[0];
 
 async function filesIn(base: string, folder: string): Promise<readonly string[]> {
   const entries = await readdir(join(base, folder), { recursive: true, withFileTypes: true });

@@ -15,15 +15,13 @@ import { afterAll, beforeAll, describe, it, jest } from "@jest/globals";
 import { checkPackages, checkSbom } from "./contents.ts";
 import { findEngine, runRealImage } from "./engine.ts";
 import { assembleImage, runImage } from "./image.ts";
-import { examine, install, LOCAL_GIT, LOCAL_TARBALL, pack, PRINTED } from "./printed-installs.ts";
+import { examine, install, LOCAL_TARBALL, MOST_MEGABYTES, pack, PRINTED } from "./printed-installs.ts";
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, "..", "..");
 const { version } = JSON.parse(await readFile(join(root, "package.json"), "utf8")) as { version: string };
 const engine = await findEngine();
 let [work, home, temporary] = ["", "", ""];
-
-const MOST_MEGABYTES = 120;
 
 jest.setTimeout(900_000);
 
@@ -158,8 +156,8 @@ describe("the package:", () => {
     const kinds = PRINTED.map((line) => `${line.includes(" -g ")} ${line.includes("GIT_URL")}`);
     assert.equal(new Set(kinds).size, 4);
   });
-  // from-git.slow.test.ts runs the line that is left out.
-  for (const line of PRINTED.filter((each) => each !== LOCAL_GIT))
+  // from-git.slow.test.ts runs the other lines.
+  for (const line of PRINTED.filter((each) => !each.includes("GIT_URL")))
     it(`${line}: every part loads, in at most ${MOST_MEGABYTES} MB`, async () => {
       const installed = await install(line, work);
       const found = await examine(installed);

@@ -17,7 +17,7 @@ const lines = texts.flatMap((text) => [...text.matchAll(/^npm install [^#\n]*/gm
 export const PRINTED = [...new Set(lines)];
 
 export const LOCAL_TARBALL = `npm install ./${TARBALL}`;
-export const LOCAL_GIT = "npm install GIT_URL";
+export const MOST_MEGABYTES = 120;
 
 export async function pack(work: string): Promise<void> {
   await run("npm", ["pack", "--silent", "--pack-destination", work], { cwd: packageRoot });

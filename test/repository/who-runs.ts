@@ -3,7 +3,7 @@
 /** The form of such lines, and why that test cannot run them. */
 export const NOT_RUN: readonly (readonly [form: RegExp, why: string])[] = [
   [/^npm (?:ci|test|run demo|run test:tools)$/u, "They are steps of .ci/run."],
-  [/^npm install /u, "test/package/installed.core.test.ts runs them."],
+  [/^npm install /u, "The tests in test/package run them."],
   [/^apt-get install /u, "It installs into the machine."],
   [/^(?:export SEALWATCH_SERVER=|sealwatch (?:login|logout|approve RUN)$)/u, "They need a person in a browser."],
   [/^sealwatch drill restore --from nightly --report /u, "It needs key holders."],
