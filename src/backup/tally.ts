@@ -75,12 +75,12 @@ function counted({ backups, order, copies }: Counts): Group {
   return backups[order].count === 0 ? copies : backups[order];
 }
 
-function listingOf(counts: Counts, { flaws, doubts, packed }: Findings): BackupListing {
+function listingOf(counts: Counts, findings: Findings): BackupListing {
+  const { flaws } = findings;
   const { copies, small, smallCopies, links } = counts;
   const held = counted(counts);
   const good = held.newest.filter(({ name }) => !flaws.has(name));
   const [newest] = good;
-  const doubt = newest && doubts.get(newest.name);
   const copy = held === copies ? undefined : (copies.newest[0] ?? smallCopies.newest[0]);
   const current = newest !== undefined && (links.has(newest.name) || (copy !== undefined && isCopyOf(copy, newest)));
   const broken = [
@@ -96,13 +96,17 @@ function listingOf(counts: Counts, { flaws, doubts, packed }: Findings): BackupL
       ? {}
       : { brokenSince: broken.toSorted((left, right) => right.modifiedMs - left.modifiedMs) }),
     newest,
-    ...(doubt === undefined ? {} : { doubt }),
-    ...(newest !== undefined && packed?.has(newest.name) === true && { isPacked: true }),
+    ...(newest !== undefined && doubtOf(newest, findings)),
     previous: good[1],
     recent: good,
     oldest: oldestOf(held.oldest, good, flaws),
     pointerCurrent: links.size === 0 && copy === undefined ? undefined : current,
   };
+}
+
+function doubtOf({ name }: BackupObject, { doubts, packed }: Findings): Pick<BackupListing, "doubt" | "isPacked"> {
+  const doubt = doubts.get(name);
+  return { ...(doubt !== undefined && { doubt }), ...(packed?.has(name) === true && { isPacked: true }) };
 }
 
 /** Only the newest are read, so if the oldest has a flaw, all good ones are among them. */
