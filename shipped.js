@@ -33,20 +33,33 @@ function npm(args, output) {
 
 /** Leaves out what is only for other platforms, and what the SDKs depend on but never load. */
 function cutDown(sbom) {
-  const installed = Object.entries(readJson("package-lock.json").packages)
-    .filter(([folder, { dev }]) => dev !== true && existsSync(join(root, folder, "package.json")))
-    .map(([folder]) => folder);
-  const shipped = [...installed, ...readJson("dist/bundled.json")].map((folder) => readJson(`${folder}/package.json`));
-  const refs = new Set(shipped.map(({ name, version }) => `${name}@${version}`));
+  const { packages } = readJson("package-lock.json");
+  const installed = Object.keys(packages).filter(
+    (folder) => packages[folder].dev !== true && existsSync(join(root, folder, "package.json")),
+  );
+  const refs = new Map(
+    [...installed, ...readJson("dist/bundled.json")].map((folder) => {
+      const { name, version } = readJson(`${folder}/package.json`);
+      return [`${name}@${version}`, packages[folder]];
+    }),
+  );
   return {
     ...sbom,
     // npm names the program after its folder.
     metadata: { ...sbom.metadata, component: { ...sbom.metadata.component, name: manifest.name } },
-    components: sbom.components.filter((component) => refs.has(component["bom-ref"])),
+    components: sbom.components
+      .filter((component) => refs.has(component["bom-ref"]))
+      .map((component) => asShipped(component, refs.get(component["bom-ref"]))),
     dependencies: sbom.dependencies
       .filter(({ ref }) => refs.has(ref))
       .map(({ ref, dependsOn }) => ({ ref, dependsOn: dependsOn.filter((each) => refs.has(each)) })),
   };
+}
+
+/** Of several copies of one version npm describes any, such as one inside a tool, which has no checksum. */
+function asShipped(component, { integrity }) {
+  const content = Buffer.from(integrity?.replace("sha512-", "") ?? "", "base64").toString("hex");
+  return { ...component, properties: [], ...(content.length === 128 && { hashes: [{ alg: "SHA-512", content }] }) };
 }
 
 const [, , task] = process.argv;

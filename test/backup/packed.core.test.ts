@@ -96,10 +96,10 @@ describeWith(["zstd"], "a packed snapshot", () => {
     ["cp a.snap b.snap; tar -c a.snap b.snap", "foreign", "several snapshots"],
     ["seq 999 > dump.sql; tar -cz dump.sql", "foreign", "a tar archive of other files"],
     ["mkdir x; tar -xf a.snap -C x; tar -czC x .", "foreign", "a tar that no server packed"],
-    ["truncate -s 200M vault.db; tar -c --zstd vault.db", "foreign", "no snapshot was found in it"],
+    ["truncate -s 64M vault.db; tar -c --zstd vault.db", "foreign", "no snapshot was found in it"],
     ["zstd --long=30 < a.snap", "foreign", "128 MiB"],
     ["gzip < a.snap | zstd | gzip | zstd | gzip", "foreign", "more than 4 times"],
-    ["truncate -s 200M zeros; tar -c --zstd a.snap zeros", "endless", "more than 100 times"],
+    ["truncate -s 64M zeros; tar -c --zstd a.snap zeros", "endless", "more than 100 times"],
   ])("is refused with the cause: %s", async (command, finding, why) => {
     await expect(read(await made(command))).rejects.toMatchObject({ finding, message: expect.stringContaining(why) });
   });
