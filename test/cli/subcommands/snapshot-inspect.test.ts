@@ -153,7 +153,7 @@ describe("snapshot inspect of a URL", () => {
     [
       "breaks off",
       (_request, response) => response.write(whole.subarray(0, 9000), () => response.destroy()),
-      "the connection failed",
+      "the connection broke",
     ],
   ];
 
