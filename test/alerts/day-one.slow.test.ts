@@ -49,7 +49,7 @@ async function expectAlerts(server: OpenBaoCluster, tokens: Record<string, strin
   const scrapes = async () => (await prometheus.query("count_over_time(up[5m])"))[0]?.value ?? 0;
   await waitFor("six scrapes", async () => (await scrapes()) >= 6 || undefined);
   const fired = await prometheus.query('count_over_time(ALERTS{alertstate="firing"}[5m])');
-  expect(fired.map(({ labels }) => `${labels["vault_cluster"]} ${labels["alertname"]}`).toSorted()).toEqual(alerts);
+  expect(fired.map(({ metric }) => `${metric["vault_cluster"]} ${metric["alertname"]}`).toSorted()).toEqual(alerts);
 }
 
 describeOnBoth(["vault", "openbao", "openssl", "prometheus"], "on the first day, without Alertmanager,", (product) => {
