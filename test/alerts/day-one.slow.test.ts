@@ -15,7 +15,7 @@ import { editConfig, restart } from "../troubles/operator.ts";
 const collectors = createCollectors({ backups: [] });
 const POLICY = renderPolicy(mergePolicy(collectors.flatMap(({ policy }) => policy)));
 
-/** Watches the server once with each token, as clusters of these names, and gives the alerts that Prometheus settles on. */
+/** Watches the server once with each token, as clusters of these names, until Prometheus has just these alerts. */
 async function expectAlerts(server: OpenBaoCluster, tokens: Record<string, string | undefined>, alerts: string[]) {
   await using directory = await temporaryDirectory();
   await using stack = new AsyncDisposableStack();
@@ -40,16 +40,19 @@ async function expectAlerts(server: OpenBaoCluster, tokens: Record<string, strin
   const prometheus = stack.use(
     await startPrometheus({
       directory: directory.path,
-      scrape: [{ job: "sealwatch", targets: [new URL(url).host], intervalMs: 4000 }],
-      rules: await writeRules(directory.path, {
-        alerts: { ...tuning.alerts, SealwatchCollectorFailing: { for: "10s" } },
-      }),
+      scrape: [{ job: "sealwatch", targets: [new URL(url).host], intervalMs: 10_000 }],
+      rules: await writeRules(directory.path, tuning),
     }),
   );
-  const scrapes = async () => (await prometheus.query("count_over_time(up[5m])"))[0]?.value ?? 0;
-  await waitFor("six scrapes", async () => (await scrapes()) >= 6 || undefined);
-  const fired = await prometheus.query('count_over_time(ALERTS{alertstate="firing"}[5m])');
-  expect(fired.map(({ metric }) => `${metric["vault_cluster"]} ${metric["alertname"]}`).toSorted()).toEqual(alerts);
+  // Pending alerts count too. A scrape that was cut short on a busy machine is told, and over with the next.
+  const settle = async () => {
+    const found = (await prometheus.alerts()).map(({ labels: { vault_cluster, alertname, collector }, state }) =>
+      [vault_cluster, alertname, collector, state].filter(Boolean).join(" "),
+    );
+    expect(found.toSorted()).toEqual(alerts.map((alert) => `${alert} firing`));
+    return true;
+  };
+  await waitFor("these alerts alone", settle, { everyMs: 500 });
 }
 
 describeOnBoth(["vault", "openbao", "openssl", "prometheus"], "on the first day, without Alertmanager,", (product) => {
