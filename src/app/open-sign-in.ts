@@ -1,12 +1,14 @@
 import type { Access } from "../config/sections/access.ts";
 import type { SignIn as SignInConfig } from "../config/sections/sign-in.ts";
 import type { SecretSource } from "../config/sections/values.ts";
-import { FailureError } from "../lib/failure.ts";
+import { FailureError, toFailure } from "../lib/failure.ts";
 import { readSecret } from "../lib/files/read-secret.ts";
 import type { Logger } from "../lib/logger.ts";
+import type { ReadUserinfo } from "../people/identity/id-tokens.ts";
 import { createOidcClient, type OidcClient } from "../people/identity/oidc-client.ts";
 import { createSessions, type SessionMemory } from "../people/identity/sessions.ts";
 import type { Store } from "../runs/store/store.ts";
+import { createSignInLog } from "../web/sign-in/failure-log.ts";
 import { trustProxy } from "../web/sign-in/proxy.ts";
 import type { SignIn } from "../web/sign-in/sign-in.ts";
 import type { LateRuns } from "./late-runs.ts";
@@ -56,8 +58,9 @@ export function openSignIn(served: Served, config: SignInConfig, publicUrl: stri
       begin: async (next) => await provider().begin(next).catch(hideCaFile),
       finish: async (answer, pending) => await provider().finish(answer, pending).catch(hideCaFile),
     },
-    proxy: proxy && trustProxy({ ...proxy, readSecret: proxy.secret && reading(proxy.secret), claims }),
-    verify: async (token) => await people.verify(token).catch(hideCaFile),
+    proxy: proxy && logged(trustProxy({ ...proxy, readSecret: proxy.secret && reading(proxy.secret), claims }), logger),
+    verify: async (token, readUserinfo) =>
+      await people.verify(token, readUserinfo && warning(readUserinfo, logger)).catch(hideCaFile),
     actorOf: people.byIdentity,
     findResponder: async (name) => await findResponder(people, name),
     onCall: async () => {
@@ -74,6 +77,24 @@ export function openSignIn(served: Served, config: SignInConfig, publicUrl: stri
       ask: async (request) => await (await runs.begin()).ask(request),
     },
   };
+}
+
+function logged(proxy: NonNullable<SignIn["proxy"]>, logger: Logger): NonNullable<SignIn["proxy"]> {
+  const logFailure = createSignInLog(logger, systemClock);
+  return async (request) =>
+    await proxy(request).catch((error: unknown) => {
+      logFailure(error);
+      throw error;
+    });
+}
+
+/** The sign-in may succeed without the endpoint, and then nothing else tells its failure. */
+function warning(readUserinfo: ReadUserinfo, logger: Logger): ReadUserinfo {
+  return async () =>
+    await readUserinfo().catch((error: unknown) => {
+      logger.warn("cannot read a person's claims", { why: toFailure(error).message });
+      throw error;
+    });
 }
 
 function issuerOf({ oidc }: Access): NonNullable<Access["oidc"]> {

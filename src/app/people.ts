@@ -18,7 +18,7 @@ import {
   type Surface,
 } from "../people/access/roster.ts";
 import type { SlackAccount, SlackDirectory, Told } from "../people/access/sources.ts";
-import type { IdTokens } from "../people/identity/id-tokens.ts";
+import type { IdTokens, ReadUserinfo } from "../people/identity/id-tokens.ts";
 import { findTokenHolder, tokenRefused } from "../people/identity/personal-tokens.ts";
 import { createFreshSlackDirectory, type FreshSlackDirectory } from "../people/identity/slack-cache.ts";
 import { identify, type Sources } from "./identify.ts";
@@ -41,7 +41,7 @@ export type People = {
   /** Throws `FailureError` if the token is invalid. */
   readonly byIdToken: (token: Secret) => Promise<Actor>;
   /** Throws `FailureError` if the token is invalid. */
-  readonly verify: (token: Secret) => Promise<Identity>;
+  readonly verify: (token: Secret, readUserinfo?: ReadUserinfo) => Promise<Identity>;
   /** Never rejects. */
   readonly byIdentity: (identity: Identity) => Promise<Actor>;
   /** Who a person of a run is by now, with their current rights. Never rejects. */
@@ -70,22 +70,24 @@ type PeopleOptions = Sources & {
 export function createPeople(options: PeopleOptions): People {
   const { access, slack, idTokens, onCall } = options;
   const verifier = cacheVerifier(idTokens);
-  const verify = async (token: Secret): Promise<Identity> => {
+  const verify: People["verify"] = async (token, readUserinfo) => {
     const holder = await identifyHolder(token, options);
     if (holder !== undefined) return holder;
-    const { hasClaim, aliases = [], ...names } = await verifier(oidcOf(access())).verify(token);
-    const claims = access().groups.flatMap(({ claim }) => claim ?? []);
-    return { via: "oidc", ...names, aliases: [...aliases], claims: claims.filter(hasClaim) };
+    const groups = access().groups.flatMap(({ claim }) => claim ?? []);
+    const verified = await verifier(oidcOf(access())).verify(token, { groups, readUserinfo });
+    const { hasClaim, aliases = [], untold = [], ...names } = verified;
+    return { via: "oidc", ...names, aliases: [...aliases], untold: [...untold], claims: groups.filter(hasClaim) };
   };
   const byAccount = async (surface: Surface, name: string): Promise<Actor> => {
     const account = `${surface}:${name}`;
     return await identify(options, { id: account, name, accounts: [account] }, { account });
   };
   const byIdentity = async (identity: Identity): Promise<Actor> => {
-    const { via, sub, subject, claims } = identity;
+    const { via, sub, subject, claims, untold = [] } = identity;
     if (via === "token") return await identify(options, { id: subject, name: subject }, { account: subject });
     const person = { id: `oidc:${sub}`, name: subject, accounts: identityAccounts(identity) };
-    return await identify(options, person, { account: `${via}:${subject}`, claims });
+    const { standing, ...actor } = await identify(options, person, { account: `${via}:${subject}`, claims });
+    return { ...actor, standing: { source: standing?.source, untold: [...untold, ...(standing?.untold ?? [])] } };
   };
   return {
     bySlack: async (memberId) => await byAccount("slack", memberId),
@@ -243,5 +245,5 @@ function openIdTokens(oidc: Oidc, env: OpenPeopleOptions["env"]): IdTokens {
     const { createIdTokens } = await import("../people/identity/id-tokens.ts");
     return createIdTokens({ oidc, clock: systemClock, proxies: env });
   });
-  return { verify: async (token) => await (await open()).verify(token) };
+  return { verify: async (token, more) => await (await open()).verify(token, more) };
 }

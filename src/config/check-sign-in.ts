@@ -24,6 +24,7 @@ export function checkSignIn(config: Config): readonly ConfigProblem[] {
     ...(oidc !== undefined && access.oidc === undefined
       ? [configError(["signIn", "oidc"], "no-issuer", noIssuer)]
       : []),
+    ...checkScopes(config),
     ...(proxy === undefined ? [] : checkProxy(proxy, config)),
   ];
 }
@@ -32,6 +33,20 @@ function checkPublicUrl({ externalUrl, listen }: Config): readonly ConfigProblem
   if (isProtectedAddress(externalUrl ?? `http://${listen}`)) return [];
   const why = "signing in needs an `externalUrl` with https, except on loopback: over http, sessions could be stolen";
   return [configError(["signIn"], "unprotected-sign-in", why)];
+}
+
+/** Google shows this mistake on a page of its own, so that sealwatch never hears of it. */
+const WITHOUT_GROUPS_SCOPE = new Map([
+  ["accounts.google.com", "Google"],
+  ["login.microsoftonline.com", "Entra ID"],
+]);
+
+function checkScopes({ signIn, access }: Config): readonly ConfigProblem[] {
+  const provider = WITHOUT_GROUPS_SCOPE.get(URL.parse(access.oidc?.issuer ?? "")?.hostname ?? "");
+  const index = signIn?.oidc?.scopes.indexOf("groups") ?? -1;
+  if (provider === undefined || index === -1) return [];
+  const message = `${provider} has no scope \`groups\` and refuses every sign-in that asks for it; remove it`;
+  return [{ path: ["signIn", "oidc", "scopes", index], rule: "unknown-scope", severity: "warning", message }];
 }
 
 function checkProxy({ addresses, secret, groupsHeader }: SignInProxy, { access }: Config): readonly ConfigProblem[] {

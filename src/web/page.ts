@@ -93,7 +93,7 @@ function visitorNotice(response: Response): Html | undefined {
   const url = signInUrl(response);
   const link = url !== undefined && html` <a href="${url}">Sign in</a>`;
   if (why !== undefined) return html`<p class="banner warn">You are not signed in: ${why}.${link}</p>`;
-  if (mayRead) return undefined;
+  if (mayRead || response.req.baseUrl.startsWith("/sign-in")) return undefined;
   const lack = person === undefined ? "you are not signed in" : html`<a href="/sign-in">you have no role</a>`;
   return html`<p class="banner idle">You see only a summary, because ${lack}.${link}</p>`;
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { loadConfig } from "../../src/config/load.ts";
+import { allFindings, loadConfig } from "../../src/config/load.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
 import { fakeDisk } from "./fake-disk.ts";
 
@@ -36,4 +36,21 @@ it.each([
   ],
 ])("refuses %s", async (_what, parts, error) => {
   expect(await errorsOf(parts)).toContain(error);
+});
+
+it.each([
+  ["https://accounts.google.com", ["unknown-scope"]],
+  ["https://login.microsoftonline.com/tenant/v2.0", ["unknown-scope"]],
+  ["https://example.okta.com", []],
+])("judges the scope groups at %s: %j", async (issuer, rules) => {
+  const parts = {
+    signIn: { sessionKey, oidc: { scopes: ["email", "groups"] } },
+    access: { oidc: { ...oidc, issuer } },
+  };
+  const readers = fakeDisk({ "c.yaml": JSON.stringify({ ...GOOD, ...parts }) });
+
+  const loading = await loadConfig({ file: "c.yaml", env: { KEY: "k".repeat(32) }, readers });
+
+  expect(loading.ok).toBe(true);
+  expect(allFindings(loading).flatMap(({ rule }) => (rule.includes("scope") ? rule : []))).toEqual(rules);
 });

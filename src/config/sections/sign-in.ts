@@ -16,7 +16,7 @@ const Provider = z.strictObject({
   scopes: z
     .array(z.string().regex(/^[!#-[\]-~]+$/u, "one scope, without spaces"))
     .default([])
-    .describe("Scopes to ask for besides `openid`, such as `email` and `groups`."),
+    .describe("Scopes to ask for besides `openid`, such as `email` and `profile`."),
 });
 
 const Proxy = z.strictObject({

@@ -11,5 +11,9 @@ export const Identity = z.object({
   aliases: z.array(z.string()).optional(),
   /** Those of the configured groups' claims that the person has. */
   claims: z.array(z.object({ name: z.string().optional(), value: z.string() })),
+  /** The names of the claims that the issuer sent, for display. */
+  received: z.string().optional(),
+  /** Clauses that say why the person may lack a group. */
+  untold: z.array(z.string()).optional(),
 });
 export type Identity = z.infer<typeof Identity>;

@@ -6,19 +6,20 @@ import type { Secret } from "../../lib/secret.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
 import type { GroupClaim } from "../access/roster.ts";
 import { openIssuer, type IssuerConnection } from "./ask-service.ts";
+import { isComplete, personIn, refused, type Claims, type VerifiedToken, type WantedClaims } from "./claims.ts";
 import { ALGORITHMS, createIssuerKeys, UnlistedAlgorithm } from "./issuer-keys.ts";
 
 /** Verifies the ID tokens of one issuer. Throws `FailureError` with the reason `denied` for an invalid token. */
-export type IdTokens = { readonly verify: (token: Secret) => Promise<VerifiedToken> };
+export type IdTokens = { readonly verify: (token: Secret, more?: Verifying) => Promise<VerifiedToken> };
 
-export type VerifiedToken = {
-  /** The claim `sub`, which the issuer never reassigns to another person. */
-  readonly sub: string;
-  /** The value of `subjectClaim`, by which listed people are found. E-mail addresses are in lower case. */
-  readonly subject: string;
-  /** The e-mail address and user names in the token, verified or not, as accounts. */
-  readonly aliases?: readonly string[];
-  readonly hasClaim: (claim: GroupClaim) => boolean;
+/** Asks the issuer's userinfo endpoint; undefined if it has none. Throws `FailureError`. */
+export type ReadUserinfo = () => Promise<Claims | undefined>;
+
+type Verifying = {
+  /** The claims that the configured groups name. */
+  readonly groups?: readonly GroupClaim[];
+  /** Only for a token that came straight from the issuer. It is called if the token lacks a claim. */
+  readonly readUserinfo?: ReadUserinfo | undefined;
 };
 
 /** The section `access.oidc` of the configuration. `maxAge` is in milliseconds. */
@@ -40,7 +41,7 @@ export type IdTokensOptions = {
 
 const SKEW_SECONDS = 30;
 
-/** Tokens are limited to the size of an HTTP header; real ones are shorter. */
+/** The size of an HTTP header. It does not limit the issuer's own answer, which may list hundreds of groups. */
 const MOST_CHARACTERS = 16_384;
 
 /** The claims that we rely on; all others are kept as they are. */
@@ -56,9 +57,9 @@ export type IdTokenClaims = z.infer<typeof IdTokenClaims>;
 export function createIdTokens({ oidc, clock, proxies, timeoutMs = 5000 }: IdTokensOptions): IdTokens {
   const keys = createIssuerKeys({ issuer: oidc.issuer, service: openIssuer(oidc, proxies), clock, timeoutMs });
   return {
-    verify: async (token) => {
+    verify: async (token, { groups = [], readUserinfo } = {}) => {
       const text = token.reveal();
-      if (text.length > MOST_CHARACTERS) throw refused("it is longer than any token");
+      if (readUserinfo === undefined && text.length > MOST_CHARACTERS) throw refused("it is longer than any token");
       const { payload, protectedHeader } = await verifySigned(text, keys, { oidc, now: new Date(clock.now()) });
       const { typ } = protectedHeader;
       if (typ !== undefined && typ.toUpperCase() !== "JWT")
@@ -66,7 +67,11 @@ export function createIdTokens({ oidc, clock, proxies, timeoutMs = 5000 }: IdTok
       const claims = IdTokenClaims.safeParse(payload);
       if (!claims.success)
         throw refused("its sub, azp or email_verified does not have the form that an ID token requires");
-      return factsOf(claims.data, oidc);
+      requireOwnClient(claims.data, oidc);
+      const wanted = { ...oidc, groups: [...new Set(groups.map(({ name = oidc.groupsClaim }) => name))] };
+      if (readUserinfo === undefined || isComplete(claims.data, wanted))
+        return personIn({ token: claims.data }, wanted);
+      return await withUserinfo(claims.data, wanted, readUserinfo);
     },
   };
 }
@@ -92,37 +97,35 @@ async function verifySigned(text: string, keys: JWTVerifyGetKey, { oidc, now }: 
 }
 
 /** A token with several audiences, or one that was issued to another client, names its client in `azp`. */
-function factsOf(claims: IdTokenClaims, { audience, subjectClaim, groupsClaim }: OidcSettings): VerifiedToken {
+function requireOwnClient(claims: IdTokenClaims, { audience }: OidcSettings): void {
   const several = Array.isArray(claims["aud"]) && claims["aud"].length > 1;
   if ((several || claims.azp !== undefined) && claims.azp !== audience)
     throw refused("it was issued to another client (azp)");
-  const subject = textClaim(claims, subjectClaim);
-  if (subject === undefined || !/^\P{C}+$/u.test(subject)) throw refused(`its claim ${subjectClaim} is not a string`);
-  const isEmail = subjectClaim === "email";
-  if (isEmail && claims.email_verified !== true)
-    throw refused("the issuer does not say that the e-mail address was verified (email_verified)");
-  return {
-    sub: claims.sub,
-    subject: isEmail ? subject.toLowerCase() : subject,
-    aliases: aliasesIn(claims),
-    hasClaim: ({ name = groupsClaim, value }) => hasClaim(claims, name, value),
-  };
 }
 
-const ALIAS_KINDS = { email: "email", preferred_username: "user", upn: "user", username: "user" };
+const NO_USERINFO = "the provider's userinfo endpoint failed, so groups may be missing; sign in again";
 
-/** The limit keeps a session within the size of a cookie. */
-function aliasesIn(claims: Claims): readonly string[] {
-  const aliases = Object.entries(ALIAS_KINDS).flatMap(([claim, kind]) => {
-    const value = textClaim(claims, claim) ?? "";
-    return /^\P{C}{1,255}$/u.test(value) ? `${kind}:${value}` : [];
-  });
-  return [...new Set(aliases)];
+/** If the endpoint fails, a token that identifies the person is enough: they only lack the groups that it would add. */
+async function withUserinfo(token: IdTokenClaims, wanted: WantedClaims, read: ReadUserinfo): Promise<VerifiedToken> {
+  let userinfo: Claims | undefined;
+  try {
+    userinfo = await read();
+  } catch (failure) {
+    if (!(failure instanceof FailureError)) throw failure;
+    const person = personOr(failure, token, wanted);
+    return { ...person, untold: person.untold?.length === 0 ? [] : [NO_USERINFO] };
+  }
+  if (userinfo === undefined) return personIn({ token }, wanted);
+  if (userinfo["sub"] !== token.sub) throw refused("the issuer's userinfo endpoint describes another person (sub)");
+  return personIn({ token, userinfo }, wanted);
 }
 
-function refused(why: string, cause?: unknown): FailureError {
-  const message = `cannot tell who you are by the ID token: ${why}`;
-  return new FailureError({ reason: "denied", retryable: false, message }, { cause });
+function personOr(failure: FailureError, token: IdTokenClaims, wanted: WantedClaims): VerifiedToken {
+  try {
+    return personIn({ token }, wanted);
+  } catch {
+    throw failure;
+  }
 }
 
 /** In our own words, so that nothing from the token leaks except the names of claims and of known algorithms. */
@@ -154,28 +157,4 @@ function claimWords(claim: string, audience: string): string {
     default:
       return `its claim ${claim} does not have the form that an ID token requires`;
   }
-}
-
-export type Claims = { readonly [name: string]: unknown };
-
-/** If no claim has this name, it is read as a path with dots (`realm_access.roles`). */
-export function claimAt(claims: Claims, name: string): unknown {
-  if (Object.hasOwn(claims, name)) return claims[name];
-  let found: unknown = claims;
-  for (const part of name.split(".")) {
-    if (typeof found !== "object" || found === null || !Object.hasOwn(found, part)) return undefined;
-    found = (found as Claims)[part];
-  }
-  return found;
-}
-
-export function textClaim(claims: Claims, name: string): string | undefined {
-  const value = claimAt(claims, name);
-  return typeof value === "string" && value !== "" ? value : undefined;
-}
-
-/** Matches a string, or a list that contains it. Numbers and booleans never match. */
-export function hasClaim(claims: Claims, name: string, wanted: string): boolean {
-  const value = claimAt(claims, name);
-  return value === wanted || (Array.isArray(value) && value.includes(wanted));
 }

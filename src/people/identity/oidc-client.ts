@@ -4,16 +4,20 @@ import { Secret } from "../../lib/secret.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
 import { isProtectedAddress } from "../access/sources.ts";
 import { askService, openIssuer, type IssuerConnection } from "./ask-service.ts";
-import type { OidcSettings } from "./id-tokens.ts";
+import type { Claims } from "./claims.ts";
+import type { OidcSettings, ReadUserinfo } from "./id-tokens.ts";
 import type { PendingSignIn } from "./sessions.ts";
+import { signInFailure, type Attempt } from "./sign-in-failure.ts";
 
 /** The authorization code flow with PKCE. Both calls throw `FailureError`. */
 export type OidcClient = {
   /** Where to send the browser, and what it must bring back. */
   readonly begin: (next: string) => Promise<{ readonly url: string; readonly pending: PendingSignIn }>;
   /** Exchanges the provider's answer for an ID token with the right nonce. The caller MUST verify its signature. */
-  readonly finish: (answer: URLSearchParams, pending: PendingSignIn) => Promise<Secret>;
+  readonly finish: (answer: URLSearchParams, pending: PendingSignIn) => Promise<Granted>;
 };
+
+type Granted = { readonly idToken: Secret; readonly readUserinfo: ReadUserinfo };
 
 type OidcClientOptions = {
   readonly oidc: Pick<OidcSettings, "issuer" | "audience"> & IssuerConnection;
@@ -27,13 +31,14 @@ export function createOidcClient(options: OidcClientOptions): OidcClient {
   const { oidc, scopes, redirectUri, readClientSecret } = options;
   const client = { client_id: oidc.audience };
   const http = httpOptions(options);
+  const attempt = { issuer: oidc.issuer, scopes };
   const discover = async (): Promise<oauth.AuthorizationServer> => {
     const issuer = new URL(oidc.issuer);
     return await oauth.processDiscoveryResponse(issuer, await oauth.discoveryRequest(issuer, http));
   };
   return {
     begin: async (next) =>
-      await explained(oidc.issuer, async () => {
+      await explained(attempt, async () => {
         const { authorization_endpoint: endpoint = "" } = await discover();
         if (!isProtectedAddress(endpoint)) throw new Error("it names no authorization_endpoint with https");
         const verifier = oauth.generateRandomCodeVerifier();
@@ -52,19 +57,43 @@ export function createOidcClient(options: OidcClientOptions): OidcClient {
         for (const [name, value] of Object.entries(parameters)) url.searchParams.set(name, value);
         return { url: url.href, pending };
       }),
-    finish: async (answer, { state, nonce, verifier }) =>
-      await explained(oidc.issuer, async () => {
+    finish: async (answer, { state, nonce, verifier }) => {
+      const secret = await readClientSecret?.();
+      const secrets = [secret, new Secret(answer.get("code") ?? ""), new Secret(verifier)];
+      return await explained({ ...attempt, secrets }, async () => {
         const server = await discover();
         const code = oauth.validateAuthResponse(server, client, answer, state);
-        const login = clientLogin(server, await readClientSecret?.());
+        const login = clientLogin(server, secret);
         const sent = oauth.authorizationCodeGrantRequest(server, client, login, code, redirectUri, verifier, http);
         const tokens = await oauth.processAuthorizationCodeResponse(server, client, await sent, {
           expectedNonce: nonce,
           requireIdToken: true,
         });
-        return new Secret(tokens.id_token ?? "");
-      }),
+        const readUserinfo = async () => await userinfoOf(server, client, tokens.access_token, http);
+        return { idToken: new Secret(tokens.id_token ?? ""), readUserinfo };
+      });
+    },
   };
+}
+
+/** The caller MUST compare `sub` with that of the verified ID token. */
+async function userinfoOf(
+  server: oauth.AuthorizationServer,
+  client: oauth.Client,
+  accessToken: string,
+  http: oauth.UserInfoRequestOptions,
+): Promise<Claims | undefined> {
+  if (server.userinfo_endpoint === undefined) return undefined;
+  let status = 200;
+  try {
+    const answer = await oauth.userInfoRequest(server, client, accessToken, http);
+    ({ status } = answer);
+    return await oauth.processUserInfoResponse(server, client, oauth.skipSubjectCheck, answer);
+  } catch (error) {
+    const why = status === 200 ? toFailure(error).message : `it answers HTTP ${status}`;
+    const message = `cannot read your claims at the userinfo endpoint of ${server.issuer}: ${why}`;
+    throw new FailureError({ reason: "invalid-answer", retryable: true, message });
+  }
 }
 
 function httpOptions({ oidc, proxies }: OidcClientOptions) {
@@ -93,21 +122,10 @@ function clientLogin(server: oauth.AuthorizationServer, secret: Secret | undefin
     headers.set("authorization", `Basic ${btoa(`${encodeURIComponent(id)}:${encodeURIComponent(secret.reveal())}`)}`);
 }
 
-async function explained<T>(issuer: string, work: () => Promise<T>): Promise<T> {
+async function explained<T>(attempt: Attempt, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
-    if (error instanceof FailureError) throw error;
-    const message = `cannot sign you in at ${issuer}: ${whyFailed(error)}`;
-    throw new FailureError({ reason: "denied", retryable: false, message });
+    throw signInFailure(error, attempt);
   }
-}
-
-/** The provider's own description is left out: it comes through the browser, so any link could dictate it. */
-function whyFailed(error: unknown): string {
-  if (!(error instanceof oauth.AuthorizationResponseError || error instanceof oauth.ResponseBodyError))
-    return `${toFailure(error).message}; try again`;
-  const code = /^[a-z_]{1,40}$/u.test(error.error) ? error.error : "an error";
-  const advice = code === "invalid_client" ? "check access.oidc.audience and signIn.oidc.clientSecret" : "try again";
-  return `it answered with ${code}; ${advice}`;
 }

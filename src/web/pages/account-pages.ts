@@ -7,16 +7,32 @@ import { timeTag } from "./text.ts";
 export function accountPage({ name, role, groups, standing }: Actor, { identity, expiresAt }: Session): Page {
   const noRole = html`None. Ask the person who maintains sealwatch's configuration to list you with <code>oidc: ${identity.subject}</code>.`;
   const body = html`<h1>You are ${name}</h1>
+    ${standing?.untold.map((clause) => html`<p class="banner warn">Note: ${clause}.</p>`)}
     <section><dl>
       <dt>Role</dt><dd>${role === undefined ? noRole : html`<b>${role}</b> <span class="soft">from ${standing?.source}</span>`}</dd>
       <dt>Groups</dt><dd>${groups.length === 0 ? "None." : groups.join(", ")}</dd>
+      ${identity.received !== undefined && html`<dt>Claims received</dt><dd>${identity.received}</dd>`}
       ${identity.via !== "proxy" && html`<dt>Signed in until</dt><dd>${timeTag(expiresAt)}</dd>`}</dl>
-      ${standing?.untold.map((clause) => html`<p class="soft">Note: ${clause}.</p>`)}
       ${identity.via !== "proxy" && html`<form method="post" action="/sign-in/end"><button>Sign out</button></form>`}</section>
     <section><h2>Your assistant</h2>
       <p>With a token, an assistant may read what you may read, and start runs that only read. It can never approve or answer a run.</p>
       <form method="post" action="/sign-in/assistant"><button>Make a token for an assistant</button></form></section>`;
   return { title: name, body };
+}
+
+/** `message` reads `cannot …: why; what to do`. `next` is the page that the person wanted. */
+export function signInFailedPage(message: string, next: string): Page {
+  const [why = "", ...advice] = message.split("; ");
+  const body = html`<h1>Sign-in failed</h1>
+    <section class="alarm" role="alert"><p>${sentence(why)}</p>${advice.length > 0 && html`<p><b>${sentence(advice.join("; "))}</b></p>`}</section>
+    <p><a href="/sign-in/begin?next=${encodeURIComponent(next)}">Try again</a></p>
+    <p class="soft">Slack, and a terminal on sealwatch's host, work without this sign-in.</p>`;
+  return { title: "Sign-in failed", body };
+}
+
+/** Leaves a leading name or key as it is spelled. */
+function sentence(clause: string): string {
+  return `${clause.replace(/^(?!sealwatch|\w+[._])\p{Ll}/u, (letter) => letter.toUpperCase())}.`;
 }
 
 export function terminalPage({ name }: Actor): Page {

@@ -3,10 +3,17 @@ import type { Clock } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { OidcClient } from "../../people/identity/oidc-client.ts";
-import { PENDING_MS } from "../../people/identity/sessions.ts";
+import { PENDING_MS, type PendingSignIn } from "../../people/identity/sessions.ts";
 import { sendPage, signInUrl } from "../page.ts";
-import { accountPage, assistantTokenPage, terminalCodePage, terminalPage } from "../pages/account-pages.ts";
+import {
+  accountPage,
+  assistantTokenPage,
+  signInFailedPage,
+  terminalCodePage,
+  terminalPage,
+} from "../pages/account-pages.ts";
 import { refusedPage } from "../pages/error-pages.ts";
+import { createSignInLog } from "./failure-log.ts";
 import { takeForm } from "./forms.ts";
 import type { SignIn } from "./sign-in.ts";
 import { createTokenForm } from "./token-form.ts";
@@ -48,7 +55,10 @@ export function createSignInRouter(parts: Parts): Router {
   );
   if (signIn.proxy !== undefined) return router;
   if (provider === undefined) router.use("/begin", tokenForm(parts));
-  else router.get("/begin", begin(parts, provider)).get("/callback", finish(parts, provider));
+  else {
+    const flow = { ...parts, provider, logFailure: createSignInLog(logger, parts.clock) };
+    router.get("/begin", begin(flow)).get("/callback", finish(flow));
+  }
   router.post(
     "/end",
     ...takeForm(signIn, async ({ session }, _request, response) => {
@@ -73,13 +83,20 @@ function forPerson(answer: (response: Response, person: Person) => void): Reques
   };
 }
 
-function begin({ signIn: { sessions, publicUrl } }: Parts, provider: OidcClient): RequestHandler {
-  return async ({ query: { next } }, response) =>
-    await orExplained(response, async () => {
-      const { url, pending } = await provider.begin(typeof next === "string" && OWN_PAGE.test(next) ? next : "/");
+type Flow = Parts & { readonly provider: OidcClient; readonly logFailure: (error: unknown) => void };
+
+function begin(flow: Flow): RequestHandler {
+  const { sessions, publicUrl } = flow.signIn;
+  return async ({ query }, response) => {
+    const next = typeof query["next"] === "string" && OWN_PAGE.test(query["next"]) ? query["next"] : "/";
+    try {
+      const { url, pending } = await flow.provider.begin(next);
       cookieOf(publicUrl, "pending").write(response, await sessions.writePending(pending), PENDING_MS);
       response.redirect(303, url);
-    });
+    } catch (error) {
+      explain(flow, response, error, next);
+    }
+  };
 }
 
 function tokenForm({ signIn, clock, logger }: Parts): Router {
@@ -96,19 +113,20 @@ function tokenForm({ signIn, clock, logger }: Parts): Router {
 /** The pages to which a person may return. The limit keeps the cookie below a browser's 4 kB. */
 const OWN_PAGE = /^\/(?:runs|runbooks|sign-in$|sign-in\/terminal\/)[!-[\]-~]{0,1500}$/u;
 
-function finish({ signIn, clock, logger }: Parts, provider: OidcClient): RequestHandler {
+function finish(flow: Flow): RequestHandler {
+  const { signIn, provider, clock, logger } = flow;
   const { sessions, publicUrl } = signIn;
-  return async (request, response) =>
-    await orExplained(response, async () => {
+  return async (request, response) => {
+    let pending: PendingSignIn | undefined;
+    try {
       const cookie = cookieOf(publicUrl, "pending").read(request);
-      if (cookie === undefined) {
-        const why = "This sign-in was not begun in this browser, or more than ten minutes ago. Sign in again.";
-        return sendPage(response, refusedPage(why));
-      }
-      const pending = await sessions.readPending(cookie);
-      const idToken = await provider.finish(new URL(request.url, publicUrl).searchParams, pending);
-      const session = sessions.begin(await signIn.verify(idToken));
-      logger.info("a person signed in", { person: (await signIn.actorOf(session.identity)).id });
+      if (cookie === undefined) throw new FailureError({ reason: "denied", retryable: false, message: NOT_BEGUN });
+      pending = await sessions.readPending(cookie);
+      const { idToken, readUserinfo } = await provider.finish(new URL(request.url, publicUrl).searchParams, pending);
+      const session = sessions.begin(await signIn.verify(idToken, readUserinfo));
+      const { id, role } = await signIn.actorOf(session.identity);
+      const { received, untold = [] } = session.identity;
+      logger.info("a person signed in", { person: id, role, claims: received, note: untold[0] });
       cookieOf(publicUrl, "pending").clear(response);
       cookieOf(publicUrl, "session").write(
         response,
@@ -116,15 +134,16 @@ function finish({ signIn, clock, logger }: Parts, provider: OidcClient): Request
         session.expiresAt - clock.now(),
       );
       response.redirect(303, publicUrl + pending.next);
-    });
+    } catch (error) {
+      explain(flow, response, error, pending?.next ?? "/");
+    }
+  };
 }
 
-async function orExplained(response: Response, work: () => Promise<void>): Promise<void> {
-  try {
-    await work();
-  } catch (error) {
-    if (!(error instanceof FailureError)) throw error;
-    const page = refusedPage(`${error.message}. Slack, and a terminal beside the store, work without the provider.`);
-    sendPage(response, { ...page, title: "You are not signed in", status: error.reason === "denied" ? 403 : 502 });
-  }
+const NOT_BEGUN = "cannot sign you in: this sign-in was not begun in this browser, or more than ten minutes ago";
+
+function explain({ logFailure }: Flow, response: Response, error: unknown, next: string): void {
+  if (!(error instanceof FailureError)) throw error;
+  logFailure(error);
+  sendPage(response, { ...signInFailedPage(error.message, next), status: error.reason === "denied" ? 403 : 502 });
 }

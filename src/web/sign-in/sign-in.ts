@@ -2,6 +2,7 @@ import type { IncomingMessage } from "node:http";
 import type { Secret } from "../../lib/secret.ts";
 import type { Identity } from "../../people/access/identity.ts";
 import type { Actor, Person } from "../../people/access/person.ts";
+import type { ReadUserinfo } from "../../people/identity/id-tokens.ts";
 import type { OidcClient } from "../../people/identity/oidc-client.ts";
 import type { Sessions } from "../../people/identity/sessions.ts";
 import type { RunService } from "../../runs/runner/ports.ts";
@@ -16,7 +17,7 @@ export type SignIn = {
   /** Undefined if the proxy names no person. Throws `FailureError` for a header that did not come from the proxy. */
   readonly proxy?: ((request: IncomingMessage) => Promise<Identity | undefined>) | undefined;
   /** Throws `FailureError` if the ID token or personal token is invalid. */
-  readonly verify: (idToken: Secret) => Promise<Identity>;
+  readonly verify: (idToken: Secret, readUserinfo?: ReadUserinfo) => Promise<Identity>;
   /** The person with their current role. */
   readonly actorOf: (identity: Identity) => Promise<Actor>;
   /** A string says why this person cannot be put in charge of a run. */
