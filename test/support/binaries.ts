@@ -135,6 +135,18 @@ export const TOOLS = {
     versionArgs: ["version"],
     get: "test/support/fetch weed 4.18 (it needs micromamba)",
   },
+  "oauth2-proxy": {
+    paths: [".cache/oauth2-proxy/7.15.1/oauth2-proxy"],
+    names: ["oauth2-proxy"],
+    versionArgs: ["--version"],
+    get: "test/support/fetch oauth2-proxy 7.15.1 (it needs micromamba)",
+  },
+  keycloak: {
+    paths: [".cache/keycloak/bin/kc.sh"],
+    names: [],
+    versionArgs: ["--version"],
+    get: "test/support/fetch-keycloak 26.4.0 (it needs Maven and Java 17)",
+  },
   openssl: { paths: [], names: ["openssl"], versionArgs: ["version"], get: "apt-get install openssl" },
   // Debian keeps it off PATH, in a directory a version; initdb is beside it.
   postgresql: {

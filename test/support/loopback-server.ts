@@ -15,6 +15,8 @@ export type LoopbackOptions = {
   readonly directory: string;
   /** Answers 200 when the server is ready. Without it, the server is ready when it listens. */
   readonly readyPath?: string;
+  /** Default: a minute. */
+  readonly readyWithinMs?: number;
 };
 
 /** A server that is ready, at `http://127.0.0.1:<port>`. */
@@ -40,7 +42,7 @@ export async function startLoopbackServer(options: LoopbackOptions): Promise<Loo
 }
 
 async function start(options: LoopbackOptions, port: number): Promise<LoopbackServer> {
-  const { name, command, directory, readyPath } = options;
+  const { name, command, directory, readyPath, readyWithinMs = 60_000 } = options;
   const address = `http://127.0.0.1:${port}`;
   const logFile = `${directory}/${name}.log`;
   const running = await startOwnedProcess({ name, command, args: options.args(port), logFile, directory });
@@ -51,6 +53,7 @@ async function start(options: LoopbackOptions, port: number): Promise<LoopbackSe
   try {
     await waitFor(`${name} ready`, () => (readyPath === undefined ? listens(port) : isReady(address + readyPath)), {
       signal: early.signal,
+      timeoutMs: readyWithinMs,
     });
     return { address, process: running, startAgain: async () => await start(options, port) };
   } catch (error) {

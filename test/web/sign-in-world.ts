@@ -31,6 +31,9 @@ export const HAND_OVER = {
   ],
 };
 
+/** Has the signs that providers put into theirs. */
+export const CLIENT_SECRET = "canary~client_secret-1.+/=";
+
 const SECRETS = {
   BOT: "xoxb-canary-bot-token-0001",
   APP: "xapp-canary-app-token-0001",
@@ -38,6 +41,7 @@ const SECRETS = {
   SESSION_KEY: "canary-session-key-of-more-than-32-characters",
   PROXY: "canary-secret-of-the-proxy",
   ON_CALL: "canary-key-of-the-schedule",
+  CLIENT: CLIENT_SECRET,
 };
 
 export const BEHIND_PROXY = {

@@ -1,0 +1,117 @@
+import { afterAll, beforeAll, expect, it } from "@jest/globals";
+import { requireBinary } from "../../support/binaries.ts";
+import { startLoopbackServer } from "../../support/loopback-server.ts";
+import { describeWith } from "../../support/real.ts";
+import { temporaryDirectory } from "../../support/temporary-directory.ts";
+import { CLIENT_SECRET, startSignInWorld, type SignInWorld } from "../sign-in-world.ts";
+import { CLIENT_ID, recipe } from "./recipes.ts";
+import { newVisitor } from "./visit.ts";
+
+const PASSWORD = "a-throw-away-password";
+
+const user = (username: string, emailVerified: boolean) => ({
+  username,
+  firstName: username,
+  lastName: "Example",
+  email: `${username}@example.com`,
+  emailVerified,
+  enabled: true,
+  groups: ["/vault-approver"],
+  credentials: [{ type: "password", value: PASSWORD }],
+});
+
+type Setting = { readonly inIdToken?: boolean; readonly secret?: string; readonly scopes?: readonly string[] };
+
+/** The client as the manual describes it. */
+const clientOf = (clientId: string, address: string, { inIdToken = true, secret = CLIENT_SECRET }: Setting) => ({
+  clientId,
+  secret,
+  redirectUris: [`${address}/sign-in/callback`],
+  protocolMappers: [
+    {
+      name: "groups",
+      protocol: "openid-connect",
+      protocolMapper: "oidc-group-membership-mapper",
+      config: {
+        "claim.name": "groups",
+        "full.path": "false",
+        "id.token.claim": String(inIdToken),
+        "userinfo.token.claim": "true",
+      },
+    },
+  ],
+});
+
+describeWith(["keycloak"], "the manual's recipe at a real Keycloak", () => {
+  const resources = new AsyncDisposableStack();
+  let address = "";
+  let clients = 0;
+
+  async function create(path: string, body: object): Promise<void> {
+    const form = { grant_type: "password", client_id: "admin-cli", username: "admin", password: PASSWORD };
+    const { html } = await newVisitor()(`${address}/realms/master/protocol/openid-connect/token`, { form });
+    const { access_token: token } = JSON.parse(html) as { access_token: string };
+    const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
+    const answer = await fetch(`${address}/admin/${path}`, { method: "POST", headers, body: JSON.stringify(body) });
+    if (!answer.ok) throw new Error(`cannot create ${path}: ${await answer.text()}`);
+  }
+
+  beforeAll(async () => {
+    const server = await startLoopbackServer({
+      name: "keycloak",
+      command: requireBinary("keycloak"),
+      directory: resources.use(await temporaryDirectory()).path,
+      readyPath: "/realms/master",
+      readyWithinMs: 480_000,
+      args: (port) => [
+        ...["start", "--optimized", "--cache=local", "--hostname-strict=false"],
+        ...["--http-enabled=true", "--http-host=127.0.0.1", `--http-port=${port}`],
+        ...["--bootstrap-admin-username=admin", `--bootstrap-admin-password=${PASSWORD}`],
+      ],
+    });
+    resources.defer(async () => await server.process.kill());
+    ({ address } = server);
+    const users = [user("bob", true), user("eve", false)];
+    await create("realms", { realm: "ops", enabled: true, groups: [{ name: "vault-approver" }], users });
+  }, 600_000);
+
+  afterAll(async () => await resources.disposeAsync());
+
+  async function start({ scopes, ...setting }: Setting = {}): Promise<SignInWorld> {
+    const audience = `${CLIENT_ID}-${++clients}`;
+    const changes = { issuer: `${address}/realms/ops`, oidc: { audience }, ...(scopes && { scopes }) };
+    const world = await startSignInWorld(await recipe("Keycloak", changes));
+    await create("realms/ops/clients", clientOf(audience, world.app.address, setting));
+    return world;
+  }
+
+  async function signIn({ app }: SignInWorld, username: string): Promise<string> {
+    const visit = newVisitor();
+    const { html, text } = await visit(`${app.address}/sign-in`);
+    const action = /id="kc-form-login"[^>]* action="([^"]+)"/u.exec(html)?.[1]?.replaceAll("&amp;", "&");
+    return action === undefined ? text : (await visit(action, { form: { username, password: PASSWORD } })).text;
+  }
+
+  it("signs bob in as an approver, and refuses an unverified address", async () => {
+    await using world = await start();
+
+    expect(await signIn(world, "bob")).toContain("You are bob Role approver");
+    expect(await signIn(world, "eve")).toMatch(/Sign-in failed.*verified at the provider/u);
+  });
+
+  it("finds groups that are only at userinfo", async () => {
+    await using world = await start({ inIdToken: false });
+
+    expect(await signIn(world, "bob")).toContain("You are bob Role approver");
+  });
+
+  it.each([
+    [{ scopes: ["email", "groups"] }, "signIn.oidc.scopes", "Invalid scopes"],
+    [{ secret: "another-secret" }, "signIn.oidc.clientSecret", "Invalid client"],
+  ])("with %j blames %s, and logs Keycloak's words", async (setting, key, description) => {
+    await using world = await start(setting);
+
+    expect(await signIn(world, "bob")).toContain(key);
+    expect(world.log()).toContain(`"description":"${description}`);
+  });
+});

@@ -1,0 +1,27 @@
+type Sent = { readonly form?: Record<string, string>; readonly headers?: Record<string, string> };
+
+/** A browser without scripts. It follows redirects and, as all servers are on one host, has one set of cookies. */
+export function newVisitor() {
+  const cookies = new Map<string, string>();
+  const visit = async (url: string, { form, headers }: Sent = {}): Promise<Visited> => {
+    const answer = await fetch(url, {
+      redirect: "manual",
+      headers: { Cookie: [...cookies.values()].join("; "), Origin: new URL(url).origin, ...headers },
+      ...(form && { method: "POST", body: new URLSearchParams(form) }),
+    });
+    for (const [pair = ""] of answer.headers.getSetCookie().map((line) => line.split(";"))) {
+      const [name = "", value] = pair.split("=");
+      // A browser drops a larger cookie.
+      if (value === "" || pair.length > 4096) cookies.delete(name);
+      else cookies.set(name, pair);
+    }
+    const html = await answer.text();
+    const next = answer.headers.get("Location");
+    if (next !== null) return await visit(new URL(next, url).href);
+    const text = html.replaceAll(/<style>[^]*<\/style>|<[^>]*>/gu, " ").replaceAll("&#39;", "'");
+    return { url, status: answer.status, html, text: text.replaceAll(/\s+/gu, " ") };
+  };
+  return visit;
+}
+
+type Visited = { readonly url: string; readonly status: number; readonly html: string; readonly text: string };
