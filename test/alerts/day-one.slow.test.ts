@@ -1,5 +1,7 @@
 import { expect, it } from "@jest/globals";
+import { DEFAULT_COLLECTORS } from "../../src/config/sections/exporter.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
+import { silentLogger, type Logger } from "../../src/lib/logger.ts";
 import { mergePolicy, renderPolicy } from "../../src/lib/vault-policy.ts";
 import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
@@ -12,7 +14,9 @@ import { PROBLEM_ALERTS, impatient, writeRules } from "../support/rules.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { editConfig, restart } from "../troubles/operator.ts";
 
-const collectors = createCollectors({ backups: [] });
+const collectors = createCollectors({ backups: [] }).filter(({ name }) =>
+  DEFAULT_COLLECTORS.some((each) => each === name),
+);
 const POLICY = renderPolicy(mergePolicy(collectors.flatMap(({ policy }) => policy)));
 
 /** Watches the server once with each token, as clusters of these names, until Prometheus has just these alerts. */
@@ -35,7 +39,12 @@ async function expectAlerts(server: OpenBaoCluster, tokens: Record<string, strin
     stack.defer(() => cluster.close());
     return cluster;
   });
-  const { url } = stack.use(await serve({ clusters, collectors, clock: { now: () => Date.now() } }));
+  const causes: string[] = [];
+  const logger: Logger = {
+    ...silentLogger,
+    warn: (_message, facts) => void (facts?.["vault_cluster"] === "good" && causes.push(String(facts["cause"]))),
+  };
+  const { url } = stack.use(await serve({ clusters, collectors, logger, clock: { now: () => Date.now() } }));
   const tuning = await impatient([...PROBLEM_ALERTS, "SealwatchCollectorFailing", "SealwatchTokenEndsSoon"]);
   const prometheus = stack.use(
     await startPrometheus({
@@ -52,7 +61,9 @@ async function expectAlerts(server: OpenBaoCluster, tokens: Record<string, strin
     expect(found.toSorted()).toEqual(alerts.map((alert) => `${alert} firing`));
     return true;
   };
-  await waitFor("these alerts alone", settle, { everyMs: 500 });
+  await waitFor("these alerts alone", settle, { everyMs: 500 }).catch((error: unknown) => {
+    throw new Error(`${String(error)}\nwith the good token:\n${causes.join("\n")}`);
+  });
 }
 
 describeOnBoth(["vault", "openbao", "openssl", "prometheus"], "on the first day, without Alertmanager,", (product) => {
