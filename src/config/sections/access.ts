@@ -80,7 +80,9 @@ export const Oidc = z
       .string()
       .min(1)
       .default("sub")
-      .describe("Claim that `people[].oidc` is compared with; `email` counts only with `email_verified` or `xms_edov`."),
+      .describe(
+        "Claim that `people[].oidc` is compared with; `email` counts only with `email_verified` or `xms_edov`.",
+      ),
     groupsClaim: z
       .string()
       .min(1)

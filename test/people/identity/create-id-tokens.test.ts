@@ -225,7 +225,7 @@ const bad: readonly Bad[] = [
     name: "does not name the human",
     parts: {},
     options: { subjectClaim: "preferred_username" },
-    says: "its claim preferred_username is not a string",
+    says: "the issuer sent no claim preferred_username, only sub",
   },
   {
     name: "names a human with characters that no terminal should show",
