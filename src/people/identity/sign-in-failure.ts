@@ -31,9 +31,10 @@ export function signInFailure(error: unknown, { issuer, scopes, secrets = [] }: 
     return new FailureError({ reason: "denied", retryable: false, message: `${cannot}: ${whyInvalid(error)}` });
   const code = /^[a-z_]{1,40}$/u.test(error.error) ? error.error : "an error";
   const advice = error instanceof oauth.AuthorizationResponseError ? atLogin(code, scopes) : atTokenEndpoint(code);
+  const said = typeof error.error_description === "string" ? error.error_description : "";
   const description = secrets
     .flatMap((secret) => secret?.reveal() || [])
-    .reduce((text, secret) => text.replaceAll(secret, "<redacted>"), String(error.error_description ?? ""));
+    .reduce((text, secret) => text.replaceAll(secret, "<redacted>"), said);
   const line = redact(description.replaceAll(/[\p{C}\s]+/gu, " ")).slice(0, MOST_CHARACTERS);
   return new ProviderRefusal(`${cannot}: it answered with ${code}; ${advice}`, line === "" ? undefined : line);
 }

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { jest } from "@jest/globals";
 import { exportJWK, generateKeyPair } from "jose";
-import Provider from "oidc-provider";
+import { Provider } from "oidc-provider";
 import { CLIENT_SECRET } from "../sign-in-world.ts";
 import { CLIENT_ID } from "./recipes.ts";
 

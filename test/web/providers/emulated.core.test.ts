@@ -61,7 +61,7 @@ describe("at Entra ID", () => {
     expect(unproven.log).toContain("a sign-in failed");
     expect(disowned.status).toBe(403);
     expect(member.text).toContain("You are bob@example.com Role approver");
-    expect(overage.text).toMatch(/Role None.*there are too many/u);
+    expect(overage.text).toMatch(/there are too many.*Role None/u);
     expect(overage.log).toContain("there are too many");
   });
 
@@ -102,7 +102,7 @@ describe("at a provider that has claims only at userinfo", () => {
       expect(log).not.toContain(CLIENT_SECRET);
     }
     const { text, log } = await site.signIn({ idToken: verified, endpoints: { "/me": [503, {}] } });
-    expect(text).toMatch(/You are bob Role None.*userinfo endpoint failed/u);
+    expect(text).toMatch(/You are bob .*userinfo endpoint failed.*Role None/u);
     expect(log).toContain("it answers HTTP 503");
   });
 });

@@ -64,9 +64,15 @@ describeWith(["keycloak"], "the manual's recipe at a real Keycloak", () => {
       readyPath: "/realms/master",
       readyWithinMs: 480_000,
       args: (port) => [
-        ...["start", "--optimized", "--cache=local", "--hostname-strict=false"],
-        ...["--http-enabled=true", "--http-host=127.0.0.1", `--http-port=${port}`],
-        ...["--bootstrap-admin-username=admin", `--bootstrap-admin-password=${PASSWORD}`],
+        "start",
+        "--optimized",
+        "--cache=local",
+        "--hostname-strict=false",
+        "--http-enabled=true",
+        "--http-host=127.0.0.1",
+        `--http-port=${port}`,
+        "--bootstrap-admin-username=admin",
+        `--bootstrap-admin-password=${PASSWORD}`,
       ],
     });
     resources.defer(async () => await server.process.kill());
