@@ -115,6 +115,8 @@ describe("a command of sealwatch that a Markdown file names", () => {
       "--ipc", // docker
       "--kubelet-certificate-authority", // kube-apiserver
       "--label", // docker
+      "--oidc-email-claim", // oauth2-proxy
+      "--skip-auth-route", // oauth2-proxy
     ]);
   });
 });
