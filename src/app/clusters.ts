@@ -14,6 +14,12 @@ import { steadyClock, systemChance, systemClock, systemTimers } from "./system.t
 const FIRST_DISCOVERY_MS = 2000;
 
 /**
+ * A command looks only once, and finding the nodes behind one address takes a dozen requests in a row. Each has its
+ * own timeout, so an address that hangs does not cost this long.
+ */
+const ONLY_SURVEY_MS = 8000;
+
+/**
  * A cluster that a reload removed stays open this long, so that an approved call can finish. The longest call, a
  * revocation by prefix, may take twelve minutes.
  */
@@ -72,7 +78,7 @@ export function openClusters(configured: readonly ClusterConfig[], options: Clus
     all,
     discover: async () => {
       isDiscovering = true;
-      await startDiscovery(opened.items);
+      await startDiscovery(opened.items, options.readIntervalMs === undefined ? ONLY_SURVEY_MS : FIRST_DISCOVERY_MS);
     },
     follow: async (entries) => {
       const { came, went } = apply(entries);
@@ -89,12 +95,13 @@ export function openClusters(configured: readonly ClusterConfig[], options: Clus
 
 type Opened = { readonly cluster: VaultCluster; readonly discovery: Pick<NodeDiscovery, "start" | "stop"> | undefined };
 
-async function startDiscovery(clusters: readonly Opened[]): Promise<void> {
-  const lookups = clusters.map(async ({ discovery }) => await discovery?.start());
-  const { promise: late, resolve } = Promise.withResolvers<void>();
-  const cancel = systemTimers.after(FIRST_DISCOVERY_MS, resolve);
-  await Promise.race([Promise.all(lookups), late]);
-  cancel();
+async function startDiscovery(clusters: readonly Opened[], surveyMs = FIRST_DISCOVERY_MS): Promise<void> {
+  const lookups = clusters.map(async ({ cluster, discovery }) => {
+    const { promise: late, resolve } = Promise.withResolvers<void>();
+    const cancel = systemTimers.after(cluster.oneAddress === undefined ? FIRST_DISCOVERY_MS : surveyMs, resolve);
+    await Promise.race([discovery?.start(), late]).finally(cancel);
+  });
+  await Promise.all(lookups);
 }
 
 function openCluster(config: ClusterConfig, { logger, ...options }: ClustersOptions): Opened {

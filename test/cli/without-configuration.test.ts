@@ -31,6 +31,13 @@ describe("without a configuration", () => {
     expect(await nodesSeen(envOf(files))).toBe(3);
   });
 
+  it("waits for the other nodes behind a slow link", async () => {
+    await using files = await startClusterFiles();
+    files.cluster.setLatency(550);
+
+    expect(await nodesSeen({ ...envOf(files), VAULT_TOKEN: files.cluster.rootToken })).toBe(3);
+  });
+
   it("prefers the variable to the saved token, and follows BAO_TOKEN_PATH", async () => {
     await using files = await startClusterFiles();
     await writeFile(join(files.directory, ".vault-token"), "expired");
