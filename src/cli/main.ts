@@ -72,6 +72,8 @@ export function createProgram(cli: Cli): Command {
   return program;
 }
 
+type StatusFlags = WithConfig & { readonly watch: boolean; readonly login: boolean };
+
 function addServerCommands(program: Command, cli: Cli): void {
   const { io, env, signal, done } = cli;
   program
@@ -100,9 +102,10 @@ function addServerCommands(program: Command, cli: Cli): void {
     .addOption(configOption(env))
     .addOption(jsonOption())
     .option("--watch", "look again every five seconds until Ctrl-C; with --json, print a line for each change", false)
-    .action(async (cluster: string | undefined, { config, json, watch }: WithConfig & { watch: boolean }) => {
+    .option("--login", "log in with clusters[].auth in a script too; at a terminal it always does", false)
+    .action(async (cluster: string | undefined, { config, json, watch, login }: StatusFlags) => {
       const { status } = await import("./subcommands/status.ts");
-      const options = { cluster, env, json, ...(watch && { watchUntil: signal }) };
+      const options = { cluster, env, json, login, ...(watch && { watchUntil: signal }) };
       done(await withSettings(cli, config, async (settings) => await status(io, settings, options)));
     });
   addDoctorCommand(program, cli);

@@ -70,7 +70,7 @@ function loginToken({ name, auth, namespace }: TokenConfig, dependencies: TokenD
 function withoutLogin(cluster: string): TokenSource {
   return {
     read: async () => {
-      const message = `cannot read ${cluster} with a token: this command does not log in; sealwatch doctor does`;
+      const message = `cannot read ${cluster} with a token: this command does not log in; sealwatch doctor does, and sealwatch status --login`;
       throw new FailureError({ reason: "denied", retryable: false, message });
     },
   };

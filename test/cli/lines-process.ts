@@ -15,6 +15,8 @@ export type Line = {
   readonly get?: string | undefined;
   /** What a person types; without it nobody is there. */
   readonly typed?: readonly string[] | undefined;
+  /** Variables for this line alone. */
+  readonly env?: Readonly<Record<string, string | undefined>>;
 };
 
 /** What came out of a line. */
@@ -23,7 +25,7 @@ export type Told = { readonly code: number; readonly out: string; readonly err: 
 /** Ends only what hangs: on a busy machine the demo may need a minute to start. */
 const LONGEST_MS = 120_000;
 
-async function tell({ args, until, get, typed }: Line): Promise<Told> {
+async function tell({ args, until, get, typed, env }: Line): Promise<Told> {
   const told = { out: "", err: "", page: "" };
   const ended = new AbortController();
   const end = async (): Promise<void> => {
@@ -49,7 +51,7 @@ async function tell({ args, until, get, typed }: Line): Promise<Told> {
   const io = typed === undefined ? createTerminal() : { ...createTerminal(), interactive: true, ask };
   const late = new Promise<number>((resolve) => void setTimeout(() => resolve(-1), LONGEST_MS).unref());
   try {
-    const code = await Promise.race([main(args, { io, env: process.env, signal: ended.signal }), late]);
+    const code = await Promise.race([main(args, { io, env: { ...process.env, ...env }, signal: ended.signal }), late]);
     return { code, ...told };
   } finally {
     // The streams' own ways to write are below.

@@ -27,6 +27,8 @@ const SEARCH = "audit-log search --file audit.log";
 const DRILL = "drill restore --from nightly";
 const FETCH = "snapshot fetch --config=backups.yaml c.snap";
 const LOGIN = "policy kubernetes-auth --config=login.yaml --service-account=watch/sealwatch";
+/** test/cli/init has what it writes. */
+const INIT = "init --out=empty";
 const STALE = "run stale-backup cluster=prod destination=nightly";
 const isJson = ({ out }: Told): boolean => {
   try {
@@ -130,6 +132,24 @@ const cases: Readonly<Record<string, Case>> = {
   "logout --json": { with: "logout --json --server=http://127.0.0.1:1", shows: isJson },
   "runs --id-token-file": { with: "runs --server=http://127.0.0.1:1 --id-token-file no-token", shows: /no-token/u },
   "status --watch": { without: "status", with: "status --watch", until: "as of", shows: /^as of/mu },
+  "status --login": {
+    without: "status --config=login.yaml",
+    with: "status --config=login.yaml --login",
+    shows: ({ out }) => !out.includes("does not log in"),
+  },
+  ...Object.fromEntries(
+    ["approver", "name", "node", "prometheus", "alertmanager", "slack-channel", "listen", "external-url", "helm"].map(
+      (flag) => [
+        `init --${flag}`,
+        { without: INIT, with: `${INIT} --${flag}=?`, shows: new RegExp(`cannot use --${flag}:`, "u") },
+      ],
+    ),
+  ),
+  "init --image": { without: INIT, with: `${INIT} --image=x`, shows: /add --helm/u },
+  "init --pod-namespace": { without: INIT, with: `${INIT} --pod-namespace=x`, shows: /add --helm/u },
+  "init --prometheus-config": { with: `${INIT} --helm=x --prometheus-config=x`, shows: /leave out/u },
+  "init --alertmanager-config": { with: `${INIT} --helm=x --alertmanager-config=x`, shows: /leave out/u },
+  "init --out": { without: "init", with: INIT, shows: /--approver is missing/u },
   "follow --details": {
     without: "follow kept",
     with: "follow kept --details",
@@ -172,6 +192,8 @@ const cases: Readonly<Record<string, Case>> = {
   "alerts --list": { without: "alerts", with: "alerts --list", shows: /^ALERT +SEVERITY/mu },
   "alerts --out": { without: "alerts --list", with: "alerts --out rules", shows: /written to rules/u },
   "alerts --set": { without: "alerts --list", with: "alerts --list --set leases=7", shows: /leases=7$/mu },
+  "alerts --url": { with: "alerts --url=nowhere", shows: /cannot use --url/u },
+  "alerts --config": { with: "alerts --config=missing.yaml", shows: /missing\.yaml/u },
   "alerts --speed": { without: "alerts --list", with: "alerts --list --speed 60", shows: / 1440s/u },
 
   "run --id-token-file": { with: `${STALE} --id-token-file no-token`, shows: /no-token/u },
@@ -450,7 +472,7 @@ beforeAll(async () => {
   await writeFile(join(directory, "upkeep.yaml"), JSON.stringify({ clusters: [taking], store: { path: "upkeep.db" } }));
   const alertmanager = { token: { file: "values" }, api: { urls: ["http://127.0.0.1:1"] } };
   await writeFile(join(directory, "silences.yaml"), JSON.stringify({ clusters: [backedUp], access, alertmanager }));
-  const loggingIn = { name: "prod", nodes, auth: { method: "kubernetes", role: "sealwatch" } };
+  const loggingIn = { name: "prod", nodes, auth: { method: "kubernetes", role: "sealwatch", jwtFile: "values" } };
   const login = { clusters: [loggingIn], runbooks: { directory: "books" } };
   await writeFile(join(directory, "login.yaml"), JSON.stringify(login));
   const released = fileURLToPath(new URL("../fixtures/released/lost-peer.yaml", import.meta.url));
@@ -482,12 +504,13 @@ beforeAll(async () => {
 
   // What carries runs comes last: it would carry the others' on.
   const carries = ({ until }: Case): number => Number(until !== undefined);
+  const envOf = (line: string) => (line.startsWith("init") ? { VAULT_ADDR: nodes[0]?.address } : {});
   const lines = new Map<string, Line>();
   for (const { without, with: line, until, get, typed } of Object.values(cases).toSorted(
     (left, right) => carries(left) - carries(right),
   ))
     for (const each of [without, line])
-      if (each !== undefined) lines.set(each, { args: each.split(" "), until, get, typed });
+      if (each !== undefined) lines.set(each, { args: each.split(" "), until, get, typed, env: envOf(each) });
   for (const [, line] of forms) lines.set(line, { args: line.split(" ") });
   await writeFile(join(directory, "lines.json"), JSON.stringify([...lines.values()]));
   const child = fileURLToPath(new URL("lines-process.ts", import.meta.url));

@@ -1,5 +1,5 @@
 import { styleText } from "node:util";
-import { openClusters } from "../../app/clusters.ts";
+import { loginDependencies, openClusters } from "../../app/clusters.ts";
 import { createTerminalDiagnosis } from "../../app/diagnose.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
@@ -22,6 +22,8 @@ type StatusOptions = {
   readonly cluster: string | undefined;
   readonly env: Env;
   readonly json: boolean;
+  /** Logs in with `clusters[].auth` even if no person is at the terminal. */
+  readonly login?: boolean;
   readonly watchUntil?: AbortSignal;
 };
 
@@ -35,7 +37,9 @@ export async function status(io: Io, settings: ConfigSettings, options: StatusOp
   }
   // A cluster that was left out of the configuration was not checked, so the result cannot be success.
   const isWhole = cluster !== undefined || leftOutClusters(settings).length === 0;
-  const last = await withClusters({ ...config, clusters: wanted }, env, async (look) => {
+  // A script that polls every minute would create a token each time.
+  const logsIn = options.login === true || io.interactive;
+  const last = await withClusters({ ...config, clusters: wanted }, { env, logsIn }, async (look) => {
     if (watchUntil !== undefined) return await watch(io, look, { json, signal: watchUntil });
     const judged = await look();
     for (const line of json ? [JSON.stringify(reportsOf(judged), undefined, 2)] : linesOf(judged, io)) io.out(line);
@@ -48,12 +52,12 @@ type Judged = readonly { readonly judgement: Judgement; readonly told: ToldClust
 
 async function withClusters(
   config: ConfigSettings["config"],
-  env: Env,
+  { env, logsIn }: { readonly env: Env; readonly logsIn: boolean },
   task: (look: () => Promise<Judged>) => Promise<Judged>,
 ): Promise<Judged> {
   const { identityMemory, look } = createTerminalDiagnosis(config, env);
-  // No login: a status that is polled every minute would create a token each time.
-  const clusters = openClusters(config.clusters, { env, identityMemory, logger: silentLogger });
+  const login = logsIn && { login: loginDependencies(env, silentLogger) };
+  const clusters = openClusters(config.clusters, { env, identityMemory, logger: silentLogger, ...login });
   try {
     await clusters.discover();
     const { signal } = new AbortController();

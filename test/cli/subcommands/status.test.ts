@@ -2,9 +2,10 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it } from "@jest/globals";
+import { main } from "../../../src/cli/main.ts";
 import type { NodeStatus } from "../../../src/cli/subcommands/status.ts";
 import { STATUS_POLICY } from "../../support/status-policy.ts";
-import { call } from "../captured-io.ts";
+import { call, captureIo } from "../captured-io.ts";
 import { startClusterFiles } from "../cluster-files.ts";
 
 describe("sealwatch status", () => {
@@ -92,6 +93,22 @@ describe("sealwatch status", () => {
     expect(code).toBe(0);
     expect(out).toContain("because this command does not log in; sealwatch doctor does");
     expect(files.cluster.calls.every(({ method }) => method === "GET")).toBe(true);
+  });
+
+  it("logs in for a person at a terminal, and for a script that asks", async () => {
+    await using files = await startClusterFiles();
+    const nodes = files.cluster.nodes.map(({ name, address }) => ({ name, address }));
+    const auth = { method: "approle", roleId: "r", secretId: { env: "SECRET_ID" } };
+    await using other = await startClusterFiles({ clusters: [{ name: "prod", nodes, auth }] });
+    const [args, env] = [["status", "--config", other.config], { SECRET_ID: "s" }];
+    const logins = () => files.cluster.calls.filter(({ path }) => path.endsWith("approle/login")).length;
+
+    await main(args, { io: captureIo(async () => "").io, env, signal: new AbortController().signal });
+    const atTerminal = logins();
+    await call([...args, "--login"], env);
+
+    expect(atTerminal).toBeGreaterThan(0);
+    expect(logins()).toBeGreaterThan(atTerminal);
   });
 
   it("gives the reason when a proxy answers 502 in place of a standby", async () => {
