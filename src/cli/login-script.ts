@@ -176,16 +176,18 @@ function approleFunctions(program: string, isMovable: boolean): string {
 # role ids are not secret, so five bad logins by anyone would lock sealwatch out.
 prepare_auth() {
   methods=$(${program} auth list -format=json)
-  case $methods in *"\\"$1/\\":"*) return ;; esac
-  echo '{ "type": "approle", "config": { "user_lockout_config": { "lockout_disable": true } } }' | ${program} write "sys/auth/$1" -
+  case $methods in *"\\"$1/\\":"*) return 0 ;; esac
+  ${program} auth enable -path="$1" approle
+  echo '{ "user_lockout_config": { "lockout_disable": true } }' | ${program} write "sys/auth/$1/tune" -
 }
 
 # Keeps a secret id that still works. A new one goes straight into a file that only you can read.
 prepare_login() {
   ${program} write "$1/role-id" role_id="$2"
   file=${isMovable ? '$(dirname -- "$0")/$3' : "$3"}
-  if [ -s "$file" ] && [ -n "$(tr -d '[:space:]' <"$file" | ${program} write -field=secret_id_accessor "$1/secret-id/lookup" secret_id=- 2>/dev/null)" ]; then
-    return
+  if [ -s "$file" ]; then
+    known=$(tr -d '[:space:]' <"$file" | ${program} write -format=json "$1/secret-id/lookup" secret_id=- 2>/dev/null) || true
+    case $known in *'"secret_id_accessor"'*) return 0 ;; esac
   fi
   umask 077
   mkdir -p -- "$(dirname -- "$file")"
