@@ -1,6 +1,7 @@
 import { FailureError } from "./failure.ts";
 
-export const LIST_NODES = "list each node under clusters[].nodes, or set clusters[].discovery";
+export const LIST_NODES =
+  "list each node under clusters[].nodes, as `sealwatch init` does, or set clusters[].discovery";
 
 /** For a call that only one node can answer, in a cluster of which another address is the only configured one. */
 export function outOfReach(node: string, path: string): FailureError {

@@ -1,12 +1,24 @@
-import { chmod, chown, copyFile, mkdir, readdir, readFile, stat, symlink, writeFile } from "node:fs/promises";
+import {
+  appendFile,
+  chmod,
+  chown,
+  copyFile,
+  mkdir,
+  readdir,
+  readFile,
+  stat,
+  symlink,
+  writeFile,
+} from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, expect, it, jest } from "@jest/globals";
 import { terminalUser } from "../../src/app/system.ts";
 import { onceItWorks } from "../../src/lib/once-it-works.ts";
 import { findFreePorts } from "../../src/sandbox/openbao/free-ports.ts";
 import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import { configFile } from "../../src/sandbox/openbao/server-node.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
-import { shellLines } from "../repository/markdown-commands.ts";
+import { blocks, shellLines } from "../repository/markdown-commands.ts";
 import { QUICK_START } from "../repository/who-runs.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { openBaoForTest } from "../support/openbao.ts";
@@ -119,6 +131,10 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
     const status = await runLine(next("sealwatch status"), you);
     expect(status.match(/^ {2}\S+ +(?:active|standby) /gmu)).toHaveLength(3);
 
+    const changing = `sealwatch run move-leader node=${active.name}`;
+    await expect(runLine(changing, you)).rejects.toThrow("needs a configuration");
+    expect(await runLine("sealwatch doctor", you)).toContain("no runbook can change anything");
+
     const before = [await listed("sys/policies/acl"), await listed("auth/token/accessors")];
     const told = await runLine(next("sealwatch init"), you);
     expect(told).toContain("telemetry {");
@@ -130,6 +146,10 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
     await runLine(setup, you);
     expect(await textsIn(you.cwd)).toEqual(files);
     expect(await listed("auth/sealwatch/role/sealwatch/secret-id")).toHaveLength(1);
+    await writeFile(join(you.cwd, "secrets/sealwatch-operator.secret-id"), "no longer valid");
+    await runLine(setup, you);
+    expect(await listed("auth/sealwatch/role/sealwatch-operator/secret-id")).toHaveLength(2);
+    expect(await vault("sys/auth/sealwatch/tune")).toMatchObject({ data: { user_lockout_disable: true } });
     for (const [path, text] of Object.entries(files)) {
       expect(text).not.toContain(cluster.rootToken);
       if (!path.includes("/secrets/")) continue;
@@ -150,6 +170,8 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
     expect(await query('sealwatch_raft_margin{vault_cluster="prod"} == 1')).toHaveLength(1);
     const doctor = await runLine(next("sealwatch doctor"), you);
     expect(doctor).toContain("a token was minted and revoked for each");
+    expect(doctor).toContain("it went through Alertmanager to sealwatch, and resolved");
+    expect(doctor).toMatch(/WARNING +telemetry/u);
 
     const run = stack.use(startLine(next("sealwatch run move-leader"), you));
     const runId = await waitFor(
@@ -170,8 +192,24 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
     expect([code, run.said()]).toEqual([0, expect.stringContaining("RESOLVED")]);
     expect((await cluster.activeNode()).name).not.toBe(active.name);
     const record = await runLine(`sealwatch run export ${runId}`, you);
-    expect(record).toMatch(/approved by bob|bob approved/iu);
-    expect(record).toMatch(/token.*revoked/iu);
+    expect(record).toContain("approved by bob");
+    expect(record).toContain("the token of this call was revoked");
     expect(lines).toEqual([]);
+
+    // The page's advice on telemetry is all that Vault's own metrics need.
+    const stanza = blocks.find(({ file, language }) => file === QUICK_START && language === "hcl")?.block ?? "";
+    expect(await query("vault_runtime_num_goroutines")).toEqual([]);
+    for (const node of cluster.nodes) {
+      await appendFile(configFile(node.directory), stanza);
+      await node.kill("SIGTERM");
+      await node.start();
+      await node.unseal();
+    }
+    const native = 'vault_runtime_num_goroutines{vault_cluster="prod"}';
+    await waitFor("Vault's own metrics", async () => (await query(native)).length > 0 || undefined, SLOWLY);
+    const tokens = await listed("auth/token/accessors");
+    const last = await runLine("sealwatch status --login", you);
+    expect(last).not.toContain("does not log in");
+    expect(await listed("auth/token/accessors")).toHaveLength(tokens.length);
   });
 });

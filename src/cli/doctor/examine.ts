@@ -55,6 +55,8 @@ export type BackupExam = {
 /** Everything that the rules need. The rules themselves make no requests. */
 export type ClusterExam = {
   readonly config: ClusterConfig;
+  /** There is no configuration file. */
+  readonly isImplicit?: true | undefined;
   readonly at: Timestamp;
   readonly product: Product;
   /** The same diagnosis that `status`, Slack and the alerts use. */

@@ -7,6 +7,10 @@ export type Comments = Readonly<Record<string, string | undefined>>;
 export function commentedYaml(head: string, value: object, comments: Comments): string {
   const document = new Document(value, { compat: "yaml-1.1", aliasDuplicateObjects: false });
   visit(document, {
+    // Go's parser ends an unquoted text at a question mark, inside braces.
+    Scalar: (_key, node) => {
+      if (String(node.value).includes("?")) node.type = "QUOTE_DOUBLE";
+    },
     Collection: (_key, node, ancestors) => {
       const text = JSON.stringify(node.toJSON());
       if (ancestors.length > 1 && text.length <= 100 && !text.includes("[{")) node.flow = true;

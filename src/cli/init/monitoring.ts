@@ -21,7 +21,7 @@ const Intervals = z.object({
 });
 const Receiver = z.looseObject({ name: z.string(), webhook_configs: z.array(z.looseObject({})).optional() });
 const AlertmanagerExample = z.object({
-  route: z.looseObject({ routes: z.tuple([z.unknown()], z.unknown()) }),
+  route: z.looseObject({ receiver: z.string(), routes: z.array(z.looseObject({ receiver: z.string() })) }),
   receivers: z.array(Receiver),
   inhibit_rules: z.array(z.unknown()),
 });
@@ -84,11 +84,11 @@ export async function alertmanagerText(plan: Plan, existing: string | undefined)
   const receiver = { name: OURS, webhook_configs: [webhook] };
   if (existing === undefined)
     return commentedYaml(
-      "Written by `sealwatch init`. Alertmanager runs with it as it is, but PAGES NO ONE until you fill in the receivers.\nFor an Alertmanager that you have, add the first and the last route, the receiver sealwatch, and inhibit_rules.",
+      "Written by `sealwatch init`. Alertmanager runs with it as it is, but PAGES NO ONE until you fill in the receivers.\nFor an Alertmanager that you have, add the receiver sealwatch, its routes, the last route, and inhibit_rules.",
       { ...example, receivers: example.receivers.map(({ name }) => (name === OURS ? receiver : { name })) },
       {
         "route.routes":
-          "The first route goes first. The last keeps alerts that only it matched going to your default receiver.",
+          "The routes to sealwatch go before yours. The last route keeps alerts going to your default receiver.",
       },
     );
   const document = await readExisting(existing, "--alertmanager-config", ["receivers", "name"]);
@@ -98,7 +98,8 @@ export async function alertmanagerText(plan: Plan, existing: string | undefined)
   // An alert that our route matches would no longer reach the default receiver without a last route to it.
   append(document, ["route", "routes"], [{ receiver: fallback }]);
   const routes = document.getIn(["route", "routes"]);
-  if (isSeq(routes)) routes.items.unshift(nodeOf(document, example.route.routes[0]));
+  const ours = example.route.routes.filter((route) => route.receiver === OURS);
+  if (isSeq(routes)) routes.items.unshift(...ours.map((route) => nodeOf(document, route)));
   append(document, ["receivers"], [receiver]);
   append(document, ["inhibit_rules"], example.inhibit_rules);
   return document.toString({ lineWidth: 0 });

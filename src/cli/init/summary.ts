@@ -38,7 +38,10 @@ export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags)
 
 const SLACK_STEP = `Create a Slack app from ${MANIFEST_FILE}, and invite it to the channel. Paste its tokens into secrets/${SECRETS.slackApp} and secrets/${SECRETS.slackBot}.`;
 
-function hostSteps({ hasWebhook }: Plan, { prometheusConfig, alertmanagerConfig }: InitFlags): readonly string[] {
+function hostSteps(
+  { hasWebhook, alertmanager }: Plan,
+  { prometheusConfig, alertmanagerConfig }: InitFlags,
+): readonly string[] {
   const step = (program: string, existing: string | undefined): string =>
     existing === undefined
       ? `Start ${program} with the files in ${program.toLowerCase()}/, or add them to yours as their first lines say.`
@@ -47,7 +50,7 @@ function hostSteps({ hasWebhook }: Plan, { prometheusConfig, alertmanagerConfig 
     "Start it: `sealwatch serve`",
     step("Prometheus", prometheusConfig),
     ...(hasWebhook ? [step("Alertmanager", alertmanagerConfig)] : []),
-    "Check everything: `sealwatch doctor`",
+    `Check everything: \`sealwatch doctor${alertmanager === undefined ? "" : " --test-alert"}\``,
   ];
 }
 

@@ -105,7 +105,7 @@ async function judgeCluster(
     timers: systemTimers,
     onSlow: (node) => io.err(`${cluster}: ${node} has not answered yet`),
   });
-  const exam = { ...nodes, backups: await backups };
+  const exam = { ...nodes, backups: await backups, isImplicit: settings.config.isImplicit };
   const logins = await judgeSnapshotLogins(exam, examined.cluster, env);
   return [
     ...rules.flatMap(({ name, judge }) => judge(exam).map((verdict) => toRow(cluster, name, verdict))),

@@ -79,6 +79,7 @@ describeWith(["promtool", "amtool"], "what init writes for Prometheus and Alertm
       const ours = labels.includes("runbook=x") ? "sealwatch," : "";
       expect(await routeOf(merged, ...labels)).toBe(ours + (await routeOf(alertmanager, ...labels)));
     }
+    expect(await routeOf(merged, "alertname=SealwatchTestAlert")).toBe("sealwatch");
     expect(await readFile(prometheus, "utf8")).toBe(PROMETHEUS);
     const again = await world.init([...flags, merged, "--out", join(world.home, "again")]);
     expect(again).toMatchObject({ code: 2, err: expect.stringContaining("already has name sealwatch") });
@@ -102,7 +103,7 @@ describeWith(["helm", "openssl"], "what init writes for Helm", () => {
   const configIn = (text: string) => parse(parse(text).data["config.yaml"] ?? Object.values(parse(text).data)[0]);
 
   it("renders, with its names as text and every secret in the one Secret", async () => {
-    const names = ["no", "010", "{{ fail 1 }}"];
+    const names = ["no", "010", "{{ fail 1 }}", "who?"];
     await using world = await startInitWorld({ names });
     const { caFile } = await createCertificateAuthority(join(world.home, "tls"), "prod");
     const flags = ["--helm", "watch", "--image", "registry.example:5000/sealwatch:1.0", "--slack-channel", "C0VAULT"];

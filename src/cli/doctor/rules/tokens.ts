@@ -106,7 +106,9 @@ function allows(held: HeldCapabilities, rule: PolicyRule): boolean {
 /** For every action in use, a token with just that action's policy can be minted and revoked. */
 export const operator: Rule = {
   name: "operator",
-  judge: ({ config, operator: trials, isDrSecondary }) => {
+  judge: ({ config, operator: trials, isDrSecondary, isImplicit }) => {
+    if (isImplicit === true)
+      return [ok("without a configuration no runbook can change anything; see `sealwatch init`")];
     if (isDrSecondary) return [ok(`not tried: ${DR_SECONDARY.why}`)];
     if (config.operator === undefined) return [ok(hasAnyToken(config) ? ONE_FOR_ALL : NONE)];
     if (trials === undefined) return [warning("minting was not tried: no node is active", "see the rule `leader`")];
