@@ -10,7 +10,7 @@ groups:
         expr: |
           max by (vault_cluster, problem) (sealwatch_problem_judged) == 0
             and on (vault_cluster, problem) (
-              max_over_time(sealwatch_problem{severity="critical"}[1h])
+              max_over_time(sealwatch_problem{severity="critical"}[61m])
                 or ALERTS{alertname="VaultProblemUnconfirmed", alertstate="firing"}
             )
         for: 55m
