@@ -88,6 +88,14 @@ tests:
     expect:
       { reaches: [login, done], neverReaches: [use, rewrite], outcome: resolved, says: [login fails, lifts the lock] }
 
+  - name: a login by certificate fails
+    cluster: { faults: [{ ownToken: { from: cert, state: refused } }] }
+    changes: [{ when: login, after: 3s, do: [*mended] }]
+    expect:
+      outcome: resolved
+      saysNot: [JWT]
+      commands: ["bao read -address=https://vault-0.prod.example:8200 auth/cert/certs/sealwatch"]
+
   - name: a login's role lacks the policy
     cluster: &small_role { faults: [{ ownToken: { from: kubernetes, state: too-small } }] }
     changes: [{ when: role, after: 3s, do: [*good] }]

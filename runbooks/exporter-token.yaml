@@ -148,6 +148,8 @@ steps:
         say: >
           Take ROLE from the list. Its ROLE_ID must match `auth.roleId`. The third command replaces a missing, used-up
           or expired secret ID; do not paste that here. The last lifts the lockout after five failed logins.
+      - elseWhen: own.kind == "cert"
+        say: The certificate in `${own.file}` must be current, and fit the CA and names of its role.
       - else: >
           Compare the role `${own.role}` with the JWT in `${own.file}${own.variable}`: service account or subject,
           audience and expiry. The server's log says why it refuses the login.
@@ -157,6 +159,10 @@ steps:
     commands:
       - when: own.kind == "approle"
         run: ${program} list -address=${address} auth/${own.mount}/role
+      - elseWhen: own.kind == "cert" && own.role == ""
+        run: ${program} list -address=${address} auth/${own.mount}/certs
+      - elseWhen: own.kind == "cert"
+        run: ${program} read -address=${address} auth/${own.mount}/certs/${own.role}
       - else: ${program} read -address=${address} auth/${own.mount}/role/${own.role}
       - when: own.kind == "approle"
         run: ${program} read -address=${address} -field=role_id auth/${own.mount}/role/ROLE/role-id

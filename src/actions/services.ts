@@ -241,7 +241,7 @@ export type LookAtCluster = (cluster: VaultCluster, options: { readonly signal: 
 
 /** Where the configuration takes the token for reading from. What does not apply is empty. */
 export type TokenOrigin = {
-  readonly kind: "none" | "token" | "approle" | "kubernetes" | "jwt";
+  readonly kind: "none" | "token" | "approle" | "kubernetes" | "jwt" | "cert";
   /** The file or the variable of the token, or of the login's secret. */
   readonly file: string;
   readonly variable: string;

@@ -6,6 +6,7 @@ import { usedCollectors } from "../exporter/modules.ts";
 import { createCollectors } from "../exporter/registry.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { readSecret, readToken, type SecretEnvironment } from "../lib/files/read-secret.ts";
+import { followTlsFiles } from "../lib/files/tls-files.ts";
 import { isRequired, mergePolicy, type PolicyRule } from "../lib/vault-policy.ts";
 import type { CallOptions } from "../vault/call.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -42,7 +43,7 @@ function exporterRules(config: Pick<Config, "clusters" | "exporter">): readonly 
   return [...collectors.flatMap(({ policy }) => policy), ...ofPlaces];
 }
 
-type Entry = Pick<ClusterConfig, "token" | "auth">;
+type Entry = Pick<ClusterConfig, "token" | "auth"> & Partial<Pick<ClusterConfig, "tls">>;
 
 function originOf(entry: Entry): TokenOrigin {
   const { auth } = entry;
@@ -51,19 +52,21 @@ function originOf(entry: Entry): TokenOrigin {
   const place = "file" in secret ? { file: secret.file, variable: "" } : { file: "", variable: secret.env };
   if (auth === undefined) return { kind: "token", ...place, mount: "", role: "" };
   const mount = auth.mount.replaceAll(/^\/+|\/+$/gu, "");
-  return { kind: auth.method, ...place, mount, role: auth.method === "approle" ? "" : auth.role };
+  return { kind: auth.method, ...place, mount, role: auth.method === "approle" ? "" : (auth.role ?? "") };
 }
 
-function secretOf({ token, auth }: Entry): SecretSource | undefined {
+function secretOf({ token, auth, tls }: Entry): SecretSource | undefined {
   if (auth === undefined) return token;
   if (auth.method === "approle") return auth.secretId;
+  if (auth.method === "cert") return { file: auth.certFile ?? tls?.certFile ?? "" };
   return auth.method === "jwt" ? auth.jwt : { file: auth.jwtFile };
 }
 
 async function whyUnreadable(entry: Entry, environment: SecretEnvironment): Promise<string | undefined> {
   const secret = secretOf(entry);
   try {
-    if (secret !== undefined) await (entry.auth === undefined ? readToken : readSecret)(secret, environment);
+    if (entry.auth?.method === "cert") followTlsFiles(entry.auth, { section: "auth" })();
+    else if (secret !== undefined) await (entry.auth === undefined ? readToken : readSecret)(secret, environment);
     return undefined;
   } catch (error) {
     return toFailure(error).message;

@@ -156,6 +156,7 @@ async function findLoginLacks(config: ClusterConfig, environment: SecretEnvironm
   const advice =
     "set restoreDrill.token or an AppRole in restoreDrill.auth, with the rules of `sealwatch policy drill`";
   if (auth?.method === "kubernetes") return [`the isolated copy cannot ask Kubernetes to check a login; ${advice}`];
+  if (auth?.method === "cert") return [`the copy is reached without TLS, so it sees no client certificate; ${advice}`];
   const secret = auth === undefined ? token : auth.method === "approle" ? auth.secretId : auth.jwt;
   if (secret === undefined) return [`there is no token for reading the copy; ${advice}`];
   return await readSecret(secret, environment).then(
@@ -173,6 +174,7 @@ function copyReader(server: ScratchServer, { config, environment }: RestoreDrill
     if (auth === undefined) throw new Error("the drill began without a token for the copy");
     const api = createTokenApi({
       cluster: "the copy",
+      authKey: config.restoreDrill?.auth === undefined ? undefined : "restoreDrill.auth",
       auth,
       namespace: auth.namespace ?? config.namespace,
       transports: () => [server.connect()],

@@ -59,7 +59,7 @@ export async function withSnapshotLogin<T>(
 ): Promise<T> {
   if (token === undefined && auth === undefined) return await use(cluster());
   const own = createVaultCluster(
-    { ...config, token, auth, operator: undefined, operatorToken: undefined },
+    { ...config, token, auth, authKey: "backups[].take.auth", operator: undefined, operatorToken: undefined },
     {
       env,
       login: loginDependencies(env, logger),

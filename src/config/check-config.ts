@@ -109,9 +109,13 @@ export function checkChoices({ clusters, store }: Config): readonly ConfigProble
   return [
     ...(twoStores ? [choiceProblem(["store", "postgres"], "`path` is given already; keep `path` or `postgres`")] : []),
     ...clusters.flatMap((cluster, index) => checkCluster(cluster, ["clusters", index])),
+    ...loginsOf(clusters)
+      .filter(({ value, tls }) => value?.method === "cert" && (value.certFile ?? tls.certFile) === undefined)
+      .map(({ path }) => choiceProblem(path, NO_CERTIFICATE)),
   ];
 }
 
+const NO_CERTIFICATE = "a `cert` login needs `certFile` and `keyFile`, here or in the cluster's `tls`";
 const NO_READ_CREDENTIAL =
   "`operator` only makes the approved call: most checks before and after it need `token` or `auth`, and neither is given";
 const TWO_OPERATORS =
@@ -139,6 +143,21 @@ function checkCluster(cluster: ClusterConfig, path: DocumentPath) {
     ...backups.flatMap((backup, at) => checkTake(backup, cluster, [...path, "backups", at])),
     ...kmsKeys.flatMap(({ aws = {} }, at) => checkAwsKeys(aws, [...path, "kmsKeys", at, "aws"])),
   ];
+}
+
+type Login = { readonly path: DocumentPath; readonly value: ClusterConfig["auth"] } & Pick<ClusterConfig, "tls">;
+
+/** The logins for reading, for the operator and for snapshots. */
+export function loginsOf(clusters: Config["clusters"]): readonly Login[] {
+  return clusters.flatMap(({ auth, operator, backups, tls }, index) => [
+    { path: ["clusters", index, "auth"], value: auth, tls },
+    { path: ["clusters", index, "operator", "auth"], value: operator?.auth, tls },
+    ...backups.map(({ take }, at) => ({
+      path: ["clusters", index, "backups", at, "take", "auth"],
+      value: take?.auth,
+      tls,
+    })),
+  ]);
 }
 
 function checkBackup(backup: Backup, path: DocumentPath): ConfigProblem[] {

@@ -4,7 +4,7 @@ import { FailureError } from "../lib/failure.ts";
 import { readJsonSecret, readSecret, readToken } from "../lib/files/read-secret.ts";
 import { parsePems, readPemTexts, type TlsFiles } from "../lib/files/tls-files.ts";
 import { headerSource, type HttpSettings } from "../lib/http-settings.ts";
-import type { ConfigProblem } from "./check-config.ts";
+import { loginsOf, type ConfigProblem } from "./check-config.ts";
 import { filesOfKmsKeys } from "./check-kms-keys.ts";
 import type { ConfigReaders } from "./readers.ts";
 import type { Config } from "./schema.ts";
@@ -67,11 +67,7 @@ function tokensOf({ clusters, access }: Config): readonly Named<SecretSource>[] 
 
 function secretsOf({ clusters, store, slack, alertmanager, signIn }: Config): readonly Named<SecretSource>[] {
   return [
-    ...clusters.flatMap(({ auth, operator }, index): Named<SecretSource>[] => [
-      ...secretsOfAuth(auth, ["clusters", index, "auth"]),
-      ...secretsOfAuth(operator?.auth, ["clusters", index, "operator", "auth"]),
-    ]),
-    ...takesOf(clusters).flatMap(({ path, take }) => secretsOfAuth(take?.auth, [...path, "auth"])),
+    ...loginsOf(clusters).flatMap(({ path, value }) => secretsOfAuth(value, path)),
     ...awsSecretsOf(clusters),
     { path: ["store", "postgres", "password"], value: store.postgres?.password, severity: "error" },
     { path: ["slack", "appToken"], value: slack?.appToken, severity: "error" },
@@ -102,6 +98,7 @@ function takesOf(clusters: Config["clusters"]) {
 function secretsOfAuth(auth: ClusterConfig["auth"], path: DocumentPath): readonly Named<SecretSource>[] {
   switch (auth?.method) {
     case undefined:
+    case "cert":
       return [];
     case "approle":
       return [{ path: [...path, "secretId"], value: auth.secretId, severity: "warning" }];
@@ -161,6 +158,7 @@ function tlsFilesOf({ clusters, store }: Config): readonly Named<TlsFiles>[] {
         severity: "warning",
       })),
     ),
+    ...loginsOf(clusters).map(({ path, value }) => warning(path, value?.method === "cert" ? value : undefined)),
     { path: ["store", "postgres", "tls"], value: store.postgres?.tls, severity: "error" },
   ];
 }

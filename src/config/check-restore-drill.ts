@@ -11,6 +11,8 @@ const OWN_NODE = "this is a node of the cluster itself, which its copy must neve
 const ONLY_REPORTS =
   "a drill needs a file, and this cluster's `backups` only report; add the directory or bucket where they land";
 
+const CERT_LOGIN =
+  "the drill reaches its copy without TLS, so a `cert` login cannot work there; give `restoreDrill` a `token` or an AppRole";
 const KUBERNETES_LOGIN =
   "no drill can begin, because the isolated copy cannot ask Kubernetes to check a login; give the drill a `token`, or an AppRole in `auth`";
 
@@ -46,10 +48,16 @@ function checkRestoreDrill(
     message,
   });
   const isNode = (entry: string): boolean => nodes.some(({ address }) => isAt(address, entry));
+  const method = drillCredentials(config).auth?.method;
   const onlyReports = backups.length > 0 && backups.every((backup) => reportKindOf(backup) !== undefined);
   return [
-    ...(drillCredentials(config).auth?.method === "kubernetes"
-      ? [{ ...problem(auth === undefined ? [] : ["auth"], KUBERNETES_LOGIN), severity: "warning" } as const]
+    ...(method === "kubernetes" || method === "cert"
+      ? [
+          {
+            ...problem(auth === undefined ? [] : ["auth"], method === "cert" ? CERT_LOGIN : KUBERNETES_LOGIN),
+            severity: "warning",
+          } as const,
+        ]
       : []),
     ...(onlyReports ? [problem([], ONLY_REPORTS)] : []),
     ...(token !== undefined && auth !== undefined

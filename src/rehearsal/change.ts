@@ -66,7 +66,7 @@ export type CertificateKind = z.infer<typeof CertificateKind>;
 /** What `sealwatch.read-access` finds. It does not touch the token of the other checks, which `deny` does. */
 const OwnTokenSetting = z.strictObject({
   from: z
-    .enum(["file", "variable", "approle", "kubernetes", "jwt", "none"])
+    .enum(["file", "variable", "approle", "kubernetes", "jwt", "cert", "none"])
     .optional()
     .describe("Where the configuration takes it from; at first a file."),
   state: z

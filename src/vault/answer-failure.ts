@@ -200,13 +200,13 @@ function isLogin({ method, path }: Call): boolean {
 }
 
 /** A login needs no policy, so whatever the status code, the fault is in the method, the role or its secret. */
-function explainLogin({ path }: Call, said: string): Explanation {
+function explainLogin({ path, ifRefused = "check the role and the secret" }: Call, said: string): Explanation {
   const mount = path.replace(/\/login$/u, "");
   return {
     reason: "denied",
     retryable: false,
     why: `the login was refused: ${said}`,
-    advice: `check the role and the secret in clusters[].auth, and that its method is mounted at ${mount}/ (namespace included)`,
+    advice: `${ifRefused}, and that its method is mounted at ${mount}/ (namespace included)`,
   };
 }
 

@@ -29,6 +29,10 @@ export type VaultRequest = CallOptions & {
   readonly wrapMs?: number;
   /** A load balancer then chooses a node anew for the next call. */
   readonly closesConnection?: boolean;
+  /** A `cert` login's client certificate, shown instead of the cluster's. */
+  readonly certificate?: { readonly certFile: string; readonly keyFile: string; readonly section: string };
+  /** For a login: what to check if it is refused. */
+  readonly ifRefused?: string;
   /** A larger answer fails with `too-large`. */
   readonly maxBytes?: number;
 };
@@ -112,7 +116,7 @@ export type TokenSource = {
 };
 
 /** What an error may say about a request: never its body or its token. */
-export type Call = Pick<VaultRequest, "method" | "path" | "query" | "asks"> & {
+export type Call = Pick<VaultRequest, "method" | "path" | "query" | "asks" | "ifRefused"> & {
   readonly nodeName: string;
   readonly address: string;
   /** The request had no token, so a missing policy cannot be the cause. */

@@ -9,7 +9,13 @@ import { LoginToken } from "./login/login-token.ts";
 import { createTokenApi, type ReadSecret } from "./login/token-api.ts";
 import type { Tokens } from "./transport.ts";
 
-export type TokenConfig = Pick<ClusterConfig, "name" | "token" | "operatorToken" | "operator" | "auth" | "namespace">;
+export type TokenConfig = Pick<
+  ClusterConfig,
+  "name" | "token" | "operatorToken" | "operator" | "auth" | "namespace"
+> & {
+  /** Where `auth` stands in the configuration, if it is not the cluster's own. */
+  readonly authKey?: string;
+};
 
 export type LoginDependencies = {
   readonly clock: Clock;
@@ -57,12 +63,15 @@ function operateSource(
   return operatorToken === undefined ? read : createTokenSource(operatorToken, env);
 }
 
-function loginToken({ name, auth, namespace }: TokenConfig, dependencies: TokenDependencies): TokenSource | undefined {
+function loginToken(
+  { name, auth, authKey, namespace }: TokenConfig,
+  dependencies: TokenDependencies,
+): TokenSource | undefined {
   const { login, transports, clusterId } = dependencies;
   if (auth === undefined) return undefined;
   if (login === undefined) return withoutLogin(name);
   const { clock, timers, readSecret, random, logger = silentLogger } = login;
-  const where = { cluster: name, auth, namespace: auth.namespace ?? namespace };
+  const where = { cluster: name, auth, authKey, namespace: auth.namespace ?? namespace };
   const api = createTokenApi({ ...where, transports, clusterId, readSecret });
   return new LoginToken({ cluster: name, api, clock, timers, random, logger });
 }

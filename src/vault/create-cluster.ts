@@ -6,7 +6,7 @@ import { findActiveNode } from "./active-node.ts";
 import type { CallOptions, VaultTransport } from "./call.ts";
 import type { IdentityMemory, Product, VaultCluster } from "./cluster.ts";
 import { readClusterIdentity } from "./cluster-identity.ts";
-import { createClusterTokens, type ClusterTokens, type LoginDependencies } from "./cluster-tokens.ts";
+import { createClusterTokens, type ClusterTokens, type LoginDependencies, type TokenConfig } from "./cluster-tokens.ts";
 import { createKeptAnswers } from "./kept-answers.ts";
 import { keepConnections } from "./kept-connections.ts";
 import type { NodeAddress } from "./live-nodes.ts";
@@ -24,7 +24,8 @@ export type ClusterAddress = Pick<
   ClusterConfig,
   "name" | "product" | "clusterId" | "namespace" | "nodes" | "tls" | "token" | "auth" | "operatorToken" | "operator"
 > &
-  Partial<Pick<ClusterConfig, "expectedNodes" | "metricsPort">> & { readonly kubernetes?: object | undefined };
+  Partial<Pick<ClusterConfig, "expectedNodes" | "metricsPort">> &
+  Pick<TokenConfig, "authKey"> & { readonly kubernetes?: object | undefined };
 
 export type ClusterDependencies = {
   readonly identityMemory: IdentityMemory;

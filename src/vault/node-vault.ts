@@ -8,7 +8,8 @@ type RequestOptions = Omit<WireRequest, "url"> & { readonly search: string; read
 /** Makes a call to a path below `/v1/`, and answers with any status code. */
 export type NodeVault = (path: string, options: RequestOptions) => Promise<WireResponse>;
 
-type Commands = Readonly<Record<string, { readonly method: string; readonly path: string }>>;
+type Schema = { readonly req?: { readonly properties?: object } };
+type Commands = Readonly<Record<string, { readonly method: string; readonly path: string; readonly schema?: Schema }>>;
 type Command = (values: object) => Promise<unknown>;
 
 /**
@@ -46,7 +47,11 @@ type Found = { readonly name: string; readonly values: Readonly<Record<string, s
 
 /** Finds node-vault's command for a call, such as `stepDown`, and the values that make its template this path. */
 export function commandFinder(commands: Commands): (method: string, path: string) => Found | undefined {
-  const known = Object.entries(commands).map(([name, { method, path }]) => ({
+  // A command whose schema has no properties, such as `certLogin`, throws before it sends.
+  const usable = Object.entries(commands).filter(
+    ([, { schema }]) => schema?.req === undefined || "properties" in schema.req,
+  );
+  const known = usable.map(([name, { method, path }]) => ({
     name,
     method,
     pattern: patternOf(path),

@@ -54,9 +54,9 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
   const homes = createTokenNamespaces(options.namespace, async (asked) => await request(asked));
 
   const prepare = async (asked: VaultRequest): Promise<Prepared> => {
-    const { method, path, query, asks } = asked;
+    const { method, path, query, asks, ifRefused } = asked;
     const of = { ...(query === undefined ? {} : { query }), ...(asks === undefined ? {} : { asks }) };
-    const known: Call = { method, path, nodeName: name, address, ...of };
+    const known: Call = { method, path, nodeName: name, address, ...of, ...(ifRefused && { ifRefused }) };
     const limits: Limits = {
       connectMs,
       timeoutMs: asked.timeoutMs ?? options.timeouts?.responseMs ?? RESPONSE_MS,
@@ -75,7 +75,7 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
     const body = asked.body === undefined ? {} : { body: JSON.stringify(asked.body) };
     try {
       const vault = await (client ??= openNodeVault(apiBaseOf(address)));
-      const sent = { ...wire, ...body, search: searchOf(asked), dispatcher: await dispatcher() };
+      const sent = { ...wire, ...body, search: searchOf(asked), dispatcher: await dispatcher(asked.certificate) };
       const answer = await vault(asked.path, sent);
       const response = { ...answer, body: parseBody(answer.text) };
       if (isAnswer(asked, response)) return response;
@@ -102,7 +102,9 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
   return { nodeName: name, address, request, stream, ...connections };
 }
 
-type Connections = Pick<VaultTransport, "probeListener" | "close"> & { readonly dispatcher: () => Promise<Dispatcher> };
+type Connections = Pick<VaultTransport, "probeListener" | "close"> & {
+  readonly dispatcher: (certificate?: VaultRequest["certificate"]) => Promise<Dispatcher>;
+};
 
 function createConnections(options: TransportOptions, connectMs: number): Connections {
   const { address } = options.node;
@@ -111,29 +113,37 @@ function createConnections(options: TransportOptions, connectMs: number): Connec
   const tls = followTlsFiles(options.tls ?? {}, { section: "tls", logger: options.logger });
   const serverName = options.tls?.serverName;
   const lookup = createSharedLookup();
-  let opening: Promise<Dispatcher> | undefined;
+  /** By the client certificate: a connection shows only one. */
+  const pools = new Map<string, Promise<Dispatcher>>();
   let isClosed = false;
-  const pool = async (): Promise<Dispatcher> => {
+  const pool: Connections["dispatcher"] = async (certificate) => {
+    const key = JSON.stringify(certificate ?? {});
     // A transport that was closed before its first call fails like any closed pool.
-    if (isClosed && opening === undefined) throw Object.assign(new Error("closed"), { code: "UND_ERR_CLOSED" });
-    return await (opening ??= openDispatcher({
-      tls,
-      serverName,
-      checkName: checkNodeName,
-      connectMs,
-      lookup,
-      idleMs: options.idleMs,
-    }));
+    if (isClosed && !pools.has(key)) throw Object.assign(new Error("closed"), { code: "UND_ERR_CLOSED" });
+    const opening =
+      pools.get(key) ??
+      openDispatcher({
+        tls:
+          certificate === undefined
+            ? tls
+            : followTlsFiles({ ...options.tls, ...certificate }, { ...certificate, logger: options.logger }),
+        serverName,
+        checkName: checkNodeName,
+        connectMs,
+        lookup,
+        idleMs: options.idleMs,
+      });
+    pools.set(key, opening);
+    return await opening;
   };
   return {
-    dispatcher: async () => options.dispatcher ?? (await pool()),
+    dispatcher: async (certificate) => options.dispatcher ?? (await pool(certificate)),
     probeListener: async (call) =>
       await probeListener({ address, tls: isTls ? { secureContext: tls(), serverName } : undefined, lookup }, call),
     close: async (when = "now") => {
       isClosed = true;
-      if (opening === undefined) return;
-      const own = await opening;
-      await (when === "idle" ? own.close() : own.destroy());
+      const opened = await Promise.all(pools.values());
+      await Promise.all(opened.map(async (own) => await (when === "idle" ? own.close() : own.destroy())));
     },
   };
 }

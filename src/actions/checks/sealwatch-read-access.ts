@@ -25,7 +25,7 @@ export const readAccess = defineCheck({
         "`good`; `unconfigured`; `unreadable`: the file or variable; `refused`: the token or the login; `too-small`: its policy; `root`; `ending`: in the last twelfth of its life; `short-lived`: less than a week is left.",
       ),
     why: z.string().describe("The failure, if it is unreadable or refused."),
-    kind: z.string().describe("`token`, `none`, or the login's method: `approle`, `kubernetes` or `jwt`."),
+    kind: z.string().describe("`token`, `none`, or the login's method: `approle`, `kubernetes`, `jwt` or `cert`."),
     file: z.string().describe("The file of the token or of the login's secret; empty if it is a variable."),
     variable: z.string().describe("The environment variable; empty if it is a file."),
     mount: z.string().describe("Where the login's method is mounted."),

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { checkHttpClient } from "./http-client.ts";
 import { SecretSource } from "./values.ts";
 
 /** Where Kubernetes mounts the service account token in every pod. */
@@ -32,5 +33,19 @@ export const Auth = z.discriminatedUnion("method", [
     role: z.string().min(1).describe("Role of the auth method."),
     jwt: SecretSource.describe("The JWT, for instance a projected service account token."),
   }),
+  z
+    .strictObject({
+      method: z.literal("cert"),
+      mount: mount("cert"),
+      namespace,
+      role: z.string().min(1).optional().describe("Role of the auth method; default: any that fits the certificate."),
+      certFile: z
+        .string()
+        .min(1)
+        .optional()
+        .describe("PEM file of the certificate to log in with; default: the cluster's `tls.certFile`."),
+      keyFile: z.string().min(1).optional().describe("PEM file of that certificate's key."),
+    })
+    .superRefine(checkHttpClient),
 ]);
 export type Auth = z.infer<typeof Auth>;

@@ -15,8 +15,10 @@ const OwnToken = z
     /** It outlives the token that created it. */
     orphan: z.boolean().default(false),
     namespace_path: z.string().optional(),
+    last_renewal_time: z.number().nullish(),
   })
-  .transform(({ expire_time, ttl, creation_ttl, namespace_path, ...token }) => ({
+  .transform(({ expire_time, ttl, creation_ttl, namespace_path, last_renewal_time, ...token }) => ({
+    ...(typeof last_renewal_time === "number" ? { wasRenewed: true } : {}),
     ...(namespace_path === undefined ? {} : { namespace: namespacePath(namespace_path) }),
     /** Unix time; undefined if it never expires (a root token). */
     expiresAtSeconds: parseGoTime(expire_time ?? ""),

@@ -31,6 +31,8 @@ export type TokenApi = {
 type TokenApiOptions = {
   readonly cluster: string;
   readonly auth: Auth;
+  /** Where `auth` stands in the configuration; default: `clusters[].auth`. */
+  readonly authKey?: string | undefined;
   /** The namespace of the auth method and of its tokens. */
   readonly namespace: string | undefined;
   readonly transports: () => readonly VaultTransport[];
@@ -48,12 +50,12 @@ const Answer = z.object({
 
 /** Each call goes to the active node, else to any unsealed one. */
 export function createTokenApi(options: TokenApiOptions): TokenApi {
-  const { cluster, auth, transports, clusterId, readSecret } = options;
+  const { cluster, auth, authKey = "clusters[].auth", transports, clusterId, readSecret } = options;
   const namespace = options.namespace === undefined ? {} : { namespace: options.namespace };
   const choose = async (limits: CallOptions | undefined): Promise<VaultTransport> =>
     await chooseNode({ cluster, transports: transports(), clusterId: clusterId() }, limits);
   const post = async (
-    request: Pick<VaultRequest, "path" | "token" | "body">,
+    request: Pick<VaultRequest, "path" | "token" | "body" | "certificate" | "ifRefused">,
     limits: CallOptions | undefined,
   ): Promise<IssuedToken> => {
     const transport = await choose(limits);
@@ -66,8 +68,10 @@ export function createTokenApi(options: TokenApiOptions): TokenApi {
     };
   };
   return {
-    login: async (limits) => await post({ ...(await loginRequest(auth, readSecret)), token: "none" }, limits),
-    renew: async (token, limits) => await post({ path: "auth/token/renew-self", body: {}, token }, limits),
+    login: async (limits) => await post({ ...(await loginRequest(auth, authKey, readSecret)), token: "none" }, limits),
+    // Vault renews the token of a `cert` login only for the same certificate.
+    renew: async (token, limits) =>
+      await post({ path: "auth/token/renew-self", body: {}, token, ...certificateOf(auth, authKey) }, limits),
     isValid: async (token, limits) => await isValid(await choose(limits), { ...limits, ...namespace, token }),
     revoke: async (token, limits) => {
       const transport = await choose(limits);
@@ -104,11 +108,22 @@ async function isValid(
 export type ReadSecret = (source: SecretSource) => Promise<Secret>;
 
 /** THE BODY IS SECRET. */
-type LoginRequest = { readonly path: string; readonly body: Json };
+type LoginRequest = Pick<VaultRequest, "path" | "certificate" | "ifRefused"> & { readonly body: Json };
 
 /** Reads the auth method's secret, and throws what `readSecret` throws. */
-export async function loginRequest(auth: Auth, readSecret: ReadSecret): Promise<LoginRequest> {
-  return { path: loginPath(auth), body: await bodyOf(auth, readSecret) };
+export async function loginRequest(auth: Auth, key: string, readSecret: ReadSecret): Promise<LoginRequest> {
+  const ifRefused = `check the role and the ${auth.method === "cert" ? "certificate" : "secret"} in ${key}${HINTS[auth.method] ?? ""}`;
+  return { path: loginPath(auth), body: await bodyOf(auth, readSecret), ifRefused, ...certificateOf(auth, key) };
+}
+
+const HINTS: Readonly<Partial<Record<Auth["method"], string>>> = {
+  approle: " (roleId is the role's role_id, not its name)",
+  cert: " (the node's listener must use TLS and ask for client certificates)",
+};
+
+function certificateOf(auth: Auth, section: string): Pick<VaultRequest, "certificate"> {
+  if (auth.method !== "cert" || auth.certFile === undefined || auth.keyFile === undefined) return {};
+  return { certificate: { certFile: auth.certFile, keyFile: auth.keyFile, section } };
 }
 
 export function loginPath({ mount }: Pick<Auth, "mount">): string {
@@ -123,6 +138,8 @@ async function bodyOf(auth: Auth, readSecret: ReadSecret): Promise<Json> {
       return { role: auth.role, jwt: (await readSecret({ file: auth.jwtFile })).reveal() };
     case "jwt":
       return { role: auth.role, jwt: (await readSecret(auth.jwt)).reveal() };
+    case "cert":
+      return auth.role === undefined ? {} : { name: auth.role };
     default:
       return exhaustive(auth);
   }

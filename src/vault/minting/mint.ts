@@ -24,10 +24,10 @@ const LoginAnswer = z.object({
 
 /** `POST auth/<mount>/login`, without retries. A refused login is `denied`. */
 export async function logIn(transport: VaultTransport, config: LoginConfig, options: CallOptions): Promise<Login> {
-  const { path, body } = await loginRequest(config.auth, config.readSecret);
+  const login = await loginRequest(config.auth, "clusters[].operator.auth", config.readSecret);
   const namespace = config.namespace === undefined ? {} : { namespace: config.namespace };
-  const answer = await transport.request({ ...options, ...namespace, method: "POST", path, body, token: "none" });
-  const { auth } = parseAnswer(transport, path, LoginAnswer, answer);
+  const answer = await transport.request({ ...options, ...namespace, ...login, method: "POST", token: "none" });
+  const { auth } = parseAnswer(transport, login.path, LoginAnswer, answer);
   return { token: new Secret(auth.client_token), ttlMs: auth.lease_duration * 1000 };
 }
 

@@ -45,7 +45,7 @@ describe.each(methods)("logging in by $mount", (method) => {
     expect(error).toMatchObject({
       reason: "denied",
       message: expect.stringMatching(
-        /^cannot call auth\/\w+\/login on vault-\d: the login was refused: ".+" \(40[03]\); check the role and the secret in clusters\[\]\.auth, and that its method is mounted at auth\/\w+\//u,
+        /^cannot call auth\/\w+\/login on vault-\d: the login was refused: ".+" \(40[03]\); check the role and the secret in clusters\[\]\.auth.*, and that its method is mounted at auth\/\w+\//u,
       ),
     });
     expect(String(error)).not.toContain("canary");

@@ -3,6 +3,7 @@ import type { Failure } from "../../../lib/failure.ts";
 import { isRequired, mergePolicy, renderPolicyRule, type PolicyRule } from "../../../lib/vault-policy.ts";
 import { DR_SECONDARY } from "../../../vault/endpoints/health.ts";
 import { LIST_NAMESPACES, namespacePath } from "../../../vault/endpoints/namespaces.ts";
+import type { OwnToken } from "../../../vault/endpoints/tokens.ts";
 import { asWritten, missingCapabilities, type HeldCapabilities } from "../../../vault/held-capabilities.ts";
 import { ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { failureOf, hasToken, valueOf, type ClusterExam, type OperatorTrial } from "../examine.ts";
@@ -44,7 +45,17 @@ function judgeLife({ config, token: exam }: ClusterExam): Verdict {
   if (config.auth !== undefined)
     return ok(`logged in by ${config.auth.method}; sealwatch renews the token (${left} left)`);
   if (life.ttlSeconds >= SOON_S) return ok(`valid for ${left}`);
-  const fix = "let sealwatch log in by itself (clusters[].auth), or let an agent write the file (token: { file })";
+  return judgeShortLife(life, config.token !== undefined && "file" in config.token);
+}
+
+function judgeShortLife({ ttlSeconds, creationTtlSeconds, wasRenewed }: OwnToken, isInFile: boolean): Verdict {
+  const left = formatDuration(ttlSeconds * 1000);
+  // An agent renews its token at once, and again before a tenth of its life is left.
+  if (isInFile && wasRenewed === true && ttlSeconds > creationTtlSeconds / 10 && creationTtlSeconds < SOON_S)
+    return ok(`valid for ${left}, and another program, such as an agent, has renewed it`);
+  const fix = isInFile
+    ? "if an agent writes its file, check that the agent runs; otherwise let sealwatch log in by itself (clusters[].auth)"
+    : "let sealwatch log in by itself (clusters[].auth), or let an agent write the file (token: { file })";
   return warning(`expires in ${left}, and sealwatch does not renew it`, fix);
 }
 
