@@ -144,7 +144,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, runbook: no-leader, vault_cluster: prod }
             exp_annotations:
-              summary: "The unsealed nodes of prod have no vote and cannot elect a leader: no request is answered."
+              summary: "The unsealed nodes of prod are non-voters and cannot elect a leader: all requests fail."
               description: >-
                 None of the 3 nodes of prod tells sealwatch that it is active.
                 Answering: unknown.
@@ -254,10 +254,10 @@ tests:
           - exp_labels: { severity: critical, runbook: no-leader, vault_cluster: prod }
             exp_annotations:
               summary: >-
-                Too many nodes of prod are sealed: no node can lead, and no request is answered.
+                Too many nodes of prod are sealed: there is no leader, and all requests fail.
               description: >-
                 Sealed: vault-1, vault-2. Next: Unseal them. With key shares, the holders enter them at each sealed
-                node; with auto-unseal, look first whether the key service works. Do not restart an unsealed node. No
+                node; with auto-unseal, check the KMS first. Do not restart an unsealed node. No
                 removal from raft now: the sealed nodes have their data. No `peers.json` now: the sealed nodes have
                 their data.
               runbook_url: "https://sealwatch.example.org/runbooks/no-leader?cluster=prod"

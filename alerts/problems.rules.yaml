@@ -42,7 +42,7 @@ groups:
           severity: critical
           runbook: diagnose
         annotations:
-          summary: "{{ $labels.vault_cluster }} has a leader, but its address {{ $labels.vault_node }} does not lead to an unsealed node."
+          summary: "{{ $labels.vault_cluster }} has a leader, but its address {{ $labels.vault_node }} reaches no unsealed node."
           description: "Next: Check the load balancer and its health check. The nodes need no restart."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultBackupBroken
@@ -56,7 +56,7 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "The newest backup of {{ $labels.vault_cluster }} is no whole snapshot: it cannot be restored."
+          summary: "The newest backup of {{ $labels.vault_cluster }} is corrupt or truncated: it cannot be restored."
           description: "Next: Look at the job that makes it. An empty file comes from a standby, which only points to the leader, a text from a token that is refused, half a snapshot from a key service that is away or a full disk. `vault operator raft snapshot save` then fails; `curl` does not. A wrong checksum comes from the disk or the transfer. `sealwatch doctor` names the file and what is wrong with it."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCertificateEnded
@@ -70,8 +70,8 @@ groups:
           severity: critical
           runbook: certificate-expiry
         annotations:
-          summary: "The certificate of {{ $labels.vault_node }} has ended: clients of {{ $labels.vault_cluster }} that check it are not served there. The node itself runs."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='certificate-ended'}` $labels.vault_cluster $labels.vault_node | query }}Renew it, unless a new one is on its disk. No restart is needed. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Renew it, unless a new one is on its disk. Then send SIGHUP to the process of {{ $labels.vault_node }}: it shows the new one, if certificate and key belong together. No restart is needed.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data. No `peers.json` now: the nodes whose certificates ended run and have their data."
+          summary: "The certificate of {{ $labels.vault_node }} has expired: clients of {{ $labels.vault_cluster }} cannot connect to it. The node is still running."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='certificate-ended'}` $labels.vault_cluster $labels.vault_node | query }}Renew it, unless a new one is on its disk. No restart is needed. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Renew it, unless a new one is on its disk. Then send SIGHUP to the process of {{ $labels.vault_node }}: it shows the new one, if certificate and key belong together. No restart is needed.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data. No `peers.json` now: the nodes with expired certificates are running and have their data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/certificate-expiry?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCertificateEndsSoon
         expr: |
@@ -84,7 +84,7 @@ groups:
           severity: warning
           runbook: certificate-expiry
         annotations:
-          summary: "The certificate that {{ $labels.vault_node }} of {{ $labels.vault_cluster }} shows ends soon."
+          summary: "The certificate of {{ $labels.vault_node }} ({{ $labels.vault_cluster }}) expires soon."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='certificate-ends-soon'}` $labels.vault_cluster $labels.vault_node | query }}Renew it, unless a new one is on its disk. No restart is needed. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Renew it, unless a new one is on its disk. Then send SIGHUP to the process of {{ $labels.vault_node }}: it shows the new one. No restart is needed.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/certificate-expiry?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCertificateNotBegun
@@ -98,7 +98,7 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "By the clock of sealwatch, the certificate of {{ $labels.vault_node }} is not valid yet, so sealwatch learns nothing from it."
+          summary: "The certificate of {{ $labels.vault_node }} is not yet valid by sealwatch's clock, so sealwatch cannot check the node."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='certificate-not-begun'}` $labels.vault_cluster $labels.vault_node | query }}Check the clock of the machine that runs sealwatch: `chronyc tracking`, or `timedatectl`. If it is right, clients refuse {{ $labels.vault_node }} too: give it a certificate that is valid now. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Check the clock of the machine that runs sealwatch: `chronyc tracking`, or `timedatectl`. If it is right, clients refuse {{ $labels.vault_node }} too: give it a certificate that is valid now. Then send SIGHUP to its process.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCertificateOtherName
@@ -112,7 +112,7 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "The certificate of {{ $labels.vault_node }} is not for the name by which sealwatch knows it, so sealwatch learns nothing from it."
+          summary: "The certificate of {{ $labels.vault_node }} does not match its configured host name, so sealwatch cannot check the node."
           description: "Next: Set `tls.serverName` of {{ $labels.vault_cluster }} to a name that is in the certificate. Or, if clients use this name too, give {{ $labels.vault_node }} a certificate that has it."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCertificateUnknownAuthority
@@ -126,7 +126,7 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "sealwatch does not know the authority of the certificate of {{ $labels.vault_node }}, and so learns nothing from it."
+          summary: "The certificate of {{ $labels.vault_node }} is signed by an unknown CA, so sealwatch cannot check the node."
           description: "Next: Set `tls.caFile` of {{ $labels.vault_cluster }} to the certificate of that authority. Then see that the clients of {{ $labels.vault_cluster }} know it too."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultClusterChanged
@@ -140,7 +140,7 @@ groups:
           severity: critical
           runbook: diagnose
         annotations:
-          summary: "{{ $labels.vault_cluster }} is another cluster than before: it has another id, and with it other secrets and other tokens."
+          summary: "The cluster id of {{ $labels.vault_cluster }} has changed: it now holds different secrets and tokens."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='changed-cluster'}` $labels.vault_cluster $labels.vault_node | query }}Was a snapshot of another cluster restored, or was {{ $labels.vault_cluster }} initialised again? If that was on purpose, set clusters[].clusterId to the new id: until then sealwatch changes nothing there. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Was a snapshot of another cluster restored, or was {{ $labels.vault_cluster }} initialised again? If that was on purpose, set clusters[].clusterId to the new id: until then sealwatch changes nothing there. If not, restore the newest snapshot of the old cluster, and unseal with the old cluster's key shares.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultClientCertificateRefused
@@ -154,7 +154,7 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "{{ $labels.vault_node }} ends each connection of sealwatch as soon as it is made: it seems to want another client certificate."
+          summary: "{{ $labels.vault_node }} closes each connection from sealwatch at once: it seems to reject the client certificate."
           description: "Next: Set `tls.certFile` and `tls.keyFile` of {{ $labels.vault_cluster }} to a certificate of the authority in `tls_client_ca_file` of {{ $labels.vault_node }}. Was that file changed? {{ $labels.vault_node }} reads it only at its start."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultClocksApart
@@ -168,7 +168,7 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "The clocks of the nodes of {{ $labels.vault_cluster }} differ: tokens and certificates may end too early or too late."
+          summary: "The nodes of {{ $labels.vault_cluster }} have clock skew: tokens and certificates may expire too early or too late."
           description: "Next: See that every node keeps its time by NTP: `chronyc tracking`, or `timedatectl`."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultStandbyCutOff
@@ -182,8 +182,8 @@ groups:
           severity: warning
           runbook: lost-peer
         annotations:
-          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} has no contact with the leader: it may lack new data, and cannot pass requests on."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='cut-off-standby'}` $labels.vault_cluster $labels.vault_node | query }}Do {{ $labels.vault_node }} and the leader reach each other's cluster port (8201)? Does `vault operator raft list-peers` have {{ $labels.vault_node }} at the address of its own `cluster_addr`? The usual next step is not safe now: `sealwatch status` says why.{{ else }}Do {{ $labels.vault_node }} and the leader reach each other's cluster port (8201)? Does `vault operator raft list-peers` have {{ $labels.vault_node }} at the address of its own `cluster_addr`? If not, stop {{ $labels.vault_node }}, empty its data directory, start it and unseal it: it joins again.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
+          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} has no contact with the leader: it may lack new data, and cannot forward requests."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='cut-off-standby'}` $labels.vault_cluster $labels.vault_node | query }}Check the firewall: {{ $labels.vault_node }} and the leader must reach each other's cluster port (8201). Its data is not the cause of a network fault. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Check the firewall: {{ $labels.vault_node }} and the leader must reach each other's cluster port (8201). Its data is not the cause of a network fault. Only when `vault operator raft list-peers` shows {{ $labels.vault_node }} at another address than its `cluster_addr`, stop it, empty its data directory, start it and unseal it: it joins again.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
       - alert: VaultNodeEmpty
         expr: |
@@ -211,8 +211,8 @@ groups:
           severity: critical
           runbook: no-leader
         annotations:
-          summary: "Nodes of {{ $labels.vault_cluster }} are elected again and again, and each gives up before it leads: no request is answered."
-          description: "Next: Look for `post-unseal setup failed` in the log of any unsealed node, and fix what it names. After `failed to setup audit table` make the audit log's path writable for the server's user. The nodes try again by themselves, and the first that succeeds leads. No removal from raft now: the nodes elect leaders, so the majority is there. No `peers.json` now: the nodes elect leaders, so the majority is there."
+          summary: "Every leader that {{ $labels.vault_cluster }} elects gives up before it becomes active: all requests fail."
+          description: "Next: Look for `post-unseal setup failed` in the log of any unsealed node, and fix what it names. After `failed to setup audit table` make the audit log's path writable for the server's user. The nodes try again by themselves, and the first that succeeds leads. No removal from raft now: the nodes elect leaders, so they have quorum. No `peers.json` now: the nodes elect leaders, so they have quorum."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultForeignNode
         expr: |
@@ -240,8 +240,8 @@ groups:
           severity: critical
           runbook: no-leader
         annotations:
-          summary: "{{ $labels.vault_node }} leads {{ $labels.vault_cluster }} by its heartbeats and answers no request. No other node takes over by itself."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='hanging-leader'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Are two other nodes unsealed? Then end the process of {{ $labels.vault_node }} with SIGKILL: another node leads within seconds.{{ end }} No step-down now: {{ $labels.vault_node }} would never answer it. No removal from raft now: {{ $labels.vault_node }} is silent, not lost. No `peers.json` now: {{ $labels.vault_node }} hangs, and the majority is there."
+          summary: "{{ $labels.vault_node }}, the leader of {{ $labels.vault_cluster }}, sends heartbeats but does not answer. No standby takes over by itself."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='hanging-leader'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Are two other nodes unsealed? Then end the process of {{ $labels.vault_node }} with SIGKILL: another node leads within seconds.{{ end }} No step-down now: {{ $labels.vault_node }} would never answer it. No removal from raft now: {{ $labels.vault_node }} times out, but is not lost. No `peers.json` now: {{ $labels.vault_node }} hangs, but quorum holds."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultTakeoverHangs
         expr: |
@@ -255,8 +255,8 @@ groups:
           severity: critical
           runbook: no-leader
         annotations:
-          summary: "{{ $labels.vault_node }} was elected to lead {{ $labels.vault_cluster }} and has not begun: until it does, no request is answered."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='hanging-takeover'}` $labels.vault_cluster $labels.vault_node | query }}Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. Is it the disk of {{ $labels.vault_node }} alone, and are two other nodes unsealed? Then end its process with SIGKILL: another node is elected. Do the same if the setup did complete: then it led, and hangs now.{{ end }} No restart now: {{ $labels.vault_node }} could come back sealed, and the next node would wait for the same audit device. No removal from raft now: {{ $labels.vault_node }} is busy, not lost. No `peers.json` now: {{ $labels.vault_node }} is busy, and the majority is there. No SIGHUP now: {{ $labels.vault_node }} would wait for the audit device once more."
+          summary: "{{ $labels.vault_node }} was elected leader of {{ $labels.vault_cluster }}, but is not active yet: until it is, all requests fail."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='hanging-takeover'}` $labels.vault_cluster $labels.vault_node | query }}Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. Is it the disk of {{ $labels.vault_node }} alone, and are two other nodes unsealed? Then end its process with SIGKILL: another node is elected. Do the same if the setup did complete: then it led, and hangs now.{{ end }} No restart now: {{ $labels.vault_node }} could come back sealed, and the next node would wait for the same audit device. No removal from raft now: {{ $labels.vault_node }} is busy, not lost. No `peers.json` now: {{ $labels.vault_node }} is busy, but quorum holds. No SIGHUP now: {{ $labels.vault_node }} would wait for the audit device once more."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultKmsKeyExpiresSoon
         expr: |
@@ -284,7 +284,7 @@ groups:
           severity: critical
           runbook: no-leader
         annotations:
-          summary: "{{ $labels.vault_node }} leads {{ $labels.vault_cluster }} and answers, but no write comes to its end: its disk seems to hang. No other node takes over by itself."
+          summary: "Writes hang on {{ $labels.vault_node }}, the leader of {{ $labels.vault_cluster }}: its disk seems stuck. No standby takes over by itself."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='leader-writes-nothing'}` $labels.vault_cluster $labels.vault_node | query }}Look at the disk of {{ $labels.vault_node }} before it comes back. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Are two other nodes unsealed? Then end the process of {{ $labels.vault_node }} with SIGKILL: another node leads within seconds. Look at the disk of {{ $labels.vault_node }} before it comes back.{{ end }} No step-down now: {{ $labels.vault_node }} would hang as well, and no longer answer reads. No `peers.json` now: the majority is there."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultManyTokensEnded
@@ -298,7 +298,7 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "A token of {{ $labels.vault_cluster }} has ended, and with it the many that it made: their applications are refused."
+          summary: "A token of {{ $labels.vault_cluster }} expired or was revoked, and its many child tokens with it: their applications are refused."
           description: "Next: Do not revoke it again: Vault works through them, and the token that was revoked is the last to end. Was it stolen? `vault token revoke -mode=orphan` ends it at once. Applications that are refused must log in again."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultMemberMisplaced
@@ -326,7 +326,7 @@ groups:
           severity: critical
           runbook: diagnose
         annotations:
-          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} lacks the key that the leader encrypts with: it cannot read new data, and cannot pass requests on."
+          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} lacks the current encryption key: it cannot read new data or forward requests."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='missing-key'}` $labels.vault_cluster $labels.vault_node | query }}The usual cause is a rotation of the keyring that was cut off. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Restart {{ $labels.vault_node }} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when the quorum looks at risk: one node at a time, and never the leader. The usual cause is a rotation of the keyring that was cut off.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultVersionsDiffer
@@ -368,7 +368,7 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "{{ $labels.vault_node }} has its metrics switched off, so sealwatch cannot see whether writes, leases, limits and audit devices of {{ $labels.vault_cluster }} are well."
+          summary: "Telemetry is off on {{ $labels.vault_node }}, so sealwatch cannot check the writes, leases, quotas and audit devices of {{ $labels.vault_cluster }}."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='no-telemetry'}` $labels.vault_cluster $labels.vault_node | query }}Add a `telemetry` stanza with `prometheus_retention_time` (24 hours) and `disable_hostname` to the file of every node. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Add a `telemetry` stanza with `prometheus_retention_time` (24 hours) and `disable_hostname` to the file of every node. Then restart one after the other, the leader last.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultNodeWithoutStorage
@@ -396,7 +396,7 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "Somebody has begun to make a root token or new keys for {{ $labels.vault_cluster }}."
+          summary: "Somebody has started to generate a root token or to rekey {{ $labels.vault_cluster }}."
           description: "Next: Ask the key holders whether it is theirs, and give no share to an attempt that you did not see begin. If it is nobody's, cancel it: `vault operator generate-root -cancel`, or `vault operator rekey -cancel -nonce=…` with the nonce that `-status` shows (for recovery keys, both with `-target=recovery`)."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultKeySharesRejected
@@ -438,7 +438,7 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "A request limit of {{ $labels.vault_cluster }} refuses sealwatch, and all who come from the same address. That is no failure of its nodes."
+          summary: "A rate limit quota of {{ $labels.vault_cluster }} rejects sealwatch, and all clients at the same address. No node has failed."
           description: "Next: Raise the limit from another address: read `sys/quotas/rate-limit/NAME` first and write back all of its fields, because those that are missing are lost. Or exempt what sealwatch reads: `rate_limit_exempt_paths` in `sys/quotas/config`."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultRequestsFail
@@ -452,7 +452,7 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "{{ $labels.vault_node }} leads {{ $labels.vault_cluster }} and answers many requests with a server error."
+          summary: "{{ $labels.vault_node }}, the leader of {{ $labels.vault_cluster }}, answers many requests with a server error."
           description: "Next: Look for `error` in the audit log of {{ $labels.vault_node }}: it names the path and the cause of each."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultNamespaceSealed
@@ -553,8 +553,8 @@ groups:
           severity: critical
           runbook: diagnose
         annotations:
-          summary: "{{ $labels.vault_cluster }} has fewer voters than it should, and stops if it loses one."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='too-few-voters'}` $labels.vault_cluster $labels.vault_node | query }}Stop every planned restart and upgrade of it. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Stop every planned restart and upgrade of it. Let a node join in place of the one that was removed: start it with an empty data directory, and unseal it.{{ end }} No restart now: {{ $labels.vault_cluster }} stops while one of its voters is away."
+          summary: "{{ $labels.vault_cluster }} has fewer voters than it should: one failure takes it down."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='too-few-voters'}` $labels.vault_cluster $labels.vault_node | query }}Stop every planned restart and upgrade of it. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Stop every planned restart and upgrade of it. Let a node join in place of the one that was removed: start it with an empty data directory, and unseal it.{{ end }} No restart now: {{ $labels.vault_cluster }} would lose quorum."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultTwoLeaders
         expr: |
@@ -567,7 +567,7 @@ groups:
           severity: critical
           runbook: diagnose
         annotations:
-          summary: "Several nodes lead {{ $labels.vault_cluster }} at the same time: what is written to one, the others do not get."
+          summary: "{{ $labels.vault_cluster }} has several leaders (split brain): writes to one do not reach the others."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='two-leaders'}` $labels.vault_cluster $labels.vault_node | query }}They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer. The usual next step is not safe now: `sealwatch status` says why.{{ else }}They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer. Then stop them, empty their data directories and let them join again.{{ end }} No step-down now: the nodes do not follow one leader. No removal from raft now: it is not known which side has the data that is needed. No `peers.json` now: it would hide what was written on the other side."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultMemberUnheard

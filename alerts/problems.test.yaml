@@ -16,8 +16,8 @@ tests:
         exp_alerts:
           - exp_labels: { vault_cluster: prod, vault_node: vault-0, severity: critical, runbook: no-leader }
             exp_annotations:
-              summary: "vault-0 leads prod by its heartbeats and answers no request. No other node takes over by itself."
-              description: "Next: Are two other nodes unsealed? Then end the process of vault-0 with SIGKILL: another node leads within seconds. No step-down now: vault-0 would never answer it. No removal from raft now: vault-0 is silent, not lost. No `peers.json` now: vault-0 hangs, and the majority is there."
+              summary: "vault-0, the leader of prod, sends heartbeats but does not answer. No standby takes over by itself."
+              description: "Next: Are two other nodes unsealed? Then end the process of vault-0 with SIGKILL: another node leads within seconds. No step-down now: vault-0 would never answer it. No removal from raft now: vault-0 times out, but is not lost. No `peers.json` now: vault-0 hangs, but quorum holds."
               runbook_url: "/runbooks/no-leader?cluster=prod"
 
   - name: "fires: a leader that hangs, without the kill while that would do harm"
@@ -38,8 +38,8 @@ tests:
         exp_alerts:
           - exp_labels: { vault_cluster: prod, vault_node: vault-0, severity: critical, runbook: no-leader }
             exp_annotations:
-              summary: "vault-0 leads prod by its heartbeats and answers no request. No other node takes over by itself."
-              description: "Next: The usual next step is not safe now: `sealwatch status` says why. No step-down now: vault-0 would never answer it. No removal from raft now: vault-0 is silent, not lost. No `peers.json` now: vault-0 hangs, and the majority is there."
+              summary: "vault-0, the leader of prod, sends heartbeats but does not answer. No standby takes over by itself."
+              description: "Next: The usual next step is not safe now: `sealwatch status` says why. No step-down now: vault-0 would never answer it. No removal from raft now: vault-0 times out, but is not lost. No `peers.json` now: vault-0 hangs, but quorum holds."
               runbook_url: "/runbooks/no-leader?cluster=prod"
 
   - name: "does not fire: for one look during an election"

@@ -14,5 +14,5 @@ tests:
     expect:
       reaches: [leader]
       outcome: resolved
-      says: ["1 of 3 nodes unsealed, 1 sealed, 1 unreachable.", No node leads.]
+      says: ["1 of 3 nodes unsealed, 1 sealed, 1 unreachable.", No leader.]
       saysNot: [No problem is known.]

@@ -34,4 +34,4 @@ steps:
     shows:
       - when: result.known
         say: "`${result.node}` leads."
-      - else: No node leads.
+      - else: No leader.

@@ -26,7 +26,7 @@ tests:
       neverReaches: [gone]
       outcome: stopped
       says:
-        - "Do not remove `vault-2`. vault-2 of prod takes connections and does not answer"
+        - "Do not remove `vault-2`. vault-2 of prod accepts connections, but times out"
         - once it is powered off
       cluster: { members: [vault-0, vault-1, vault-2] }
 

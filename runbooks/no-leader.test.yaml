@@ -77,7 +77,7 @@ tests:
     expect:
       reaches: [cause, mended, over]
       outcome: resolved
-      says: ["vault-1 of prod takes connections and does not answer", "*Not now:*"]
+      says: ["vault-1 of prod accepts connections, but times out", "*Not now:*"]
       neverReaches: [way, peers]
 
   - name: nothing is thrown away because people are impatient with nodes that hang
@@ -89,7 +89,7 @@ tests:
       neverReaches: [empty]
       outcome: aborted
       failures: [{ step: alive, reason: refused }]
-      says: ["cannot call the majority of prod lost: vault-1 of prod takes connections and does not answer"]
+      says: ["cannot call the majority of prod lost: vault-1 of prod accepts connections, but times out"]
 
   - name: the lead is lost again while the run looks whether it is over
     cluster: { faults: [{ freeze: [vault-1, vault-2] }] }

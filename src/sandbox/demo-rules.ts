@@ -24,7 +24,7 @@ export const demoRules: readonly DemoRule[] = [
     alert: "VaultQuorumAtRisk",
     severity: "critical",
     runbook: "lost-peer",
-    summary: (labels) => `${labels["vault_cluster"]} still serves, and stops if it loses one more voter.`,
+    summary: (labels) => `${labels["vault_cluster"]} is up, but one more failure takes it down.`,
     firing: (samples) => {
       const clusters = labelsOf(samples, "sealwatch_raft_margin", (value) => value <= 0).map(
         (labels) => labels["vault_cluster"],
@@ -48,7 +48,7 @@ export const demoRules: readonly DemoRule[] = [
     alert: "VaultNoActiveNode",
     severity: "critical",
     runbook: "no-leader",
-    summary: (labels) => `No node leads ${labels["vault_cluster"]}: it answers no request.`,
+    summary: (labels) => `${labels["vault_cluster"]} has no leader: all requests fail.`,
     firing: (samples) => labelsOf(samples, "sealwatch_cluster_active_nodes", (value) => value === 0),
   },
   {
@@ -56,7 +56,7 @@ export const demoRules: readonly DemoRule[] = [
     severity: "critical",
     runbook: "kms-unavailable",
     summary: (labels) =>
-      `${labels["vault_cluster"]} cannot use the key service that unseals it: its nodes go on, but one that restarts now does not come back.`,
+      `${labels["vault_cluster"]} cannot use its auto-unseal KMS: running nodes keep working, but one that restarts stays down.`,
     firing: (samples) => labelsOf(samples, "sealwatch_kms_healthy", (value) => value === 0).map(clusterOf),
   },
   {

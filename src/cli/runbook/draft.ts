@@ -86,7 +86,7 @@ const NO_LEADER = `
   - id: no_leader
     title: Stop without a leader
     when: "!leader.known"
-    say: No node leads. Repair that first, with the runbook no-leader.
+    say: No leader. Repair that first, with the runbook no-leader.
     finish: stopped`;
 
 const NO_LEADER_TEST = `
@@ -96,7 +96,7 @@ const NO_LEADER_TEST = `
     expect:
       reaches: [no_leader]
       outcome: stopped
-      says: [No node leads. Repair that first]`;
+      says: [No leader. Repair that first]`;
 
 const LOOK: Body = {
   names: ["leader", "problems"],

@@ -9,7 +9,7 @@ const FEW_REQUESTS = 2;
 export const auditDeviceBlocks = defineProblem({
   name: "audit-device-blocks",
   severity: "critical",
-  says: "An audit device of {node} blocks: HashiCorp's Vault answers each request to {cluster} after 10 to 20 s, OpenBao none.",
+  says: "An audit device is blocked on {node}: requests to {cluster} take 10 s or more, or hang.",
   helps: [
     "Bring back what reads its pipe or socket, or its disk. On HashiCorp's Vault you can also take the device away with `vault audit disable`, which then takes up to 60 s.",
     {
@@ -18,10 +18,10 @@ export const auditDeviceBlocks = defineProblem({
     },
   ],
   forbids: {
-    sighup: "after it the device cannot be taken away any more, and only SIGKILL ends {node}",
+    sighup: "the device could then no longer be disabled, and only SIGKILL would stop {node}",
     "step-down":
       "{node} lets go only when all requests that wait have ended, and the next leader may wait for the same device",
-    restart: "the next leader waits too if the nodes share the device, and then none leads",
+    restart: "if the nodes share the device, the next leader blocks too",
   },
   explains: ["audit-device-fails", "audit-device-left-out"],
   runbook: "audit-device-failure",

@@ -4,7 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const balancerDown = defineProblem({
   name: "balancer-down",
   severity: "critical",
-  says: "{cluster} has a leader, but its address {node} does not lead to an unsealed node.",
+  says: "{cluster} has a leader, but its address {node} reaches no unsealed node.",
   helps: "Check the load balancer and its health check. The nodes need no restart.",
   runbook: "diagnose",
   alert: "VaultBalancerDown",

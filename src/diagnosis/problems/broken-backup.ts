@@ -8,7 +8,7 @@ import { defineProblem } from "../problem.ts";
 export const brokenBackup = defineProblem({
   name: "broken-backup",
   severity: "warning",
-  says: "The newest backup of {cluster} is no whole snapshot: it cannot be restored.",
+  says: "The newest backup of {cluster} is corrupt or truncated: it cannot be restored.",
   helps:
     "Look at the job that makes it. An empty file comes from a standby, which only points to the leader, a text from a token that is refused, half a snapshot from a key service that is away or a full disk. `vault operator raft snapshot save` then fails; `curl` does not. A wrong checksum comes from the disk or the transfer. `sealwatch doctor` names the file and what is wrong with it.",
   alert: "VaultBackupBroken",

@@ -5,7 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const certificateEnded = defineProblem({
   name: "certificate-ended",
   severity: "critical",
-  says: "The certificate of {node} has ended: clients of {cluster} that check it are not served there. The node itself runs.",
+  says: "The certificate of {node} has expired: clients of {cluster} cannot connect to it. The node is still running.",
   helps: [
     "Renew it, unless a new one is on its disk.",
     {
@@ -16,7 +16,7 @@ export const certificateEnded = defineProblem({
   ],
   forbids: {
     remove: "{node} runs and has its data",
-    "peers.json": "the nodes whose certificates ended run and have their data",
+    "peers.json": "the nodes with expired certificates are running and have their data",
   },
   explains: ["refusing-node"],
   alert: "VaultCertificateEnded",

@@ -6,7 +6,7 @@ import { defineProblem } from "../problem.ts";
 export const certificateEndsSoon = defineProblem({
   name: "certificate-ends-soon",
   severity: "warning",
-  says: "The certificate that {node} of {cluster} shows ends soon.",
+  says: "The certificate of {node} ({cluster}) expires soon.",
   helps: [
     "Renew it, unless a new one is on its disk.",
     { orders: "sighup", text: "Then send SIGHUP to the process of {node}: it shows the new one." },

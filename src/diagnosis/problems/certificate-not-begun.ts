@@ -5,7 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const certificateNotBegun = defineProblem({
   name: "certificate-not-begun",
   severity: "warning",
-  says: "By the clock of sealwatch, the certificate of {node} is not valid yet, so sealwatch learns nothing from it.",
+  says: "The certificate of {node} is not yet valid by sealwatch's clock, so sealwatch cannot check the node.",
   helps: [
     "Check the clock of the machine that runs sealwatch: `chronyc tracking`, or `timedatectl`. If it is right, clients refuse {node} too: give it a certificate that is valid now.",
     { orders: "sighup", text: "Then send SIGHUP to its process." },

@@ -5,7 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const certificateUnknownAuthority = defineProblem({
   name: "certificate-unknown-authority",
   severity: "warning",
-  says: "sealwatch does not know the authority of the certificate of {node}, and so learns nothing from it.",
+  says: "The certificate of {node} is signed by an unknown CA, so sealwatch cannot check the node.",
   helps:
     "Set `tls.caFile` of {cluster} to the certificate of that authority. Then see that the clients of {cluster} know it too.",
   explains: ["refusing-node"],

@@ -4,7 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const changedCluster = defineProblem({
   name: "changed-cluster",
   severity: "critical",
-  says: "{cluster} is another cluster than before: it has another id, and with it other secrets and other tokens.",
+  says: "The cluster id of {cluster} has changed: it now holds different secrets and tokens.",
   helps: [
     "Was a snapshot of another cluster restored, or was {cluster} initialised again? If that was on purpose, set clusters[].clusterId to the new id: until then sealwatch changes nothing there.",
     {

@@ -4,7 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const clientCertificateRefused = defineProblem({
   name: "client-certificate-refused",
   severity: "warning",
-  says: "{node} ends each connection of sealwatch as soon as it is made: it seems to want another client certificate.",
+  says: "{node} closes each connection from sealwatch at once: it seems to reject the client certificate.",
   helps:
     "Set `tls.certFile` and `tls.keyFile` of {cluster} to a certificate of the authority in `tls_client_ca_file` of {node}. Was that file changed? {node} reads it only at its start.",
   explains: ["refusing-node"],

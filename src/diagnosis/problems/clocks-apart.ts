@@ -5,7 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const clocksApart = defineProblem({
   name: "clocks-apart",
   severity: "warning",
-  says: "The clocks of the nodes of {cluster} differ: tokens and certificates may end too early or too late.",
+  says: "The nodes of {cluster} have clock skew: tokens and certificates may expire too early or too late.",
   helps: "See that every node keeps its time by NTP: `chronyc tracking`, or `timedatectl`.",
   alert: "VaultClocksApart",
   settlesMs: 300_000,

@@ -5,10 +5,13 @@ import { defineProblem } from "../problem.ts";
 export const cutOffStandby = defineProblem({
   name: "cut-off-standby",
   severity: "warning",
-  says: "{node} of {cluster} has no contact with the leader: it may lack new data, and cannot pass requests on.",
+  says: "{node} of {cluster} has no contact with the leader: it may lack new data, and cannot forward requests.",
   helps: [
-    "Do {node} and the leader reach each other's cluster port (8201)? Does `vault operator raft list-peers` have {node} at the address of its own `cluster_addr`?",
-    { orders: "wipe", text: "If not, stop {node}, empty its data directory, start it and unseal it: it joins again." },
+    "Check the firewall: {node} and the leader must reach each other's cluster port (8201). Its data is not the cause of a network fault.",
+    {
+      orders: "wipe",
+      text: "Only when `vault operator raft list-peers` shows {node} at another address than its `cluster_addr`, stop it, empty its data directory, start it and unseal it: it joins again.",
+    },
   ],
   forbids: { remove: "{node} runs and has its data" },
   explains: ["stalled-standby"],

@@ -5,8 +5,8 @@ export const emptyCluster = defineProblem({
   severity: "critical",
   says: "No node of {cluster} has any data.",
   helps:
-    "Is {cluster} new? Then initialise one node, and let the others join it. Was it in use? Then initialise nothing: the nodes started without their volumes, or a backup must be restored.",
-  forbids: { unseal: "there is nothing to unseal", "peers.json": "there is no data to go on with" },
+    "Is {cluster} new? Then initialise one node, and let the others join it. Was it in use? Then do not initialise any node: the nodes started without their volumes, or a backup must be restored.",
+  forbids: { unseal: "there is nothing to unseal", "peers.json": "no node has data to recover from" },
   explains: ["majority-lost", "no-leader"],
   alert: "VaultNoActiveNode",
   settlesMs: 60_000,

@@ -4,12 +4,12 @@ import { defineProblem } from "../problem.ts";
 export const failingTakeovers = defineProblem({
   name: "failing-takeovers",
   severity: "critical",
-  says: "Nodes of {cluster} are elected again and again, and each gives up before it leads: no request is answered.",
+  says: "Every leader that {cluster} elects gives up before it becomes active: all requests fail.",
   helps:
     "Look for `post-unseal setup failed` in the log of any unsealed node, and fix what it names. After `failed to setup audit table` make the audit log's path writable for the server's user. The nodes try again by themselves, and the first that succeeds leads.",
   forbids: {
-    remove: "the nodes elect leaders, so the majority is there",
-    "peers.json": "the nodes elect leaders, so the majority is there",
+    remove: "the nodes elect leaders, so they have quorum",
+    "peers.json": "the nodes elect leaders, so they have quorum",
   },
   explains: ["no-leader", "hanging-takeover"],
   runbook: "no-leader",

@@ -6,7 +6,7 @@ import { findSilentLeader, hangsAtHealth } from "../silent-leader.ts";
 export const hangingLeader = defineProblem({
   name: "hanging-leader",
   severity: "critical",
-  says: "{node} leads {cluster} by its heartbeats and answers no request. No other node takes over by itself.",
+  says: "{node}, the leader of {cluster}, sends heartbeats but does not answer. No standby takes over by itself.",
   helps: [
     {
       orders: "stop",
@@ -15,8 +15,8 @@ export const hangingLeader = defineProblem({
   ],
   forbids: {
     "step-down": "{node} would never answer it",
-    remove: "{node} is silent, not lost",
-    "peers.json": "{node} hangs, and the majority is there",
+    remove: "{node} times out, but is not lost",
+    "peers.json": "{node} hangs, but quorum holds",
   },
   explains: ["silent-node", "no-leader", "leader-writes-nothing", "audit-device-blocks", "requests-fail"],
   runbook: "no-leader",

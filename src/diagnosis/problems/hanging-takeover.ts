@@ -11,7 +11,7 @@ const DOUBT =
 export const hangingTakeover = defineProblem({
   name: "hanging-takeover",
   severity: "critical",
-  says: "{node} was elected to lead {cluster} and has not begun: until it does, no request is answered.",
+  says: "{node} was elected leader of {cluster}, but is not active yet: until it is, all requests fail.",
   helps: [
     "Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once.",
     {
@@ -22,7 +22,7 @@ export const hangingTakeover = defineProblem({
   forbids: {
     restart: "{node} could come back sealed, and the next node would wait for the same audit device",
     remove: "{node} is busy, not lost",
-    "peers.json": "{node} is busy, and the majority is there",
+    "peers.json": "{node} is busy, but quorum holds",
     sighup: "{node} would wait for the audit device once more",
   },
   explains: ["silent-node", "no-leader"],

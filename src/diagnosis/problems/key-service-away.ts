@@ -5,9 +5,9 @@ import { defineProblem } from "../problem.ts";
 export const keyServiceAway = defineProblem({
   name: "key-service-away",
   severity: "critical",
-  says: "{cluster} cannot use the key service that unseals it: its nodes go on, but one that restarts now does not come back.",
+  says: "{cluster} cannot use its auto-unseal KMS: running nodes keep working, but one that restarts stays down.",
   helps: [
-    "Bring the key service back: {cluster} sees it within a minute. If the service is well, the token or the right that the seal uses has ended: try a new one, and write it into the file of every node.",
+    "Restore access to the KMS: {cluster} notices within a minute. If the KMS is healthy, the seal's token or permission has expired: try a new one, and write it into the file of every node.",
     { orders: "restart", at: "every-node", text: "Only then restart one standby after the other, the leader last." },
   ],
   forbids: { restart: "a node that restarts now stays sealed, or does not start at all" },

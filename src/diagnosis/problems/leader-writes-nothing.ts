@@ -6,7 +6,7 @@ import { defineProblem } from "../problem.ts";
 export const leaderWritesNothing = defineProblem({
   name: "leader-writes-nothing",
   severity: "critical",
-  says: "{node} leads {cluster} and answers, but no write comes to its end: its disk seems to hang. No other node takes over by itself.",
+  says: "Writes hang on {node}, the leader of {cluster}: its disk seems stuck. No standby takes over by itself.",
   helps: [
     {
       orders: "stop",

@@ -6,12 +6,12 @@ import { topologyOf, votersThatAre, canElect } from "../topology.ts";
 export const majorityLost = defineProblem({
   name: "majority-lost",
   severity: "critical",
-  says: "Too few nodes of {cluster} run with their data: no node can lead, and no request is answered.",
+  says: "{cluster} has lost quorum: too few nodes are running with their data, and all requests fail.",
   helps: [
     {
       orders: "unseal",
       at: "closed-nodes",
-      text: "Start the processes that do not run, and unseal them: with the data that they have, all is well again.",
+      text: "Start the stopped nodes with their data, and unseal them.",
     },
     "Do not restart an unsealed node. Only when their machines or disks are gone for good, start the runbook, which goes on with the nodes that are left.",
   ],

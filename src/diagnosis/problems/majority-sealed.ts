@@ -5,12 +5,12 @@ import { topologyOf, votersThatAre, canElect } from "../topology.ts";
 export const majoritySealed = defineProblem({
   name: "majority-sealed",
   severity: "critical",
-  says: "Too many nodes of {cluster} are sealed: no node can lead, and no request is answered.",
+  says: "Too many nodes of {cluster} are sealed: there is no leader, and all requests fail.",
   helps: [
     {
       orders: "unseal",
       at: "closed-nodes",
-      text: "Unseal them. With key shares, the holders enter them at each sealed node; with auto-unseal, look first whether the key service works.",
+      text: "Unseal them. With key shares, the holders enter them at each sealed node; with auto-unseal, check the KMS first.",
     },
     "Do not restart an unsealed node.",
   ],

@@ -8,7 +8,7 @@ const PAUSE_MS = 90_000;
 export const manyTokensEnded = defineProblem({
   name: "many-tokens-ended",
   severity: "warning",
-  says: "A token of {cluster} has ended, and with it the many that it made: their applications are refused.",
+  says: "A token of {cluster} expired or was revoked, and its many child tokens with it: their applications are refused.",
   helps:
     "Do not revoke it again: Vault works through them, and the token that was revoked is the last to end. Was it stolen? `vault token revoke -mode=orphan` ends it at once. Applications that are refused must log in again.",
   alert: "VaultManyTokensEnded",

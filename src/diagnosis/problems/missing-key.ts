@@ -10,7 +10,7 @@ const NO_KEY = /no decryption key available for term (\d+)/u;
 export const missingKey = defineProblem({
   name: "missing-key",
   severity: "critical",
-  says: "{node} of {cluster} lacks the key that the leader encrypts with: it cannot read new data, and cannot pass requests on.",
+  says: "{node} of {cluster} lacks the current encryption key: it cannot read new data or forward requests.",
   helps: [
     {
       orders: "restart",

@@ -5,7 +5,7 @@ import { findSilentLeader } from "../silent-leader.ts";
 export const noLeader = defineProblem({
   name: "no-leader",
   severity: "critical",
-  says: "No node leads {cluster}: it answers no request.",
+  says: "{cluster} has no leader: all requests fail.",
   helps:
     "Start the runbook: it tells sealed nodes, a lost majority and a node that still takes over apart. Do not restart an unsealed node.",
   runbook: "no-leader",

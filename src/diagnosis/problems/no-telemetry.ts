@@ -5,7 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const noTelemetry = defineProblem({
   name: "no-telemetry",
   severity: "warning",
-  says: "{node} has its metrics switched off, so sealwatch cannot see whether writes, leases, limits and audit devices of {cluster} are well.",
+  says: "Telemetry is off on {node}, so sealwatch cannot check the writes, leases, quotas and audit devices of {cluster}.",
   helps: [
     "Add a `telemetry` stanza with `prometheus_retention_time` (24 hours) and `disable_hostname` to the file of every node.",
     { orders: "restart", at: "every-node", text: "Then restart one after the other, the leader last." },

@@ -13,7 +13,7 @@ const MADE: Readonly<Record<CeremonyName, string>> = {
 export const openCeremony = defineProblem({
   name: "open-ceremony",
   severity: "warning",
-  says: "Somebody has begun to make a root token or new keys for {cluster}.",
+  says: "Somebody has started to generate a root token or to rekey {cluster}.",
   helps:
     "Ask the key holders whether it is theirs, and give no share to an attempt that you did not see begin. If it is nobody's, cancel it: `vault operator generate-root -cancel`, or `vault operator rekey -cancel -nonce=…` with the nonce that `-status` shows (for recovery keys, both with `-target=recovery`).",
   alert: "VaultCeremonyOpen",

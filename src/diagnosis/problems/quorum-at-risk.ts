@@ -5,12 +5,12 @@ import { topologyOf } from "../topology.ts";
 export const quorumAtRisk = defineProblem({
   name: "quorum-at-risk",
   severity: "critical",
-  says: "{cluster} still serves, and stops if it loses one more voter.",
+  says: "{cluster} is up, but one more failure takes it down.",
   helps: [
     "Stop every planned restart and upgrade of it. Bring back the node that is lost, with its data.",
     { orders: "remove", text: "Remove it from raft only when its machine is gone for good." },
   ],
-  forbids: { restart: "{cluster} stops while one more node is away" },
+  forbids: { restart: "{cluster} would lose quorum" },
   forbidsAt: "others",
   explains: ["silent-node", "stopped-node", "unreached-node", "unasked-node", "refusing-node"],
   runbook: "lost-peer",

@@ -11,7 +11,7 @@ export const sealedNode = defineProblem({
     "Start the runbook before you restart anything.",
     {
       orders: "unseal",
-      text: "With key shares, their holders enter them at {node}; with auto-unseal the cause is mostly the key service, unless its seal is being migrated.",
+      text: "With key shares, their holders enter them at {node}; with auto-unseal the cause is mostly the KMS, unless its seal is being migrated.",
     },
   ],
   explains: ["quorum-at-risk"],

@@ -4,9 +4,9 @@ import { withWorkingStorage } from "../storage-errors.ts";
 export const silentNode = defineProblem({
   name: "silent-node",
   severity: "warning",
-  says: "{node} of {cluster} takes connections and does not answer: it is busy or hangs, and still has its data.",
+  says: "{node} of {cluster} accepts connections, but times out: it is busy or hangs, and still has its data.",
   helps: "Look at its log, its disk and its processor. Do not remove it.",
-  forbids: { remove: "{node} is silent, not lost", "peers.json": "{node} is silent, not lost" },
+  forbids: { remove: "{node} times out, but is not lost", "peers.json": "{node} times out, but is not lost" },
   runbook: "lost-peer",
   alert: "VaultNodeUnreachable",
   settlesMs: 300_000,

@@ -3,11 +3,11 @@ import { defineProblem } from "../problem.ts";
 export const stoppedNode = defineProblem({
   name: "stopped-node",
   severity: "warning",
-  says: "{node} of {cluster} does not run: its machine answers, and nothing listens at its port.",
+  says: "{node} of {cluster} is not running: its host answers, but nothing listens on its port.",
   helps: [
     "Read the end of its log.",
     { orders: "unseal", text: "Start it with the data that it has." },
-    "With auto-unseal it may end again and again because its key service is away: then fix that first.",
+    "With auto-unseal it exits at every start while its KMS is unavailable: fix that first.",
   ],
   runbook: "lost-peer",
   alert: "VaultNodeUnreachable",

@@ -7,7 +7,7 @@ const FEWEST = 3;
 export const tooFewVoters = defineProblem({
   name: "too-few-voters",
   severity: "critical",
-  says: "{cluster} has fewer voters than it should, and stops if it loses one.",
+  says: "{cluster} has fewer voters than it should: one failure takes it down.",
   helps: [
     "Stop every planned restart and upgrade of it.",
     {
@@ -16,7 +16,7 @@ export const tooFewVoters = defineProblem({
       text: "Let a node join in place of the one that was removed: start it with an empty data directory, and unseal it.",
     },
   ],
-  forbids: { restart: "{cluster} stops while one of its voters is away" },
+  forbids: { restart: "{cluster} would lose quorum" },
   alert: "VaultTooFewVoters",
   // Time to replace a node.
   settlesMs: 900_000,

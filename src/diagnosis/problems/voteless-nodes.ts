@@ -6,7 +6,7 @@ import { topologyOf, votersThatAre, canElect } from "../topology.ts";
 export const votelessNodes = defineProblem({
   name: "voteless-nodes",
   severity: "critical",
-  says: "The unsealed nodes of {cluster} have no vote and cannot elect a leader: no request is answered.",
+  says: "The unsealed nodes of {cluster} are non-voters and cannot elect a leader: all requests fail.",
   helps: [
     {
       orders: "unseal",

@@ -17,7 +17,7 @@ describe("a remedy", () => {
       ok: false,
       value: ["leader-writes-nothing"],
       text: expect.stringMatching(
-        /^vault-0 leads prod and answers, but no write comes to its end.*So it would do harm: vault-0 would hang/u,
+        /^Writes hang on vault-0, the leader of prod.*So it would do harm: vault-0 would hang/u,
       ),
     });
   });

@@ -140,7 +140,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
     rule: "reachable",
     judged: exam({ judgement: judgement({ nodes: { "vault-0": "silent" } }, hangingLeader, silentNode) }),
     expected: [
-      "problem vault-0: vault-0 of prod takes connections and does not answer: it is busy or hangs, and still has its data. → fix its cause first: hanging-leader",
+      "problem vault-0: vault-0 of prod accepts connections, but times out: it is busy or hangs, and still has its data. → fix its cause first: hanging-leader",
       expect.stringMatching(/^ok vault-1: standby, \S+, answers in 3 ms$/u) as unknown as string,
       expect.stringContaining("ok vault-2: standby") as unknown as string,
     ],

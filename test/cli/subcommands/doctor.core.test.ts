@@ -130,7 +130,7 @@ describe("sealwatch doctor", () => {
     expect(code).toBe(1);
     expect(err).toContain(`prod: ${standby} has not answered yet`);
     expect(out).toMatch(
-      /PROBLEM {2}reachable +vault-\d {2}vault-\d of prod takes connections and does not answer.*\n +→ /u,
+      /PROBLEM {2}reachable +vault-\d {2}vault-\d of prod accepts connections, but times out.*\n +→ /u,
     );
     expect(out).toMatch(/ok +permissions/u);
   });

@@ -15,7 +15,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "first-look on a real cluster", 
 
     const looked = await carryOut(world, { command: "runbook first-look prod" }, {});
     expect(textOf(looked.ended, "nodes")).toBe("1 of 3 nodes unsealed, 0 sealed, 2 unreachable.");
-    expect(textOf(looked.ended, "leader")).toBe("No node leads.");
+    expect(textOf(looked.ended, "leader")).toBe("No leader.");
     await endDrill(world, looked, {
       name: "first-look-two-nodes-killed",
       fault: "the leader and a standby killed",
