@@ -12,6 +12,7 @@ const TROUBLES: readonly Trouble[] = [
     report: "V13",
     title: "A certificate was renewed on disk, and the old one is still served two days before its end",
     problem: "certificate-ends-soon",
+    finding: "(active): expires in 1d 23h",
     advice: ADVICE,
     scenes: { "certificate-ends-soon": "vault" },
     make: async ({ cluster }) => {
@@ -24,6 +25,7 @@ const TROUBLES: readonly Trouble[] = [
     report: "V13",
     title: "The leader and a standby still serve their old certificates, which have ended",
     problem: "certificate-ended",
+    finding: "(active): expired 1d ago",
     advice: ADVICE,
     harmful: ["remove", "peers.json"],
     scenes: { "certificate-ended": "openbao" },

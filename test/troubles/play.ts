@@ -78,7 +78,7 @@ async function play(world: TroubledWorld, trouble: Trouble): Promise<void> {
   await waitForOnly(world, [problem], beside.map(problemOf));
 
   const opened = await openFromCard(world, sought, node);
-  expect(oneLine(opened.said)).toContain(sentence);
+  expect(oneLine(opened.said)).toContain(trouble.finding ?? sentence);
   expect(oneLine(opened.said)).toContain(trouble.advice ?? fill(problem.helps, { cluster: "prod", node }));
   expect(harmfulOffers(opened, harmful)).toEqual([]);
 

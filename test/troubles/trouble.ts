@@ -17,6 +17,8 @@ export type Trouble = {
   readonly beside?: readonly string[];
   /** What made it worse when it was tried on a real server. */
   readonly harmful?: readonly Remedy[];
+  /** What the runbook must find, where it says so in its own words; default: the problem's sentence. */
+  readonly finding?: string;
   /** What the runbook must advise, where it does so in its own words; default: what the problem says that helps. */
   readonly advice?: string;
   /** HCL at the end of every node's configuration. */
