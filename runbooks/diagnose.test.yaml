@@ -15,7 +15,7 @@ tests:
     expect:
       reaches: [mend]
       outcome: resolved
-      says: ["prod has lost quorum"]
+      says: ["Too few nodes of prod are running"]
 
   - name: the advice follows the cluster
     cluster: { seal: awskms, kmsKey: { state: enabled }, faults: [{ ceremony: root token }] }
@@ -72,7 +72,7 @@ tests:
     expect:
       reaches: [mend]
       outcome: resolved
-      says: ["prod has lost quorum", "The alert `VaultDiskFull` comes next."]
+      says: ["Too few nodes of prod are running", "The alert `VaultDiskFull` comes next."]
 
   - name: a warning does not stand before the alert, and is named beside it
     inputs: { alert: VaultDiskFull }

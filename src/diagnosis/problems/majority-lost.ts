@@ -6,7 +6,7 @@ import { topologyOf, votersThatAre, canElect } from "../topology.ts";
 export const majorityLost = defineProblem({
   name: "majority-lost",
   severity: "critical",
-  says: "{cluster} has lost quorum: too few nodes are running with their data, and all requests fail.",
+  says: "Too few nodes of {cluster} are running with their data: there is no leader, and all requests fail.",
   helps: [
     {
       orders: "unseal",
