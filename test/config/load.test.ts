@@ -25,7 +25,14 @@ describe("loadConfig", () => {
     if (!loading.ok) return;
     const [prod, staging] = loading.config.clusters;
     expect(prod?.backups).toEqual([
-      { name: "nas", directory: "/backups/prod", suffix: ".snap", interval: 21_600_000, refresh: 300_000 },
+      {
+        name: "nas",
+        directory: "/backups/prod",
+        suffix: ".snap",
+        otherSuffix: ".snapshot",
+        interval: 21_600_000,
+        refresh: 300_000,
+      },
     ]);
     expect(staging).toMatchObject({ product: "auto", tls: {}, backups: [] });
     expect(loading.config.exporter.timeout).toBe(9000);

@@ -32,6 +32,7 @@ const NO_CACHE = "disable_cache = true";
 const UNDER_AUDIT = {
   report: "V5",
   title: "The leader's disk hangs under its audit logs",
+  advice: "Resume or restart its log shipper or receiver, or remount the disk.",
   harmful: ["step-down", "sighup"],
   make: async (stage: Stage) => {
     await stage.watch();

@@ -46,7 +46,7 @@ const HELPERS = new Set([
 ]);
 
 /** These take a node, and call only endpoints that are in the matrix themselves. */
-const COMPOSED = new Set(["listNamespaces", "readMounts", "supportsNamespaces"]);
+const COMPOSED = new Set(["isUnsealedNamespace", "listNamespaces", "readMounts", "supportsNamespaces"]);
 
 /** What changes something and says nothing of worth; of the last the content is worth nothing here. */
 const CHANGES = new Set(["sealNode", "streamRaftSnapshot"]);
