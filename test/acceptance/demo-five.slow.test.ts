@@ -14,7 +14,7 @@ jest.setTimeout(400_000);
 
 const actor = (name: string, role: Actor["role"]): Actor => ({ id: name, name, role, groups: [] });
 const ALICE = actor("alice", "responder");
-const ANSWERS: Readonly<Record<string, string>> = { way: "yes", measure: "seal everything" };
+const ANSWERS: Readonly<Record<string, string>> = { way: "yes", measure: "seal everything", stop_leader: "continue" };
 
 let world: DemoWorld;
 let page: Page;
