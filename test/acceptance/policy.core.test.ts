@@ -227,6 +227,7 @@ const INPUTS: readonly Values[] = [
   { list: "leaked" },
   { term: 1 },
   { to: "auto-unseal" },
+  { kind: "stop", nodes: ["vault-0"] },
   { accessor: SUSPECT.accessor },
 ];
 
