@@ -143,7 +143,7 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
       name: "a host that is not there",
       make: async () => ({ host: "nowhere.invalid" }),
       reason: "unreachable",
-      says: "the host's name does not resolve",
+      says: "name does not resolve",
     },
     {
       name: "a server without TLS where TLS is wanted",
