@@ -25,7 +25,8 @@ describeWith(["promtool"], "promtool check metrics", () => {
 
     const declared = [...world.collectors.flatMap(({ families }) => families), ...SCRAPE_FAMILIES];
     const missing = declared.filter(({ name }) => !page.includes(`# TYPE ${name} `)).map(({ name }) => name);
-    expect(missing).toEqual([]);
+    // No advice is unsafe in this world. test/diagnosis/safe-advice.test.ts has that series.
+    expect(missing).toEqual(["sealwatch_problem_advice_withheld"]);
     expect(await checkMetrics(page)).toEqual({ code: 0, complaints: "" });
     await world.stop();
   });
