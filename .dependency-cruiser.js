@@ -112,10 +112,6 @@ export const parts = {
     ["@modelcontextprotocol/server", "express", "zod"],
   ),
   sandbox: edge(["lib/package"], ["express", "ws", "zod"]),
-  "cli/docgen": pure(
-    ["runbook", "runbook/expression", "diagnosis", "runs/engine"],
-    ["@grafana/grafana-foundation-sdk", "yaml", "zod"],
-  ),
 };
 
 /** These put the parts together and may import all of them, but no driver. */
@@ -219,7 +215,14 @@ export default {
       "Runbooks compose checks and actions; these do not compose each other. Share through actions/shared.",
     ),
     alone("collectors-stand-alone", "exporter/collectors", "A collector can be deleted without touching another."),
-    rule("no-test-code", { path: "^src/" }, { path: "^test/" }, "The program does not need its tests."),
+    rule("no-test-code", { path: "^(src|tools)/" }, { path: "^test/" }, "The program does not need its tests."),
+    rule("no-tools", { path: "^src/" }, { path: "^tools/" }, "The package has no tools/. Move what both need to src."),
+    rule(
+      "packages-of-tools",
+      { path: "^tools/" },
+      { dependencyTypes: npm, pathNot: "node_modules/(@grafana/grafana-foundation-sdk|yaml|zod|@types)/" },
+      "The generators turn the program's declarations into text. They speak to no other system.",
+    ),
     rule(
       "sqlite-in-store",
       { path: "^src/", pathNot: "^src/runs/store/sqlite/" },
@@ -242,7 +245,7 @@ export default {
       },
       "People install without them. Make it a dependency, or name it in `bundledIntoDist` of package.json.",
     ),
-    rule("resolvable", { path: "^src/" }, { couldNotResolve: true }, "An import that leads nowhere."),
+    rule("resolvable", { path: "^(src|tools)/" }, { couldNotResolve: true }, "An import that leads nowhere."),
   ],
   options: {
     tsPreCompilationDeps: true,

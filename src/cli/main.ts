@@ -160,12 +160,12 @@ function addSetupCommands(program: Command, { io, env, done }: Cli): void {
       done(await withSettings({ io, env, needsSecrets: false }, config, print));
     });
   program
-    .command("docs")
-    .description("write the generated pages of docs/")
+    .command("docs", { hidden: true })
+    .description("write the generated files of a checkout")
     .option("--check", "only check that they are up to date", false)
     .action(async ({ check }: { check: boolean }) => {
-      const { writeDocs } = await import("./subcommands/docs.ts");
-      done(await writeDocs(io, check));
+      const { runGenerator } = await import("./subcommands/docs.ts");
+      done(await runGenerator(io, check));
     });
 }
 

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
-import type { PlacedPanel } from "../../src/cli/docgen/dashboards/dashboard.ts";
-import { UNKNOWN } from "../../src/cli/docgen/dashboards/panels.ts";
-import { NEVER } from "../../src/cli/docgen/dashboards/queries.ts";
 import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import { waitFor } from "../../src/sandbox/wait-for.ts";
+import type { PlacedPanel } from "../../tools/dashboards/dashboard.ts";
+import { UNKNOWN } from "../../tools/dashboards/panels.ts";
+import { NEVER } from "../../tools/dashboards/queries.ts";
 import { describeWith } from "../support/real.ts";
 import { BOARDS, choices, display, PANELS, runPanel, runQuery, type Series, type View } from "./grafana.ts";
 import { watchCluster, type WatchedCluster } from "./watched-cluster.ts";

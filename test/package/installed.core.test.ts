@@ -177,6 +177,11 @@ describe("the package:", () => {
       await sealwatch(installed, "runbook", "test", join(runbooks, "stale-backup.test.yaml"));
       if (line === "22.19") await sealwatch(installed, "demo", "--tour");
     });
+  it("docs says that it needs a checkout", async () => {
+    const refused = { code: 2, stderr: /In a checkout of sealwatch, run: npm run generate/u };
+    await assert.rejects(sealwatch({ folder, node: process.execPath }, "docs", "--check"), refused);
+  });
+
   it("an older Node is told what is needed, in one line", async () => {
     const installed = { folder, node: await nodeOf("20") };
     const told = await sealwatch(installed, "--version").catch((error: { stderr: string }) => error.stderr);

@@ -58,7 +58,7 @@ describe("the documents", () => {
     const named = documents
       .filter(({ path }) => path !== "CHANGELOG.md")
       .flatMap(({ path, text }) =>
-        [...text.matchAll(/`(?<file>(?:src|test|alerts|runbooks|helm|docs)\/[\w./-]+)`/gu)].map(({ groups }) => ({
+        [...text.matchAll(/`(?<file>(?:src|tools|test|alerts|runbooks|helm|docs)\/[\w./-]+)`/gu)].map(({ groups }) => ({
           path,
           file: groups?.["file"] ?? "",
         })),

@@ -91,6 +91,9 @@ const plants: readonly Plant[] = [
   { rule: "actions-stand-alone", file: "src/actions/changes/one.ts", text: `export { two } from "../checks/two.ts";` },
   { rule: "collectors-stand-alone", file: "src/exporter/collectors/one.ts", text: `export { two } from "./two.ts";` },
   { rule: "no-test-code", file: "src/app/tests.ts", text: `export { target } from "../../test/target.ts";` },
+  { rule: "no-test-code", file: "tools/tests.ts", text: `export { target } from "../test/target.ts";` },
+  { rule: "no-tools", file: "src/cli/generates.ts", text: `export { target } from "../../tools/target.ts";` },
+  { rule: "packages-of-tools", file: "tools/fetches.ts", text: `export { request } from "undici";` },
   { rule: "sqlite-in-store", file: "src/runs/store/elsewhere.ts", text: `export { DatabaseSync } from "node:sqlite";` },
   { rule: "sqlite-in-store", file: "src/app/opens.ts", text: `export { DatabaseSync } from "node:sqlite";` },
   { rule: "drivers-stay-home", file: "src/app/speaks-slack.ts", text: `export { App } from "@slack/bolt";` },
@@ -110,6 +113,7 @@ const permitted: Readonly<Record<string, string>> = {
   "src/slack/listens.ts": `export { App } from "@slack/bolt";`,
   "src/lib/wire/dials.ts": `export { connect } from "node:tls"; export { request } from "undici";`,
   "src/app/wires.ts": `export { target as a } from "../slack/target.ts"; export { target as b } from "../runs/store/target.ts"; export { pino } from "pino";`,
+  "tools/reads.ts": `export { target } from "../src/app/target.ts"; export { parse } from "yaml";`,
   "src/cli/demo.ts": `export { target } from "../sandbox/target.ts";`,
 };
 
@@ -119,10 +123,11 @@ const targets = [
   "src/actions/checks/two.ts",
   "src/exporter/collectors/two.ts",
   "test/target.ts",
+  "tools/target.ts",
 ];
 
 async function cruise(cwd: string): Promise<Cruise["summary"]> {
-  const { stdout, stderr } = await runTool(cwd, CRUISER, ["src", "--output-type", "json"]);
+  const { stdout, stderr } = await runTool(cwd, CRUISER, ["src", "tools", "--output-type", "json"]);
   if (stdout === "") throw new Error(`dependency-cruiser said nothing: ${stderr}`);
   return (JSON.parse(stdout) as Cruise).summary;
 }

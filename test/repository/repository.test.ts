@@ -25,6 +25,7 @@ const EXPECTED = {
     "prepare.js",
     "shipped.js",
     "stryker.config.js",
+    "tools",
   ],
 };
 

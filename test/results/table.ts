@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { markdownTable } from "../../src/cli/docgen/markdown.ts";
+import { markdownTable } from "../../tools/docs/markdown.ts";
 import { CACHE } from "../support/binaries.ts";
 import { WITHOUT_SCENE, type Proof } from "./subjects.ts";
 

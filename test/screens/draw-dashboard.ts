@@ -1,10 +1,10 @@
 /* Draws a dashboard as a page, from its JSON and the answers to its queries. It follows Grafana's grid, not its look. */
 import type { FieldConfig } from "@grafana/grafana-foundation-sdk/dashboard";
-import type { DashboardJson, PlacedPanel } from "../../src/cli/docgen/dashboards/dashboard.ts";
-import type { Json } from "../../src/cli/docgen/dashboards/panels.ts";
 import { linear } from "../../src/lib/chart/layout.ts";
 import { textWidth } from "../../src/lib/chart/text-width.ts";
 import { timeTicks, valueTicks } from "../../src/lib/chart/ticks.ts";
+import type { DashboardJson, PlacedPanel } from "../../tools/dashboards/dashboard.ts";
+import type { Json } from "../../tools/dashboards/panels.ts";
 import { display, runPanel, runQuery, type Series, type View } from "../dashboards/grafana.ts";
 
 /** A laptop's window. */

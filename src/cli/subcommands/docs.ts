@@ -1,114 +1,20 @@
-import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
-import { policyFor } from "../../actions/policy.ts";
-import { actions, checks } from "../../actions/registry.ts";
-import { rulesOf, shippedRuleFiles, withThresholds } from "../../alerting/rule-files.ts";
-import { declarations } from "../../app/core.ts";
-import { metricsSections } from "../../app/metric-sections.ts";
-import { configJsonSchema } from "../../config/schema.ts";
-import { DEFAULT_COLLECTORS } from "../../config/sections/exporter.ts";
-import { PROBLEMS } from "../../diagnosis/problems/index.ts";
-import { createCollectors } from "../../exporter/registry.ts";
-import { builtinRunbooks, packageRoot } from "../../lib/package/files.ts";
-import { mergePolicy, renderPolicy } from "../../lib/vault-policy.ts";
-import { runbookTestJsonSchema } from "../../rehearsal/test-file.ts";
-import { loadCatalog } from "../../runbook/catalog/load.ts";
-import { runbookJsonSchema } from "../../runbook/json-schema.ts";
-import { SNAPSHOT_POLICY } from "../../vault/endpoints/raft.ts";
-import { chartFiles } from "../chart-files.ts";
-import { actionsPage } from "../docgen/actions-page.ts";
-import { alertsPage } from "../docgen/alerts-page.ts";
-import { configurationPage } from "../docgen/configuration-page.ts";
-import { dashboardFiles } from "../docgen/dashboards/index.ts";
-import { withInhibitions } from "../docgen/inhibitions.ts";
-import { wrapProse } from "../docgen/markdown.ts";
-import { metricsPage } from "../docgen/metrics-page.ts";
-import { problemAlerts, withProblemWords } from "../docgen/problem-alerts.ts";
-import { problemsPage } from "../docgen/problems-page.ts";
-import { referencePage } from "../docgen/reference-page.ts";
-import { runbooksPage } from "../docgen/runbooks-page.ts";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { packageRoot } from "../../lib/package/files.ts";
 import { EXIT, type Io } from "../io.ts";
-import { mintingCommands, mintingFor, operatorPolicy, operatorSetups } from "./policy.ts";
-import { manifestFiles } from "./slack-manifest.ts";
 
-/** Gives every generated file, by its path below the repository. */
-export async function generatedFiles(): Promise<ReadonlyMap<string, string>> {
-  const collectors = createCollectors({ backups: [] });
-  const byDefault = createCollectors({ backups: [], enabled: DEFAULT_COLLECTORS });
-  const { runbooks, parts = [] } = await loadCatalog({ directory: builtinRunbooks, declarations });
-  const sources = { runbooks: [...runbooks.values()].map(({ runbook }) => runbook), checks, actions };
-  const takesNode = (id: string): boolean => runbooks.get(id)?.runbook.inputs["node"]?.type === "node";
-  const alertmanager = withInhibitions(await readAlerts("alertmanager.example.yaml"), PROBLEMS);
-  const files: readonly (readonly [string, string])[] = [
-    ["docs/metrics.md", metricsPage(collectors, await metricsSections())],
-    ["docs/problems.md", problemsPage(PROBLEMS)],
-    ["docs/alerts.md", alertsPage((await shippedRuleFiles()).flatMap(rulesOf))],
-    ["alerts/problems.rules.yaml", problemAlerts(PROBLEMS, takesNode)],
-    ["alerts/alertmanager.example.yaml", alertmanager],
-    ["docs/actions.md", actionsPage([...checks.values()], [...actions.values()])],
-    ["docs/runbook-reference.md", referencePage()],
-    ["docs/runbooks.md", runbooksPage(sources.runbooks)],
-    ["docs/configuration.md", configurationPage(configJsonSchema())],
-    ["docs/runbook.schema.json", `${JSON.stringify(runbookJsonSchema(declarations), undefined, 2)}\n`],
-    ["docs/runbook-test.schema.json", `${JSON.stringify(runbookTestJsonSchema(), undefined, 2)}\n`],
-    ["docs/config.schema.json", `${JSON.stringify(configJsonSchema(), undefined, 2)}\n`],
-    ["docs/policies/exporter.hcl", renderPolicy(mergePolicy(byDefault.flatMap(({ policy }) => policy)))],
-    ["docs/policies/runbooks.hcl", renderPolicy(policyFor(sources))],
-    ["docs/policies/snapshots.hcl", renderPolicy(SNAPSHOT_POLICY)],
-    ...mintingFiles(),
-    ...manifestFiles(),
-    ...dashboardFiles(),
-    ...(await chartFiles(
-      [...runbooks, ...parts].map(([, { runbook }]) => runbook),
-      alertmanager,
-    )),
-    ...(await rulesByHand()),
-  ];
-  return new Map(files.map(([path, text]) => [path, path.endsWith(".md") ? wrapProse(text) : text]));
-}
+type Generator = { readonly writeDocs: (io: Io, check: boolean) => Promise<number> };
 
-/** What an approval needs to mint tokens, for every action that there is: `sealwatch policy actions` prints those in use. */
-function mintingFiles(): readonly (readonly [string, string])[] {
-  const [setup] = operatorSetups({ clusters: [] });
-  if (setup === undefined) return [];
-  const policies = [...actions.values()]
-    .filter(({ grants }) => grants.length > 0)
-    .map(({ name, grants }) => ({ action: name, rules: mergePolicy(grants) }));
-  return [
-    ["docs/policies/operator.hcl", renderPolicy(operatorPolicy([setup]))],
-    ["docs/policies/actions.sh", mintingCommands(mintingFor(setup, policies), setup.program)],
-  ];
-}
-
-/** The hand-written rules that take their sentences or thresholds from the problems. */
-async function rulesByHand(): Promise<readonly (readonly [string, string])[]> {
-  const names = (await readdir(join(packageRoot, "alerts"))).filter((name) => name.endsWith(".rules.yaml"));
-  const rules = await Promise.all(names.map(async (name) => ({ name, text: await readAlerts(name) })));
-  return rules
-    .filter(({ text }) => text.includes("{{/* helps */}}") || text.includes("# threshold "))
-    .map(({ name, text }) => [`alerts/${name}`, withThresholds(withProblemWords(text, PROBLEMS))]);
-}
-
-async function readAlerts(name: string): Promise<string> {
-  return await readFile(join(packageRoot, "alerts", name), "utf8");
-}
-
-/** Writes the generated files, or with `check` says which are not current; exit code 1 when one is not. */
-export async function writeDocs(io: Io, check: boolean): Promise<number> {
-  let stale = 0;
-  for (const [path, text] of await generatedFiles()) {
-    const file = join(packageRoot, path);
-    const current = await readFile(file, "utf8").catch(() => undefined);
-    if (current === text) continue;
-    stale++;
-    if (check) io.err(`${path} is not current; run: npm run generate`);
-    else await write(file, text);
+/** Runs the generator of a checkout. It is loaded by its path, because neither the build nor the package has `tools/`. */
+export async function runGenerator(io: Io, check: boolean): Promise<number> {
+  const file = join(packageRoot, "tools", "generate.ts");
+  if (!existsSync(file)) {
+    io.err(
+      "sealwatch docs: the generator is not part of the installed package. In a checkout of sealwatch, run: npm run generate",
+    );
+    return EXIT.badInput;
   }
-  io.out(check ? `${stale} file(s) not current` : `${stale} file(s) written`);
-  return check && stale > 0 ? EXIT.failed : EXIT.fine;
-}
-
-async function write(file: string, text: string): Promise<void> {
-  await mkdir(dirname(file), { recursive: true });
-  await writeFile(file, text);
+  const { writeDocs } = (await import(pathToFileURL(file).href)) as Generator;
+  return await writeDocs(io, check);
 }

@@ -2,7 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { parse, stringify } from "yaml";
-import { manifestFiles } from "../../../src/cli/subcommands/slack-manifest.ts";
+import { manifestFiles } from "../../../tools/docs/slack-manifests.ts";
 import { packageRoot } from "../../../src/lib/package/files.ts";
 import { AppManifest } from "../../slack/setup/app-manifest.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";

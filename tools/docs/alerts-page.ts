@@ -1,4 +1,4 @@
-import type { Rule, Severity } from "../../alerting/rule-files.ts";
+import type { Rule, Severity } from "../../src/alerting/rule-files.ts";
 import { generatedNote, markdownTable } from "./markdown.ts";
 
 const SECTIONS: readonly (readonly [Severity, string])[] = [

@@ -1,15 +1,15 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { namesIn } from "../actions/policy.ts";
-import { actions, checks } from "../actions/registry.ts";
-import { scratchPodGrants } from "../backup/drill/pod/grants.ts";
-import { configJsonSchema } from "../config/schema.ts";
-import { RestoreDrill } from "../config/sections/backup/restore-drill.ts";
-import { packageRoot } from "../lib/package/files.ts";
-import type { Runbook } from "../runbook/schema.ts";
-import { alertmanagerData } from "./docgen/chart/alertmanager.ts";
-import { kubernetesNeedsData } from "./docgen/chart/kubernetes-needs.ts";
-import { readValues, valuesSchema, withValuesTable } from "./docgen/chart/values.ts";
+import { namesIn } from "../../src/actions/policy.ts";
+import { actions, checks } from "../../src/actions/registry.ts";
+import { scratchPodGrants } from "../../src/backup/drill/pod/grants.ts";
+import { configJsonSchema } from "../../src/config/schema.ts";
+import { RestoreDrill } from "../../src/config/sections/backup/restore-drill.ts";
+import { packageRoot } from "../../src/lib/package/files.ts";
+import type { Runbook } from "../../src/runbook/schema.ts";
+import { alertmanagerData } from "./alertmanager.ts";
+import { kubernetesNeedsData } from "./kubernetes-needs.ts";
+import { readValues, valuesSchema, withValuesTable } from "./values.ts";
 
 const CHART = "helm/sealwatch";
 

@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
-import { generatedFiles } from "../../../src/cli/subcommands/docs.ts";
-import { packageRoot } from "../../../src/lib/package/files.ts";
+import { packageRoot } from "../../src/lib/package/files.ts";
+import { generatedFiles } from "../../tools/generate.ts";
 
 describe("the generated files", () => {
   it("are current: run `npm run generate` after a change of a collector, an action, an option, a runbook or an alert", async () => {

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { CancelStep, CheckStep, Duration, Expression, Shows, Step } from "../../runbook/schema.ts";
-import { CauseSentence, Command, Template, Text } from "../../runbook/text.ts";
+import { CancelStep, CheckStep, Duration, Expression, Shows, Step } from "../../src/runbook/schema.ts";
+import { CauseSentence, Command, Template, Text } from "../../src/runbook/text.ts";
 import { markdownTable } from "./markdown.ts";
 
 type Shape = Readonly<Record<string, z.ZodType>>;

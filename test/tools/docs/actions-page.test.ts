@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { z } from "zod";
 import { defineCheck } from "../../../src/actions/action.ts";
 import { actions, checks } from "../../../src/actions/registry.ts";
-import { actionsPage } from "../../../src/cli/docgen/actions-page.ts";
+import { actionsPage } from "../../../tools/docs/actions-page.ts";
 
 /** The inputs and outputs whose sentence is missing, has no full stop, or has no word that the name lacks. */
 function unexplained(page: string): readonly string[] {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
-import { referencePage } from "../../../src/cli/docgen/reference-page.ts";
 import { compileExpression } from "../../../src/runbook/expression/compile-expression.ts";
 import { evaluate } from "../../../src/runbook/expression/evaluate.ts";
 import { FUNCTIONS, METHODS } from "../../../src/runbook/expression/syntax-tree.ts";
 import { runbookJsonSchema } from "../../../src/runbook/json-schema.ts";
+import { referencePage } from "../../../tools/docs/reference-page.ts";
 
 const page = referencePage();
 const lines = page.split("\n");

@@ -1,4 +1,4 @@
-import type { Runbook } from "../../runbook/schema.ts";
+import type { Runbook } from "../../src/runbook/schema.ts";
 import { generatedNote, inCode, markdownTable } from "./markdown.ts";
 
 /** Writes `docs/runbooks.md`: every runbook that is shipped. */

@@ -1,5 +1,5 @@
-import { BUILT_IN_FUNCTIONS, BUILT_IN_NAMES } from "../../runbook/expression/built-ins.ts";
-import { METHODS } from "../../runbook/expression/syntax-tree.ts";
+import { BUILT_IN_FUNCTIONS, BUILT_IN_NAMES } from "../../src/runbook/expression/built-ins.ts";
+import { METHODS } from "../../src/runbook/expression/syntax-tree.ts";
 import { markdownTable } from "./markdown.ts";
 
 /** A test evaluates each example, and compares it with what it `gives`. */

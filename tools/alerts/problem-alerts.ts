@@ -1,9 +1,9 @@
-import { isBehind } from "../../diagnosis/firing.ts";
-import { ALERTS_OF_A_SEAL } from "../../diagnosis/on-purpose.ts";
-import { fill, REMEDY_WORDS, type Problem, type Remedy } from "../../diagnosis/problem.ts";
-import { sealedOnPurpose } from "../../diagnosis/problems/sealed-on-purpose.ts";
-import { formatDuration } from "../../lib/duration.ts";
-import { generatedNote } from "./markdown.ts";
+import { isBehind } from "../../src/diagnosis/firing.ts";
+import { ALERTS_OF_A_SEAL } from "../../src/diagnosis/on-purpose.ts";
+import { fill, REMEDY_WORDS, type Problem, type Remedy } from "../../src/diagnosis/problem.ts";
+import { sealedOnPurpose } from "../../src/diagnosis/problems/sealed-on-purpose.ts";
+import { formatDuration } from "../../src/lib/duration.ts";
+import { generatedNote } from "../docs/markdown.ts";
 
 /** These alerts have hand-written rules, because they need more than the presence of a problem. */
 export const BY_HAND: ReadonlySet<string> = new Set([

@@ -1,5 +1,5 @@
-import type { MetricsSection } from "../../app/metric-sections.ts";
-import type { Collector } from "../../exporter/collector.ts";
+import type { MetricsSection } from "../../src/app/metric-sections.ts";
+import type { Collector } from "../../src/exporter/collector.ts";
 import { generatedNote, inCode, markdownTable } from "./markdown.ts";
 
 /** Writes `docs/metrics.md`: every family of every collector, and every other. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { wrapProse } from "../../../src/cli/docgen/markdown.ts";
+import { wrapProse } from "../../../tools/docs/markdown.ts";
 
 /** 119 characters. */
 const FULL = Array.from({ length: 24 }, () => "word").join(" ");

@@ -1,5 +1,5 @@
 import { isMap, isScalar, parse, parseDocument, type YAMLMap } from "yaml";
-import { generatedNote, markdownTable } from "../markdown.ts";
+import { generatedNote, markdownTable } from "../docs/markdown.ts";
 
 /** A key of values.yaml. Without `help` it only groups other values. */
 type Value = {

@@ -1,9 +1,9 @@
 import { z } from "zod";
-import type { Action, Check } from "../../actions/action.ts";
-import { gateDemand } from "../../lib/danger.ts";
-import { formatDuration } from "../../lib/duration.ts";
-import { isForChildNamespaces, renderPolicyRule, type PolicyRule } from "../../lib/vault-policy.ts";
-import { describeType, zodValueType } from "../../runbook/expression/types.ts";
+import type { Action, Check } from "../../src/actions/action.ts";
+import { gateDemand } from "../../src/lib/danger.ts";
+import { formatDuration } from "../../src/lib/duration.ts";
+import { isForChildNamespaces, renderPolicyRule, type PolicyRule } from "../../src/lib/vault-policy.ts";
+import { describeType, zodValueType } from "../../src/runbook/expression/types.ts";
 import { generatedNote, inCode, markdownTable } from "./markdown.ts";
 
 /** Writes `docs/actions.md`: what runbooks may read and change. */

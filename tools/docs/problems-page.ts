@@ -1,5 +1,5 @@
-import { REMEDY_WORDS, type Problem, type Remedy } from "../../diagnosis/problem.ts";
-import { formatDuration } from "../../lib/duration.ts";
+import { REMEDY_WORDS, type Problem, type Remedy } from "../../src/diagnosis/problem.ts";
+import { formatDuration } from "../../src/lib/duration.ts";
 import { generatedNote } from "./markdown.ts";
 
 /** Writes `docs/problems.md`: everything that sealwatch can find wrong with a cluster. */

@@ -1,6 +1,6 @@
-import { SELF_HEALER_RESOURCES, type Grant, type KubernetesNeed } from "../../../lib/kubernetes-role.ts";
-import type { Runbook } from "../../../runbook/schema.ts";
-import { allIncludes } from "../../../runbook/steps.ts";
+import { SELF_HEALER_RESOURCES, type Grant, type KubernetesNeed } from "../../src/lib/kubernetes-role.ts";
+import type { Runbook } from "../../src/runbook/schema.ts";
+import { allIncludes } from "../../src/runbook/steps.ts";
 
 type Facts = {
   /** Each shipped runbook, with the names of the checks and actions of its own steps. */

@@ -1,0 +1,114 @@
+import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { policyFor } from "../src/actions/policy.ts";
+import { actions, checks } from "../src/actions/registry.ts";
+import { rulesOf, shippedRuleFiles, withThresholds } from "../src/alerting/rule-files.ts";
+import { declarations } from "../src/app/core.ts";
+import { metricsSections } from "../src/app/metric-sections.ts";
+import { EXIT, type Io } from "../src/cli/io.ts";
+import { mintingCommands, mintingFor, operatorPolicy, operatorSetups } from "../src/cli/subcommands/policy.ts";
+import { configJsonSchema } from "../src/config/schema.ts";
+import { DEFAULT_COLLECTORS } from "../src/config/sections/exporter.ts";
+import { PROBLEMS } from "../src/diagnosis/problems/index.ts";
+import { createCollectors } from "../src/exporter/registry.ts";
+import { builtinRunbooks, packageRoot } from "../src/lib/package/files.ts";
+import { mergePolicy, renderPolicy } from "../src/lib/vault-policy.ts";
+import { runbookTestJsonSchema } from "../src/rehearsal/test-file.ts";
+import { loadCatalog } from "../src/runbook/catalog/load.ts";
+import { runbookJsonSchema } from "../src/runbook/json-schema.ts";
+import { SNAPSHOT_POLICY } from "../src/vault/endpoints/raft.ts";
+import { withInhibitions } from "./alerts/inhibitions.ts";
+import { problemAlerts, withProblemWords } from "./alerts/problem-alerts.ts";
+import { chartFiles } from "./chart/chart-files.ts";
+import { dashboardFiles } from "./dashboards/index.ts";
+import { actionsPage } from "./docs/actions-page.ts";
+import { alertsPage } from "./docs/alerts-page.ts";
+import { configurationPage } from "./docs/configuration-page.ts";
+import { wrapProse } from "./docs/markdown.ts";
+import { metricsPage } from "./docs/metrics-page.ts";
+import { problemsPage } from "./docs/problems-page.ts";
+import { referencePage } from "./docs/reference-page.ts";
+import { runbooksPage } from "./docs/runbooks-page.ts";
+import { manifestFiles } from "./docs/slack-manifests.ts";
+
+/** Gives every generated file, by its path below the repository. */
+export async function generatedFiles(): Promise<ReadonlyMap<string, string>> {
+  const collectors = createCollectors({ backups: [] });
+  const byDefault = createCollectors({ backups: [], enabled: DEFAULT_COLLECTORS });
+  const { runbooks, parts = [] } = await loadCatalog({ directory: builtinRunbooks, declarations });
+  const sources = { runbooks: [...runbooks.values()].map(({ runbook }) => runbook), checks, actions };
+  const takesNode = (id: string): boolean => runbooks.get(id)?.runbook.inputs["node"]?.type === "node";
+  const alertmanager = withInhibitions(await readAlerts("alertmanager.example.yaml"), PROBLEMS);
+  const files: readonly (readonly [string, string])[] = [
+    ["docs/metrics.md", metricsPage(collectors, await metricsSections())],
+    ["docs/problems.md", problemsPage(PROBLEMS)],
+    ["docs/alerts.md", alertsPage((await shippedRuleFiles()).flatMap(rulesOf))],
+    ["alerts/problems.rules.yaml", problemAlerts(PROBLEMS, takesNode)],
+    ["alerts/alertmanager.example.yaml", alertmanager],
+    ["docs/actions.md", actionsPage([...checks.values()], [...actions.values()])],
+    ["docs/runbook-reference.md", referencePage()],
+    ["docs/runbooks.md", runbooksPage(sources.runbooks)],
+    ["docs/configuration.md", configurationPage(configJsonSchema())],
+    ["docs/runbook.schema.json", `${JSON.stringify(runbookJsonSchema(declarations), undefined, 2)}\n`],
+    ["docs/runbook-test.schema.json", `${JSON.stringify(runbookTestJsonSchema(), undefined, 2)}\n`],
+    ["docs/config.schema.json", `${JSON.stringify(configJsonSchema(), undefined, 2)}\n`],
+    ["docs/policies/exporter.hcl", renderPolicy(mergePolicy(byDefault.flatMap(({ policy }) => policy)))],
+    ["docs/policies/runbooks.hcl", renderPolicy(policyFor(sources))],
+    ["docs/policies/snapshots.hcl", renderPolicy(SNAPSHOT_POLICY)],
+    ...mintingFiles(),
+    ...manifestFiles(),
+    ...dashboardFiles(),
+    ...(await chartFiles(
+      [...runbooks, ...parts].map(([, { runbook }]) => runbook),
+      alertmanager,
+    )),
+    ...(await rulesByHand()),
+  ];
+  return new Map(files.map(([path, text]) => [path, path.endsWith(".md") ? wrapProse(text) : text]));
+}
+
+/** What an approval needs to mint tokens, for every action that there is: `sealwatch policy actions` prints those in use. */
+function mintingFiles(): readonly (readonly [string, string])[] {
+  const [setup] = operatorSetups({ clusters: [] });
+  if (setup === undefined) return [];
+  const policies = [...actions.values()]
+    .filter(({ grants }) => grants.length > 0)
+    .map(({ name, grants }) => ({ action: name, rules: mergePolicy(grants) }));
+  return [
+    ["docs/policies/operator.hcl", renderPolicy(operatorPolicy([setup]))],
+    ["docs/policies/actions.sh", mintingCommands(mintingFor(setup, policies), setup.program)],
+  ];
+}
+
+/** The hand-written rules that take their sentences or thresholds from the problems. */
+async function rulesByHand(): Promise<readonly (readonly [string, string])[]> {
+  const names = (await readdir(join(packageRoot, "alerts"))).filter((name) => name.endsWith(".rules.yaml"));
+  const rules = await Promise.all(names.map(async (name) => ({ name, text: await readAlerts(name) })));
+  return rules
+    .filter(({ text }) => text.includes("{{/* helps */}}") || text.includes("# threshold "))
+    .map(({ name, text }) => [`alerts/${name}`, withThresholds(withProblemWords(text, PROBLEMS))]);
+}
+
+async function readAlerts(name: string): Promise<string> {
+  return await readFile(join(packageRoot, "alerts", name), "utf8");
+}
+
+/** Writes the generated files, or with `check` says which are not current; exit code 1 when one is not. */
+export async function writeDocs(io: Io, check: boolean): Promise<number> {
+  let stale = 0;
+  for (const [path, text] of await generatedFiles()) {
+    const file = join(packageRoot, path);
+    const current = await readFile(file, "utf8").catch(() => undefined);
+    if (current === text) continue;
+    stale++;
+    if (check) io.err(`${path} is not current; run: npm run generate`);
+    else await write(file, text);
+  }
+  io.out(check ? `${stale} file(s) not current` : `${stale} file(s) written`);
+  return check && stale > 0 ? EXIT.failed : EXIT.fine;
+}
+
+async function write(file: string, text: string): Promise<void> {
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(file, text);
+}
