@@ -26,6 +26,7 @@ export const rooms = [
   "sandbox",
   "app",
   "rehearsal",
+  "demo",
   "cli",
 ];
 
@@ -111,11 +112,14 @@ export const parts = {
     ["lib/package", "runbook", "people/access", "runs/engine", "web"],
     ["@modelcontextprotocol/server", "express", "zod"],
   ),
-  sandbox: edge(["lib/package"], ["express", "ws", "zod"]),
+  sandbox: edge([], ["zod"]),
+  "demo/openbao": edge(["demo/wait-for"], ["zod"]),
+  "demo/slack": edge(["lib/package", "demo/wait-for"], ["ws", "zod"]),
+  "demo/wait-for": edge([]),
 };
 
 /** These put the parts together and may import all of them, but no driver. */
-const outermost = ["app", "rehearsal", "cli"];
+const outermost = ["app", "rehearsal", "demo", "cli"];
 
 /** Packages that speak to another system, or that only one part understands. */
 const drivers = [
@@ -233,7 +237,7 @@ export default {
       "drivers-stay-home",
       { path: [folders(outermost), "^src/(main|index)[.]ts$"] },
       { path: `node_modules/(${drivers.map(escaped).join("|")})/`, ...values },
-      "Each driver has one home among the edges; app, rehearsal and cli ask it for a port.",
+      "Each driver has one home among the edges; app, rehearsal, demo and cli ask it for a port.",
     ),
     rule(
       "no-dev-packages",

@@ -10,7 +10,7 @@ import { stringify } from "yaml";
 import { terminalUser } from "../../src/app/system.ts";
 import { createTerminal } from "../../src/cli/io.ts";
 import { main } from "../../src/cli/main.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
 import { PEOPLE } from "../support/slack-people.ts";
 import { assistantTokenOf, fieldOf, pageAt, post, startSignInWorld, startToGate } from "../web/sign-in-world.ts";

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { replay } from "../../src/runs/engine/evolve.ts";
 import type { FinishedRun, OpenRun } from "../../src/runs/engine/run.ts";
 import { openSqliteStore } from "../../src/runs/store/sqlite/open.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { numbered, ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
 import { describeWith } from "../support/real.ts";
 import { startHoldingProxy, type HeldAt, type HoldingProxy } from "./holding-proxy.ts";

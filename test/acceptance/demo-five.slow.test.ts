@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import type { Page } from "playwright-core";
-import { startDemoWorld, type DemoWorld } from "../../src/cli/demo/demo-world.ts";
+import { startDemoWorld, type DemoWorld } from "../../src/demo/demo-world.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import type { Actor } from "../../src/people/access/person.ts";
 import type { OpenRun } from "../../src/runs/engine/run.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { describeWith } from "../support/real.ts";
 import { openPage, PHONE, startChromium } from "../web/browser.ts";
 import { overBudget } from "../web/page-budget.ts";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import type { Browser, Page } from "playwright-core";
-import { startDemoWorld, type DemoWorld } from "../../src/cli/demo/demo-world.ts";
+import { startDemoWorld, type DemoWorld } from "../../src/demo/demo-world.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { describeWith } from "../support/real.ts";
 import { flawsOf, openPage, PHONE, startChromium } from "../web/browser.ts";

@@ -3,7 +3,7 @@ import { access, readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
 import { stringify } from "yaml";
-import type { OpenBaoNode } from "../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
 import { approvedBy, carryOut, inTurn, type Scene } from "../runbooks/drills/carry-out.ts";
 import { startDrill, type DrillOptions } from "../runbooks/drills/drill-world.ts";
 import { textOf } from "../runbooks/drills/path-of.ts";

@@ -1,7 +1,7 @@
 import { rename, rm, symlink } from "node:fs/promises";
 import { join } from "node:path";
-import type { OpenBaoNode } from "../../src/sandbox/openbao/openbao.ts";
-import { AUDIT_DEVICES } from "../../src/sandbox/openbao/server-config.ts";
+import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
+import { AUDIT_DEVICES } from "../../src/demo/openbao/server-config.ts";
 
 /** Runs while every audit device of a node writes to a full disk: its files lead to /dev/full, and it opened them anew (SIGHUP). */
 export async function withFailingAudit(node: OpenBaoNode, run: () => Promise<void>): Promise<void> {

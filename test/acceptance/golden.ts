@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 
 const FOLDER = join(packageRoot, "test", "fixtures", "exposition");
 

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { Agent, request } from "node:https";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 
 /** How many leases to make: `each` on every one of `mounts` AppRole mounts. */
 export type LeaseOptions = {

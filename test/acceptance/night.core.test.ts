@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
+import type { StandInMessage } from "../../src/demo/slack/workspace.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
-import type { StandInMessage } from "../../src/sandbox/slack/workspace.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { numbered, ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
 import { describeWith } from "../support/real.ts";
 import { holds, PEOPLE, seeRun, startNight, type NightWorld } from "./night-world.ts";

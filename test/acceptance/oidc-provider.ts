@@ -1,5 +1,5 @@
 import type { Page } from "playwright-core";
-import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 
 type Answer = Record<"auth" | "data", Record<string, string>>;

@@ -13,11 +13,11 @@ import {
 import { join } from "node:path";
 import { afterAll, expect, it, jest } from "@jest/globals";
 import { terminalUser } from "../../src/app/system.ts";
+import { findFreePorts } from "../../src/demo/openbao/free-ports.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
+import { configFile } from "../../src/demo/openbao/server-node.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { onceItWorks } from "../../src/lib/once-it-works.ts";
-import { findFreePorts } from "../../src/sandbox/openbao/free-ports.ts";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
-import { configFile } from "../../src/sandbox/openbao/server-node.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { blocks, shellLines } from "../repository/markdown-commands.ts";
 import { QUICK_START } from "../repository/who-runs.ts";
 import { requireBinary } from "../support/binaries.ts";

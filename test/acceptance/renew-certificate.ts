@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import type { OpenBaoNode } from "../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
 
 /** Gives a running node of a sandbox cluster another certificate, which ends in a day, and has it taken up (SIGHUP). */
 export async function renewCertificate(node: OpenBaoNode, caFile: string): Promise<void> {

@@ -7,9 +7,9 @@ import { appendFile, copyFile, readFile, rename, writeFile } from "node:fs/promi
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { stringify } from "yaml";
-import type { Certificate } from "../../src/sandbox/openbao/certificates.ts";
-import { findFreePorts } from "../../src/sandbox/openbao/free-ports.ts";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import type { Certificate } from "../../src/demo/openbao/certificates.ts";
+import { findFreePorts } from "../../src/demo/openbao/free-ports.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { createDatedAuthority, type DatedAuthority } from "../vault/dated-authority.ts";

@@ -1,8 +1,8 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 
 /** ServedProcess is `sealwatch serve` as a process of its own. */
 export type ServedProcess = AsyncDisposable & {

@@ -1,13 +1,13 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
+import type { StandInMessage } from "../../src/demo/slack/workspace.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { definitionPath } from "../../src/runbook/steps.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
-import type { StandInMessage } from "../../src/sandbox/slack/workspace.ts";
 import { MADE_ROOT_TOKEN } from "../../src/sandbox/vault/root-token.ts";
 import { snapshotArchive } from "../../src/sandbox/vault/routes/raft.ts";
 import { accessorOf } from "../../src/sandbox/vault/token-access.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { ACTIONS, BLOCKS, COMMAND, VIEWS } from "../../src/slack/ids.ts";
 import { answer, approve, begin as beginInSlack, confirmWork } from "../support/slack-hands.ts";
 import { PEOPLE } from "../support/slack-people.ts";

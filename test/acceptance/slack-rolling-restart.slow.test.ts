@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { describeWith } from "../support/real.ts";
 import { PREFIX } from "./rolling/rolling-runbook.ts";
 import { CLUSTERS, startRollingWorld, type RollingWorld } from "./rolling/rolling-world.ts";

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import { systemClock } from "../../src/app/system.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { openSqliteStore } from "../../src/runs/store/sqlite/open.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
 /*

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import type { Browser, Page } from "playwright-core";
 import { stringify } from "yaml";
 import { main } from "../../src/cli/main.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { ACTIONS } from "../../src/slack/ids.ts";
 import { call, captureIo } from "../cli/captured-io.ts";
 import { startDrill, type DrillWorld } from "../runbooks/drills/drill-world.ts";

@@ -4,7 +4,7 @@ import { describe, expect, it } from "@jest/globals";
 import { runProcess } from "../../src/actions/programs.ts";
 import type { ProcessEnd } from "../../src/actions/services.ts";
 import { systemTimers } from "../../src/app/system.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { settle } from "../contracts/action.contract.ts";
 import { isRunning } from "../support/is-running.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";

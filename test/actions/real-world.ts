@@ -3,8 +3,8 @@ import type { Action, ActionContext, Precondition, Probe, Values } from "../../s
 import { actions } from "../../src/actions/registry.ts";
 import type { ActionServices } from "../../src/actions/services.ts";
 import { createCleanup } from "../../src/app/app.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { renderPolicy } from "../../src/lib/vault-policy.ts";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
 import type { ClusterIdentity, VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { startLyingProxy, type Lie, type LyingProxy } from "./lying-proxy.ts";

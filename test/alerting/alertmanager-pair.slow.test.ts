@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
 import { createAlertmanagerClient } from "../../src/alerting/alertmanager.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { startLoopbackServer } from "../support/loopback-server.ts";
 import { describeWith } from "../support/real.ts";

@@ -5,7 +5,7 @@ import type { AlertmanagerClient } from "../../src/alerting/alertmanager.ts";
 import { createAccepts, type Matcher } from "../../src/alerting/silence.ts";
 import { openAlertmanager } from "../../src/app/open-alertmanager.ts";
 import { AlertmanagerApi } from "../../src/config/sections/alertmanager-api.ts";
-import { createCertificateAuthority } from "../../src/sandbox/openbao/certificates.ts";
+import { createCertificateAuthority } from "../../src/demo/openbao/certificates.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { json, startRawServer } from "../vault/raw-server.ts";

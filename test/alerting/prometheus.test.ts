@@ -8,8 +8,8 @@ import {
   type PrometheusClient,
   type PrometheusOptions,
 } from "../../src/alerting/prometheus.ts";
+import { createCertificateAuthority } from "../../src/demo/openbao/certificates.ts";
 import { FailureError } from "../../src/lib/failure.ts";
-import { createCertificateAuthority } from "../../src/sandbox/openbao/certificates.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { faults, startListener, startRedirecting } from "../vault/fault-servers.ts";

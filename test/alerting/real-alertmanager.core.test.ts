@@ -1,10 +1,10 @@
 import { expect, it } from "@jest/globals";
 import { createAlertmanagerRouter } from "../../src/alerting/webhook.ts";
 import { createCleanup } from "../../src/app/app.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import type { AlertGroup } from "../../src/runs/runner/ports.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
 import { openPress } from "../slack/publish/press.ts";
 import { textOf } from "../slack/world.ts";

@@ -2,7 +2,7 @@ import { mkdtemp } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { startWholeApp } from "../../src/app/app.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { settingsOf } from "../acceptance/night-world.ts";
 import { recordingLogger } from "../app/recording-logger.ts";
 import { writeSettings } from "../app/settings-files.ts";

@@ -1,8 +1,8 @@
 import { expect, it } from "@jest/globals";
 import { createAlertmanagerRouter } from "../../src/alerting/webhook.ts";
 import { systemClock } from "../../src/app/system.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { Secret } from "../../src/lib/secret.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
 import { testServer } from "../runs/store/postgres/test-database.ts";
 import { postAlerts, startAlertmanager } from "../support/alertmanager.ts";

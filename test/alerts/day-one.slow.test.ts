@@ -1,10 +1,10 @@
 import { expect, it } from "@jest/globals";
 import { DEFAULT_COLLECTORS } from "../../src/config/sections/exporter.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
 import { silentLogger, type Logger } from "../../src/lib/logger.ts";
 import { mergePolicy, renderPolicy } from "../../src/lib/vault-policy.ts";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { serve } from "../exporter/serve.ts";
 import { openBaoForTest } from "../support/openbao.ts";

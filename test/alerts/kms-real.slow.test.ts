@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { kms as collector } from "../../src/exporter/collectors/kms.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { exporterView } from "../exporter/exporter-view.ts";
 import { serve } from "../exporter/serve.ts";
 import { openBaoForTest } from "../support/openbao.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
 import { describeWith } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";

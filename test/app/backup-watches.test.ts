@@ -4,7 +4,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createBackupWatches } from "../../src/app/backups.ts";
 import type { BackupState, BackupWatch } from "../../src/backup/watch.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { wholeSnapshot } from "../backup/make-snapshot.ts";
 import { errorBody, serveHttp } from "../backup/fault-server.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";

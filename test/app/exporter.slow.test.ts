@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, describe, expect, it } from "@jest/globals";
 import { startWholeApp, type WholeApp } from "../../src/app/app.ts";
 import type { ServeFlags } from "../../src/app/watching.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { HASH, makeCertificate, PASSWORD, writeWebConfig } from "../config/web-files.ts";
 import { startPrometheus } from "../support/prometheus.ts";
 import { describeWith } from "../support/real.ts";

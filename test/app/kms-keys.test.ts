@@ -2,8 +2,8 @@ import { describe, expect, it } from "@jest/globals";
 import { kmsKeys } from "../../src/actions/checks/kms-keys.ts";
 import { ASK_MS, createKeyServices, createKeyWatches } from "../../src/app/kms-keys.ts";
 import { KmsKey } from "../../src/config/sections/kms-key.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { serveHttp } from "../backup/fault-server.ts";
 
 const KEYS = { accessKeyId: { env: "ID" }, secretAccessKey: { env: "SECRET" } };

@@ -4,8 +4,8 @@ import { createLateRuns } from "../../src/app/late-runs.ts";
 import { openStore } from "../../src/app/open-store.ts";
 import { createReloadable } from "../../src/app/reload.ts";
 import { openWatching } from "../../src/app/watching.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger as logger } from "../../src/lib/logger.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { writeSettings } from "./settings-files.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { startWholeApp } from "../../src/app/app.ts";
 import { loadConfig } from "../../src/config/load.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { call } from "../cli/captured-io.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { recordingLogger } from "./recording-logger.ts";

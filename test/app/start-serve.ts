@@ -1,6 +1,6 @@
 import { join } from "node:path";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { startNode } from "./child.ts";
 
 /** The program as it is started in the repository. */

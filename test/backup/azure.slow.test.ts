@@ -3,7 +3,7 @@ import { ContainerSASPermissions, type ContainerClient } from "@azure/storage-bl
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { NoSuchObject } from "../../src/backup/place.ts";
 import { createBucketPlace } from "../../src/backup/places/bucket.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { backupPlaceContract, type Place } from "../contracts/backup-place.contract.ts";
 import { AZURITE_ACCOUNT, AZURITE_KEY, startAzurite, type RunningAzurite } from "../support/azurite.ts";
 import { describeWith } from "../support/real.ts";

@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "@jest/globals";
-import { createCertificateAuthority } from "../../src/sandbox/openbao/certificates.ts";
+import { createCertificateAuthority } from "../../src/demo/openbao/certificates.ts";
 import { startNode } from "../app/child.ts";
 import { AZURITE_ACCOUNT, startAzurite } from "../support/azurite.ts";
 import { describeWith } from "../support/real.ts";

@@ -3,7 +3,7 @@ import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { NoSuchObject } from "../../src/backup/place.ts";
 import { createBucketPlace } from "../../src/backup/places/bucket.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { backupPlaceContract, type Place } from "../contracts/backup-place.contract.ts";
 import { startFakeGcs, type RunningFakeGcs } from "../support/fake-gcs.ts";
 import { describeWith } from "../support/real.ts";

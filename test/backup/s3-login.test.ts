@@ -9,7 +9,7 @@ import { inspect } from "node:util";
 import { describe, expect, it } from "@jest/globals";
 import { openPlace } from "../../src/app/backups.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";
-import { createCertificateAuthority } from "../../src/sandbox/openbao/certificates.ts";
+import { createCertificateAuthority } from "../../src/demo/openbao/certificates.ts";
 import { startNode } from "../app/child.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";

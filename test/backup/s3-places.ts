@@ -11,7 +11,7 @@ import {
 import { createS3Place } from "../../src/backup/places/s3.ts";
 import type { S3Options } from "../../src/backup/places/s3-client.ts";
 import { Secret } from "../../src/lib/secret.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import type { Place } from "../contracts/backup-place.contract.ts";
 import { MOTO_KEYS } from "../support/moto.ts";
 

@@ -5,8 +5,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { startSlackStandIn, type SlackStandIn } from "../../src/sandbox/slack/stand-in.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { startSlackStandIn, type SlackStandIn } from "../../src/demo/slack/stand-in.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { serveProcess } from "../acceptance/served-process.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { median, tellLimit } from "./report.ts";

@@ -5,7 +5,7 @@
  * SEALWATCH_BENCH_COUNTS=off leaves out the audit log and OpenBao, which a busy machine does not change.
  */
 import { setTimeout as pause } from "node:timers/promises";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { audited, INTERVAL_MS, startPacedWatch } from "../exporter/paced-watch.ts";
 import { buildProgram, buildRelease } from "./built.ts";
 import { startDirect, startExporter, type Side } from "./cost-sides.ts";

@@ -4,7 +4,7 @@
  */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { findBinary, TOOLS } from "../support/binaries.ts";
 import { startLoopbackServer } from "../support/loopback-server.ts";
 import { startPrometheus } from "../support/prometheus.ts";

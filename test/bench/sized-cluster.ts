@@ -1,7 +1,7 @@
 import { appendFile, readFile } from "node:fs/promises";
 import { Agent } from "undici";
-import type { OpenBaoCluster, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
-import { configFile } from "../../src/sandbox/openbao/server-node.ts";
+import type { OpenBaoCluster, ServerProduct } from "../../src/demo/openbao/openbao.ts";
+import { configFile } from "../../src/demo/openbao/server-node.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 

@@ -4,10 +4,10 @@
  * The replicas are the runner alone, on a real PostgreSQL; the Vault counts the calls.
  */
 import { systemTimers } from "../../src/app/system.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import { openPostgresStore } from "../../src/runs/store/postgres/open.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { createChaosService } from "../acceptance/chaos/chaos-world.ts";
 import { startCountingVault } from "../acceptance/chaos/counting-vault.ts";
 import { startRunner, type RunnerProcess } from "../acceptance/chaos/runner-process.ts";

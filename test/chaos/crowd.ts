@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { StandInMessage } from "../../src/sandbox/slack/workspace.ts";
+import type { StandInMessage } from "../../src/demo/slack/workspace.ts";
 import { ACTIONS, BLOCKS } from "../../src/slack/ids.ts";
 import { PEOPLE } from "../acceptance/night-world.ts";
 import { buttonsOf } from "../acceptance/rolling/scripted-people.ts";

@@ -3,7 +3,7 @@ import { createReadStream, existsSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { holds } from "../acceptance/night-world.ts";
 import { loadRun, untruthsOf } from "../acceptance/rolling/truth.ts";
 import { CHANGES } from "./configuration.ts";

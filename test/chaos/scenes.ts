@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import type { Round } from "./faults.ts";
 import type { World } from "./world.ts";
 

@@ -3,7 +3,7 @@ import { readFile, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { startKubernetesApi, type KubernetesApi } from "../support/kubernetes-api.ts";
 import { openBaoForTest } from "../support/openbao.ts";

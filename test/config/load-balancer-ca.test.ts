@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { expect, it } from "@jest/globals";
 import { withEnvironment } from "../../src/config/environment.ts";
 import { Config } from "../../src/config/schema.ts";
-import { createCertificateAuthority } from "../../src/sandbox/openbao/certificates.ts";
+import { createCertificateAuthority } from "../../src/demo/openbao/certificates.ts";
 import { createVaultTransport } from "../../src/vault/transport.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 

@@ -3,7 +3,7 @@ import { buffer } from "node:stream/consumers";
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { NoSuchObject, type StoringPlace } from "../../src/backup/place.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { inPieces } from "../backup/make-snapshot.ts";
 import { backupDestinationContract, type Place as ListedPlace } from "./backup-destination.contract.ts";
 

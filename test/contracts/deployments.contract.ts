@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { eventually, watch } from "../deployments/deployment.ts";
 import type { Deployment, Shape, Watch } from "../deployments/deployment.ts";
 import { ROLE } from "../support/postgresql.ts";

@@ -1,6 +1,6 @@
 import { expect } from "@jest/globals";
+import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import type { FailureReason } from "../../src/lib/failure.ts";
-import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import type { Endpoint } from "../../src/vault/endpoint.ts";
 import { licenseStatus, replicationStatus } from "../../src/vault/endpoints/enterprise.ts";
 import type { SysHealth } from "../../src/vault/endpoints/health.ts";

@@ -1,10 +1,10 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "@jest/globals";
 import type { Agent, Dispatcher } from "undici";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { followTlsFiles } from "../../src/lib/files/tls-files.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import type { PolicyRule } from "../../src/lib/vault-policy.ts";
 import { createDispatcher } from "../../src/lib/wire/dispatcher.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import type { ClusterIdentity, IdentityMemory, VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster, type ClusterAddress, type ClusterDependencies } from "../../src/vault/create-cluster.ts";
 import { peerRemoval } from "../../src/vault/endpoints/raft.ts";

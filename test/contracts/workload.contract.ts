@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { judgeEviction } from "../../src/actions/shared/kubernetes/budgets.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import type { Pod, Workload } from "../../src/kubernetes/workload.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 
 /** The StatefulSet `vault` with three ready pods, a budget that spares one, and self-healers that do nothing. */
 export type WorkloadWorld = {

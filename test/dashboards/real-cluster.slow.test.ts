@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
-import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import type { PlacedPanel } from "../../tools/dashboards/dashboard.ts";
 import { UNKNOWN } from "../../tools/dashboards/panels.ts";
 import { NEVER } from "../../tools/dashboards/queries.ts";

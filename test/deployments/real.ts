@@ -1,6 +1,6 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { parseDocument } from "yaml";
-import type { OpenBaoCluster, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster, ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import type { DrillWorld } from "../runbooks/drills/drill-world.ts";
 import { startHaproxy } from "../support/haproxy.ts";
 import { openBaoForTest } from "../support/openbao.ts";

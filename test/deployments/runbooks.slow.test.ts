@@ -1,5 +1,5 @@
 import { expect, it, jest } from "@jest/globals";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { answeredBy, carryOut, doneBy, mended, skippedBy } from "../runbooks/drills/carry-out.ts";
 import type { Script } from "../runbooks/drills/carry-out.ts";
 import { startDrill } from "../runbooks/drills/drill-world.ts";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, request } from "node:http";
 import type { AddressInfo } from "node:net";
 import { systemClock } from "../../src/app/system.ts";
-import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import type { Balancing } from "../support/haproxy.ts";
 import type { Address, Deployment, Shape } from "./deployment.ts";

@@ -3,7 +3,7 @@ import { access, mkdir, readFile, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it, jest } from "@jest/globals";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeOnBoth } from "../support/real.ts";

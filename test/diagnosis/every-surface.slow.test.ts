@@ -4,7 +4,7 @@ import { expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import { readClusterAlerts } from "../../src/app/cluster-alerts.ts";
 import { DEFAULT_COLLECTORS } from "../../src/config/sections/exporter.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { COMMAND } from "../../src/slack/ids.ts";
 import { abortedBy, answeredBy, carryOut, doneBy } from "../runbooks/drills/carry-out.ts";
 import { startDrill, type DrillWorld } from "../runbooks/drills/drill-world.ts";

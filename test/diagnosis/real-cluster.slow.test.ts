@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { createLookAtCluster } from "../../src/app/diagnose.ts";
+import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
 import type { Judgement } from "../../src/diagnosis/judge.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
-import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
+import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { createLeadershipCollector } from "../../src/exporter/collectors/leadership.ts";
 import { createNodeCollector } from "../../src/exporter/collectors/node.ts";
-import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster, type ClusterAddress } from "../../src/vault/create-cluster.ts";
 import { openBaoForTest } from "../support/openbao.ts";

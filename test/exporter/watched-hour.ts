@@ -5,9 +5,9 @@
 import { open, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
+import { startOwnedProcess } from "../../src/demo/openbao/owned-process.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
-import { startOwnedProcess } from "../../src/sandbox/openbao/owned-process.ts";
 import { call } from "../cli/captured-io.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { openBaoForTest } from "../support/openbao.ts";

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { Agent, request } from "undici";
 import { parse } from "yaml";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { startKubernetesApi, type KubernetesApi } from "../support/kubernetes-api.ts";
 import { describeWith } from "../support/real.ts";

@@ -1,4 +1,4 @@
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import type { KubernetesApi } from "../support/kubernetes-api.ts";
 
 const API_VERSIONS = {

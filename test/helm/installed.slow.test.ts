@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { connect } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { HASH, makeCertificate, PASSWORD, type Pair } from "../config/web-files.ts";
 import { startKubernetesApi, type KubernetesApi } from "../support/kubernetes-api.ts";
 import { startPrometheus, type ScrapeJob } from "../support/prometheus.ts";

@@ -5,7 +5,7 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
-import { createCertificateAuthority } from "../../src/sandbox/openbao/certificates.ts";
+import { createCertificateAuthority } from "../../src/demo/openbao/certificates.ts";
 import { startNode } from "../app/child.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";

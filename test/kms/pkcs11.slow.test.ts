@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { openKey } from "../../src/app/kms-keys.ts";
 import { KmsKey } from "../../src/config/sections/kms-key.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { keyServiceContract, readOnce } from "../contracts/key-service.contract.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { isRunning } from "../support/is-running.ts";

@@ -76,6 +76,7 @@ const plants: readonly Plant[] = [
   { rule: "order-of-exporter", ...usesType("src/exporter/knows-slack.ts", "slack") },
   { rule: "order-of-exporter", ...usesType("src/exporter/knows-runs.ts", "runs/engine") },
   { rule: "order-of-vault", ...usesType("src/vault/simulates.ts", "sandbox") },
+  { rule: "order-of-app", ...usesType("src/app/knows-the-demo.ts", "demo/slack") },
   { rule: "order-of-web", ...usesType("src/web/knows-the-app.ts", "app") },
   {
     rule: "no-io-in-runs/engine",
@@ -114,7 +115,7 @@ const permitted: Readonly<Record<string, string>> = {
   "src/lib/wire/dials.ts": `export { connect } from "node:tls"; export { request } from "undici";`,
   "src/app/wires.ts": `export { target as a } from "../slack/target.ts"; export { target as b } from "../runs/store/target.ts"; export { pino } from "pino";`,
   "tools/reads.ts": `export { target } from "../src/app/target.ts"; export { parse } from "yaml";`,
-  "src/cli/demo.ts": `export { target } from "../sandbox/target.ts";`,
+  "src/demo/plays.ts": `export { target } from "../sandbox/target.ts";`,
 };
 
 /** Files that the plants lead to. */

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
-import { startDemoWorld, PEOPLE } from "../../src/cli/demo/demo-world.ts";
+import { startDemoWorld, PEOPLE } from "../../src/demo/demo-world.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { ACTIONS } from "../../src/slack/ids.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
+import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../src/demo/slack/stand-in.ts";
+import type { Fault } from "../../src/demo/slack/web-api.ts";
+import type { StandInUser } from "../../src/demo/slack/workspace.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import type { SlackDirectory } from "../../src/people/access/sources.ts";
-import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../src/sandbox/slack/stand-in.ts";
-import type { Fault } from "../../src/sandbox/slack/web-api.ts";
-import type { StandInUser } from "../../src/sandbox/slack/workspace.ts";
 import { createSlackDirectory } from "../../src/slack/user-groups.ts";
 import { recordingLogger } from "../app/recording-logger.ts";
 

@@ -1,7 +1,7 @@
+import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../src/demo/slack/stand-in.ts";
 import type { LogFacts, Logger } from "../../src/lib/logger.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
-import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../src/sandbox/slack/stand-in.ts";
 import type { SlackBotOptions } from "../../src/slack/bot.ts";
 import type { Insight } from "../../src/slack/insight.ts";
 import { silentObserver } from "../../src/slack/observer.ts";

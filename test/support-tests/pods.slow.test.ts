@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { startKubernetesDrill, type KubernetesDrillWorld } from "../runbooks/drills/on-kubernetes.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { isReady, isTerminating, pathOf, type Pod, type Snapshot } from "../support/kubernetes/objects.ts";

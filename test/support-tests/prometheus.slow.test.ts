@@ -4,7 +4,7 @@ import { writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { startAlertmanager } from "../support/alertmanager.ts";
 import { startPrometheus } from "../support/prometheus.ts";
 import { describeWith } from "../support/real.ts";

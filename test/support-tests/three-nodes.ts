@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 
 type Health = {

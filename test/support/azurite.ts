@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { BlobServiceClient, StorageSharedKeyCredential, type ContainerClient } from "@azure/storage-blob";
-import type { Certificate } from "../../src/sandbox/openbao/certificates.ts";
+import type { Certificate } from "../../src/demo/openbao/certificates.ts";
 import { requireBinary } from "./binaries.ts";
 import { startLoopbackServer } from "./loopback-server.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";

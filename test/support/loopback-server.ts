@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { connect } from "node:net";
-import { findFreePorts, isFreePort } from "../../src/sandbox/openbao/free-ports.ts";
-import { startOwnedProcess } from "../../src/sandbox/openbao/owned-process.ts";
-import type { OwnedProcess } from "../../src/sandbox/openbao/owned-process.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { findFreePorts, isFreePort } from "../../src/demo/openbao/free-ports.ts";
+import { startOwnedProcess } from "../../src/demo/openbao/owned-process.ts";
+import type { OwnedProcess } from "../../src/demo/openbao/owned-process.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { portsOfWorker } from "./ports.ts";
 
 /** A server program that serves HTTP on one port. */

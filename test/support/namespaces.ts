@@ -1,4 +1,4 @@
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 
 type Answer = { readonly data: Readonly<Record<string, unknown>>; readonly auth: { readonly client_token: string } };
 

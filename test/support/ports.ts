@@ -1,4 +1,4 @@
-import type { PortRange } from "../../src/sandbox/openbao/free-ports.ts";
+import type { PortRange } from "../../src/demo/openbao/free-ports.ts";
 
 export const PORT_RANGES = 8;
 

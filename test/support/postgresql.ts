@@ -4,10 +4,10 @@ import { chmod, chown, mkdir, readFile, realpath, writeFile } from "node:fs/prom
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { Client, type ClientConfig } from "pg";
-import { createCertificateAuthority } from "../../src/sandbox/openbao/certificates.ts";
-import { findFreePorts } from "../../src/sandbox/openbao/free-ports.ts";
-import { startOwnedProcess, type OwnedProcess } from "../../src/sandbox/openbao/owned-process.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { createCertificateAuthority } from "../../src/demo/openbao/certificates.ts";
+import { findFreePorts } from "../../src/demo/openbao/free-ports.ts";
+import { startOwnedProcess, type OwnedProcess } from "../../src/demo/openbao/owned-process.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { requireBinary } from "./binaries.ts";
 import { isRunning } from "./is-running.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from "@jest/globals";
-import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { findBinary, requireBinary } from "./binaries.ts";
 import type { Tool } from "./binaries.ts";
 import { tierOf } from "./tiers.ts";

@@ -1,8 +1,8 @@
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { CreateBucketCommand, PutObjectCommand, S3Client } from "@aws-sdk/client-s3";
-import { findFreePorts } from "../../src/sandbox/openbao/free-ports.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { findFreePorts } from "../../src/demo/openbao/free-ports.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { requireBinary } from "./binaries.ts";
 import { startLoopbackServer } from "./loopback-server.ts";
 import { MOTO_KEYS } from "./moto.ts";

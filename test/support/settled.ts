@@ -1,5 +1,5 @@
-import type { OpenBaoCluster, OpenBaoNode } from "../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster, OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { readPeers } from "../runbooks/drills/raft-of.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer, request } from "node:http";
 import type { AddressInfo } from "node:net";
-import { findFreePorts } from "../../src/sandbox/openbao/free-ports.ts";
+import { findFreePorts } from "../../src/demo/openbao/free-ports.ts";
 import { requireBinary } from "./binaries.ts";
 import { startLoopbackServer } from "./loopback-server.ts";
 import { portsOfWorker } from "./ports.ts";

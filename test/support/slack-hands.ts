@@ -1,9 +1,9 @@
 import type { WholeApp } from "../../src/app/app.ts";
+import type { SlackStandIn } from "../../src/demo/slack/stand-in.ts";
+import type { StandInMessage } from "../../src/demo/slack/workspace.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { answerOptions, exitLabels } from "../../src/runs/screen/request.ts";
-import type { SlackStandIn } from "../../src/sandbox/slack/stand-in.ts";
-import type { StandInMessage } from "../../src/sandbox/slack/workspace.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
 import { ACTIONS, BLOCKS, COMMAND, numbered, VIEWS } from "../../src/slack/ids.ts";
 import { PEOPLE, type PersonName } from "./slack-people.ts";
 

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { startOwnedProcess } from "../../src/sandbox/openbao/owned-process.ts";
+import { startOwnedProcess } from "../../src/demo/openbao/owned-process.ts";
 import { requireBinary } from "./binaries.ts";
 
 /** A process whose disk is worse than before, until it is mended. */

@@ -1,5 +1,5 @@
-import { createApiClient } from "../../src/sandbox/openbao/api-client.ts";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import { createApiClient } from "../../src/demo/openbao/api-client.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 
 /** An application that goes on asking, whatever comes of it. */
 export type Application = Disposable;

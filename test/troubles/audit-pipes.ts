@@ -2,7 +2,7 @@ import { execFile, spawn } from "node:child_process";
 import { appendFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { OpenBaoNode } from "../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
 
 /** Lets a waiting node go on. Its readers must run as long as the cluster does. */
 type Unblock = () => Promise<Disposable>;

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { AUDIT_DEVICES } from "../../src/sandbox/openbao/server-config.ts";
+import { AUDIT_DEVICES } from "../../src/demo/openbao/server-config.ts";
 import { describeWith } from "../support/real.ts";
 import { hangDisk } from "../support/slow-disk.ts";
 import { every } from "./application.ts";

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { request } from "undici";
-import type { PortRange } from "../../src/sandbox/openbao/free-ports.ts";
-import type { OpenBaoCluster, ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
+import type { PortRange } from "../../src/demo/openbao/free-ports.ts";
+import type { OpenBaoCluster, ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { waitUntilSettled } from "../support/settled.ts";

@@ -1,5 +1,5 @@
-import type { OpenBaoCluster, OpenBaoNode } from "../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster, OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
 import { describeWith } from "../support/real.ts";
 import { slowDownDisk } from "../support/slow-disk.ts";

@@ -1,10 +1,10 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
-import { createApiClient } from "../../src/sandbox/openbao/api-client.ts";
-import { findFreePorts } from "../../src/sandbox/openbao/free-ports.ts";
-import type { OpenBaoNode } from "../../src/sandbox/openbao/openbao.ts";
-import { dataDirectory } from "../../src/sandbox/openbao/server-config.ts";
-import { configFile, createServerNode } from "../../src/sandbox/openbao/server-node.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { createApiClient } from "../../src/demo/openbao/api-client.ts";
+import { findFreePorts } from "../../src/demo/openbao/free-ports.ts";
+import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
+import { dataDirectory } from "../../src/demo/openbao/server-config.ts";
+import { configFile, createServerNode } from "../../src/demo/openbao/server-node.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { portsOfWorker } from "../support/ports.ts";

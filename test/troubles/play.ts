@@ -1,8 +1,8 @@
 import { expect, it } from "@jest/globals";
+import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { fill, type Problem } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { oneLine } from "../../src/rehearsal/judge.ts";
-import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import { playScenes } from "../alerts/scenes/play-scenes.ts";
 import type { Scene } from "../alerts/scenes/scene.ts";
 import { impatient } from "../support/rules.ts";

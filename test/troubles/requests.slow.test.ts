@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { request } from "node:http";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { describeWith } from "../support/real.ts";
 import { every } from "./application.ts";
 import { editConfig, repeat, rollOut, write } from "./operator.ts";

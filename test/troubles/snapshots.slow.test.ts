@@ -1,8 +1,8 @@
 import { utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { systemClock } from "../../src/app/system.ts";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { playScenes } from "../alerts/scenes/play-scenes.ts";
 import type { Scene } from "../alerts/scenes/scene.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";

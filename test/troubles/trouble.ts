@@ -1,5 +1,5 @@
+import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import type { Remedy } from "../../src/diagnosis/problem.ts";
-import type { ServerProduct } from "../../src/sandbox/openbao/openbao.ts";
 import type { RunningPrometheus } from "../support/prometheus.ts";
 import type { TroubledWorld } from "./troubled-world.ts";
 

@@ -1,7 +1,7 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Tuning } from "../../src/alerting/tune-rules.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { startDrill, type DrillOptions, type DrillWorld } from "../runbooks/drills/drill-world.ts";
 import type { TestClusterOptions } from "../support/openbao.ts";
 import { startPrometheus, type RunningPrometheus, type ScrapeJob } from "../support/prometheus.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe } from "@jest/globals";
-import { AUDIT_DEVICES } from "../../src/sandbox/openbao/server-config.ts";
+import { AUDIT_DEVICES } from "../../src/demo/openbao/server-config.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
 import { createSealable } from "../support/namespaces.ts";
 import { describeWith } from "../support/real.ts";

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { promisify } from "node:util";
-import type { Certificate } from "../../src/sandbox/openbao/certificates.ts";
+import type { Certificate } from "../../src/demo/openbao/certificates.ts";
 
 /** Between which times a certificate is valid, whose names it has, and who signs it (default: the authority itself). */
 export type DatedRequest = {

@@ -10,7 +10,7 @@ import {
   createCertificateAuthority,
   type Certificate,
   type CertificateAuthority,
-} from "../../src/sandbox/openbao/certificates.ts";
+} from "../../src/demo/openbao/certificates.ts";
 import type { VaultResponse } from "../../src/vault/call.ts";
 import { createVaultTransport, type TransportOptions } from "../../src/vault/transport.ts";
 import { describeWith } from "../support/real.ts";

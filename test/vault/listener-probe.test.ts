@@ -4,8 +4,8 @@ import { createServer, type AddressInfo, type Server, type Socket } from "node:n
 import { join } from "node:path";
 import { createServer as createTlsServer, type TlsOptions, type TLSSocket } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
+import type { Certificate } from "../../src/demo/openbao/certificates.ts";
 import { followTlsFiles } from "../../src/lib/files/tls-files.ts";
-import type { Certificate } from "../../src/sandbox/openbao/certificates.ts";
 import type { CallOptions, ListenerProbe } from "../../src/vault/call.ts";
 import { probeListener } from "../../src/vault/listener-probe.ts";
 import type { TransportOptions } from "../../src/vault/transport.ts";

@@ -1,5 +1,5 @@
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { singleServerContract } from "../contracts/single-server.contract.ts";
 import { vaultContract } from "../contracts/vault.contract.ts";
 import { describeWith } from "../support/real.ts";

@@ -1,5 +1,5 @@
+import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { renderPolicy } from "../../src/lib/vault-policy.ts";
-import type { OpenBaoCluster } from "../../src/sandbox/openbao/openbao.ts";
 import type { ServerLine } from "../contracts/products.ts";
 import type { ContractCluster } from "../contracts/vault.contract.ts";
 import { requireBinary } from "../support/binaries.ts";

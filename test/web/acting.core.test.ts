@@ -1,6 +1,6 @@
 import { get } from "node:http";
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from "@jest/globals";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { ACTIONS } from "../../src/slack/ids.ts";
 import { holds, seeRun } from "../acceptance/night-world.ts";
 import { PEOPLE } from "../support/slack-people.ts";

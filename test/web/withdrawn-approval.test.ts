@@ -1,7 +1,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { expect, it } from "@jest/globals";
 import { parse, stringify } from "yaml";
-import { waitFor } from "../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { gateOf, HAND_OVER, pageAt, post, startSignInWorld, startToGate } from "./sign-in-world.ts";
 
 it("makes no call with the approval of a person whom a reload has removed since", async () => {

@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { createLogger } from "../../app/logger.ts";
+import { CLUSTER } from "../../demo/demo-cluster.ts";
+import { startDemoWorld, type DemoWorld } from "../../demo/demo-world.ts";
+import { playTour } from "../../demo/tour.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { within } from "../../slack/timing.ts";
-import { CLUSTER } from "../demo/demo-cluster.ts";
-import { startDemoWorld, type DemoWorld } from "../demo/demo-world.ts";
-import { playTour } from "../demo/tour.ts";
 import { EXIT, reportFailure, type Io } from "../io.ts";
 
 export type DemoOptions = {

@@ -3,7 +3,7 @@ import type { Block, Content } from "./content.ts";
 import { bytesOf, cut, cutBytes, cutMarkup } from "./mrkdwn.ts";
 
 /**
- * The most that we send. These stay within Slack's own limits (src/sandbox/slack/limits.ts), so that Slack refuses
+ * The most that we send. These stay within Slack's own limits (src/demo/slack/limits.ts), so that Slack refuses
  * nothing for its size. Lengths are in UTF-16 units.
  */
 export const MAX = {

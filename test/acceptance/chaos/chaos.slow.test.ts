@@ -1,5 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { systemTimers } from "../../../src/app/system.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
@@ -7,7 +8,6 @@ import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { RunningService } from "../../../src/runs/runner/run-service.ts";
 import { openPostgresStore } from "../../../src/runs/store/postgres/open.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { ROLE, startPostgresql, type RunningPostgresql } from "../../support/postgresql.ts";
 import { describeWith } from "../../support/real.ts";
 import { FULL_RUN } from "../../support/tiers.ts";

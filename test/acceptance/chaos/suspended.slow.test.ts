@@ -1,11 +1,11 @@
 import { expect, it, jest } from "@jest/globals";
 import { systemTimers } from "../../../src/app/system.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { openPostgresStore } from "../../../src/runs/store/postgres/open.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { isStopped } from "../../support/is-running.ts";
 import { ROLE, startPostgresql } from "../../support/postgresql.ts";
 import { describeWith } from "../../support/real.ts";

@@ -1,8 +1,8 @@
+import { isPart } from "../../../src/demo/slack/part.ts";
+import type { StandInMessage } from "../../../src/demo/slack/workspace.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { GateRecord } from "../../../src/runs/engine/run.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { isPart } from "../../../src/sandbox/slack/part.ts";
-import type { StandInMessage } from "../../../src/sandbox/slack/workspace.ts";
 import { isAsked, outcomeHead } from "../../../src/slack/draw/gate.ts";
 import { outcomeLine } from "../../../src/slack/draw/run-card.ts";
 import { nowWords, type AnyRun } from "../../../src/slack/draw/run-words.ts";

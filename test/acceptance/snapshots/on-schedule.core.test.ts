@@ -2,7 +2,7 @@ import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { main } from "../../../src/cli/main.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { serveProcess } from "../served-process.ts";
 import {

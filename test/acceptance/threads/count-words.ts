@@ -1,4 +1,4 @@
-import type { StandInMessage } from "../../../src/sandbox/slack/workspace.ts";
+import type { StandInMessage } from "../../../src/demo/slack/workspace.ts";
 
 /** What a person sees of a message: its texts and buttons, without the dialogs behind them. */
 export function visibleText({ blocks }: Pick<StandInMessage, "blocks">): string {

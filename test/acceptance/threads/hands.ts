@@ -1,7 +1,7 @@
 import type { Page } from "playwright-core";
-import type { SlackStandIn } from "../../../src/sandbox/slack/stand-in-types.ts";
-import type { StandInMessage } from "../../../src/sandbox/slack/workspace.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { SlackStandIn } from "../../../src/demo/slack/stand-in-types.ts";
+import type { StandInMessage } from "../../../src/demo/slack/workspace.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { ACTIONS, BLOCKS } from "../../../src/slack/ids.ts";
 import { PEOPLE, type PersonName } from "../../support/slack-people.ts";
 

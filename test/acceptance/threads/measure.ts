@@ -1,10 +1,10 @@
+import type { StandInMessage } from "../../../src/demo/slack/workspace.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { isWithdrawn } from "../../../src/runs/engine/guard.ts";
 import type { OpenRun } from "../../../src/runs/engine/run.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import type { AnyRun } from "../../../src/runs/screen/remarks.ts";
 import { answerOptions, currentTitle } from "../../../src/runs/screen/request.ts";
-import type { StandInMessage } from "../../../src/sandbox/slack/workspace.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { ACTIONS, numbered } from "../../../src/slack/ids.ts";
 import { begin, type SlackWorld } from "../../support/slack-hands.ts";
 import { type PersonName } from "../../support/slack-people.ts";

@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from "@jest/globals";
 import { createCleanup } from "../../../src/app/app.ts";
-import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { openBaoForTest, type TestClusterOptions } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
 import { broken, createRealWorld, textOf, type RealWorld } from "../real-world.ts";

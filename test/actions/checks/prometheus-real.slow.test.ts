@@ -3,7 +3,7 @@ import type { ActionContext, Check } from "../../../src/actions/action.ts";
 import { prometheusQuery } from "../../../src/actions/checks/prometheus-query.ts";
 import { prometheusQueryRange } from "../../../src/actions/checks/prometheus-query-range.ts";
 import { createPrometheusClient, type PrometheusClient } from "../../../src/alerting/prometheus.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { contextOf, settle } from "../../contracts/action.contract.ts";
 import { startPrometheus, type RunningPrometheus } from "../../support/prometheus.ts";
 import { describeWith } from "../../support/real.ts";

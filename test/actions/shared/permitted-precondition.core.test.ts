@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import type { ActionContext, Precondition } from "../../../src/actions/action.ts";
 import { PERMITTED_POLICY, readPermittedPrecondition } from "../../../src/actions/shared/preconditions.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { renderPolicy } from "../../../src/lib/vault-policy.ts";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import type { Operator, VaultCluster } from "../../../src/vault/cluster.ts";
 import { createVaultCluster, type ClusterAddress } from "../../../src/vault/create-cluster.ts";
 import { openBaoForTest } from "../../support/openbao.ts";

@@ -1,4 +1,4 @@
-import type { OpenBaoCluster, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";

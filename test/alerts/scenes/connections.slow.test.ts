@@ -4,10 +4,10 @@ import { createServer, request, type IncomingMessage, type ServerResponse } from
 import type { AddressInfo } from "node:net";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { createCertificateAuthority, type Certificate } from "../../../src/sandbox/openbao/certificates.ts";
-import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
-import { startOwnedProcess } from "../../../src/sandbox/openbao/owned-process.ts";
-import { configFile } from "../../../src/sandbox/openbao/server-node.ts";
+import { createCertificateAuthority, type Certificate } from "../../../src/demo/openbao/certificates.ts";
+import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
+import { startOwnedProcess } from "../../../src/demo/openbao/owned-process.ts";
+import { configFile } from "../../../src/demo/openbao/server-node.ts";
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";

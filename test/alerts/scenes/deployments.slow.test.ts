@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { pipeline } from "node:stream";
-import type { ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
+import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { keepWriting, reconfigure } from "../../deployments/real.ts";
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { startHaproxy } from "../../support/haproxy.ts";

@@ -1,7 +1,7 @@
 import { rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
-import { dataDirectory } from "../../../src/sandbox/openbao/server-config.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import { dataDirectory } from "../../../src/demo/openbao/server-config.ts";
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from "@jest/globals";
-import type { ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { PrometheusAlert } from "../../support/prometheus.ts";
 import { PRODUCTS } from "../../support/real.ts";
 import { holds } from "../../support/slack-hands.ts";

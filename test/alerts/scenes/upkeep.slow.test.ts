@@ -1,4 +1,4 @@
-import { AUDIT_DEVICES } from "../../../src/sandbox/openbao/server-config.ts";
+import { AUDIT_DEVICES } from "../../../src/demo/openbao/server-config.ts";
 import { describeWith } from "../../support/real.ts";
 import { showOldCertificate } from "../../troubles/old-certificate.ts";
 import { reload } from "../../troubles/operator.ts";

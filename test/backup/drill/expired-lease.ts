@@ -1,6 +1,6 @@
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { Logger } from "../../../src/lib/logger.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import type { RunningPostgresql } from "../../support/postgresql.ts";
 import type { DrillSource } from "./drill-source.ts";
 

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { parse, stringify } from "yaml";
 import { parseRouting, routesOf } from "../../../src/alerting/routing.ts";
 import { shippedRuleFiles } from "../../../src/alerting/rule-files.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { holds } from "../../acceptance/night-world.ts";
 import { postAlerts, startAlertmanagerWith } from "../../support/alertmanager.ts";
 import { startPrometheus } from "../../support/prometheus.ts";

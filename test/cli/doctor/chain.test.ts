@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import { systemClock } from "../../../src/app/system.ts";
 import { judgeChain } from "../../../src/cli/doctor/chain/judge-chain.ts";
 import { Config } from "../../../src/config/schema.ts";
-import { startSlackStandIn } from "../../../src/sandbox/slack/stand-in.ts";
+import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
 import { startIssuer } from "../../people/identity/issuer.ts";
 import { json, startRawServer } from "../../vault/raw-server.ts";
 

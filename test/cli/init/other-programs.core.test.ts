@@ -6,7 +6,7 @@ import { expect, it } from "@jest/globals";
 import { parse } from "yaml";
 import { helmValuesText } from "../../../src/cli/init/configuration.ts";
 import { makePlan } from "../../../src/cli/init/plan.ts";
-import { createCertificateAuthority } from "../../../src/sandbox/openbao/certificates.ts";
+import { createCertificateAuthority } from "../../../src/demo/openbao/certificates.ts";
 import { render } from "../../helm/render.ts";
 import { helm } from "../../helm/helm.ts";
 import { requireBinary } from "../../support/binaries.ts";

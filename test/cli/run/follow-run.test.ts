@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { describe, expect, it } from "@jest/globals";
 import type { Io } from "../../../src/cli/io.ts";
 import { followRun } from "../../../src/cli/run/follow-run.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
 import type { RunAnswer, RunRequest, RunService } from "../../../src/runs/runner/ports.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import {
   actor,
   attemptId,

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { main } from "../../../src/cli/main.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { captureIo } from "../captured-io.ts";
 import { startClusterFiles } from "../cluster-files.ts";
 

@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import type { HardeningRow } from "../../../src/cli/subcommands/doctor-hardening.ts";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { call } from "../../cli/captured-io.ts";
 
 /** The parts of Vault's answers that these tests read. */

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { systemClock, systemTimers } from "../../../src/app/system.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { Collector } from "../../../src/exporter/collector.ts";
 import { createLeaseWalkCollector } from "../../../src/exporter/collectors/lease-walk.ts";
 import { createLeasesCollector } from "../../../src/exporter/collectors/leases.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { makeLeases } from "../../acceptance/make-leases.ts";
 import { openBaoForTest } from "../../support/openbao.ts";

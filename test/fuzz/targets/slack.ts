@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { App } from "@slack/bolt";
-import { checkMessage } from "../../../src/sandbox/slack/check/payload.ts";
+import { checkMessage } from "../../../src/demo/slack/check/payload.ts";
 import type { Content } from "../../../src/slack/draw/content.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { listen } from "../../../src/slack/interactions.ts";

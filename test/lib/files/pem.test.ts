@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
+import { createCertificateAuthority, type Certificate } from "../../../src/demo/openbao/certificates.ts";
 import { parsePems, readPemTexts, type TlsFiles } from "../../../src/lib/files/tls-files.ts";
-import { createCertificateAuthority, type Certificate } from "../../../src/sandbox/openbao/certificates.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../../support/temporary-directory.ts";
 

@@ -14,7 +14,7 @@ import { silentLogger } from "../../../src/lib/logger.ts";
 import { createServiceClient } from "../../../src/lib/wire/service-client.ts";
 import { openIssuer, readJson } from "../../../src/people/identity/ask-service.ts";
 import { readOnCall } from "../../../src/people/identity/schedules.ts";
-import { createCertificateAuthority } from "../../../src/sandbox/openbao/certificates.ts";
+import { createCertificateAuthority } from "../../../src/demo/openbao/certificates.ts";
 import { createHttpProbes } from "../../../src/web/server/probes.ts";
 import { fakeDisk } from "../../config/fake-disk.ts";
 import { describeWith } from "../../support/real.ts";

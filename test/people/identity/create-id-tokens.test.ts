@@ -4,10 +4,10 @@ import type { RequestListener } from "node:http";
 import { createServer } from "node:https";
 import { describe, expect, it } from "@jest/globals";
 import { base64url, exportSPKI } from "jose";
+import { createCertificateAuthority } from "../../../src/demo/openbao/certificates.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import type { VerifiedToken } from "../../../src/people/identity/claims.ts";
 import { createIdTokens, type OidcSettings } from "../../../src/people/identity/id-tokens.ts";
-import { createCertificateAuthority } from "../../../src/sandbox/openbao/certificates.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import {

@@ -3,9 +3,9 @@ import { once } from "node:events";
 import { open, readFile, rename, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
-import { AUDIT_DEVICES } from "../../../src/sandbox/openbao/server-config.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
+import { AUDIT_DEVICES } from "../../../src/demo/openbao/server-config.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 
 const run = promisify(execFile);
 

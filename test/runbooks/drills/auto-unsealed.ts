@@ -1,5 +1,5 @@
 import { expect } from "@jest/globals";
-import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { openBaoForTest, type TestClusterOptions } from "../../support/openbao.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
 

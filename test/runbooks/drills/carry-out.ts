@@ -1,7 +1,7 @@
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { CONTINUE, isWithdrawn } from "../../../src/runs/engine/guard.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { answer, approve, begin, confirmWork, giveUp, retry, type Beginning } from "../../support/slack-hands.ts";
 import type { PersonName } from "../../support/slack-people.ts";
 import type { DrillWorld } from "./drill-world.ts";

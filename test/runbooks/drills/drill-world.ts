@@ -5,9 +5,9 @@ import { createCleanup, startWholeApp, type WholeApp } from "../../../src/app/ap
 import { createLogger } from "../../../src/app/logger.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import { policyText } from "../../../src/cli/subcommands/policy.ts";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
-import { startSlackStandIn, type SlackStandIn } from "../../../src/sandbox/slack/stand-in.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { settingsOf } from "../../acceptance/night-world.ts";
 import { call } from "../../cli/captured-io.ts";
 import { copyRunbooks } from "../../support/copy-runbooks.ts";

@@ -1,5 +1,5 @@
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { othersThan } from "./raft-of.ts";
 
 /** A frozen leader is missed after seconds; on a busy machine after more of them. */

@@ -1,5 +1,5 @@
 import { expect, it, jest } from "@jest/globals";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { startAuditCollector } from "../../support/audit-collector.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { startRequestLoop } from "../../support/request-loop.ts";

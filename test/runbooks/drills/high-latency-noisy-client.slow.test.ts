@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { expect, it, jest } from "@jest/globals";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { startRequestLoop } from "../../support/request-loop.ts";
 import { approvedBy, carryOut, type Scene } from "./carry-out.ts";

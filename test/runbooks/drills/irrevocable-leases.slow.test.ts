@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { Client } from "pg";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { startPostgresql, type RunningPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, inTurn, skippedBy, triedAgainBy, type Scene } from "./carry-out.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, carryOut, doneBy } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";

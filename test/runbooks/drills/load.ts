@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { createApiClient } from "../../../src/sandbox/openbao/api-client.ts";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
+import { createApiClient } from "../../../src/demo/openbao/api-client.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 
 /** When something was tried and did not work, in Unix milliseconds. */
 export type Miss = { readonly from: number; readonly to: number };

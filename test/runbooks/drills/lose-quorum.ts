@@ -1,5 +1,5 @@
-import type { OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { DrillWorld } from "./drill-world.ts";
 
 /** Kills the leader and a standby, waits until the exporter reports it, and returns the two. */

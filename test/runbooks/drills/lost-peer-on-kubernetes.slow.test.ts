@@ -1,5 +1,5 @@
 import { expect, it, jest } from "@jest/globals";
-import type { OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { isReady } from "../../support/kubernetes/objects.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, carryOut, doneBy } from "./carry-out.ts";

@@ -2,10 +2,10 @@ import { execFile } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
-import { startOwnedProcess } from "../../../src/sandbox/openbao/owned-process.ts";
-import { configFile } from "../../../src/sandbox/openbao/server-node.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
+import { startOwnedProcess } from "../../../src/demo/openbao/owned-process.ts";
+import { configFile } from "../../../src/demo/openbao/server-node.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../support/binaries.ts";
 
 const GENERATE = ["operator", "generate-root", "-recovery-token"];

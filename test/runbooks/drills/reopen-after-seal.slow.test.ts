@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { autoUnsealOf, startKms } from "./auto-unsealed.ts";
 import {

@@ -1,8 +1,8 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { describe, expect, it, jest } from "@jest/globals";
 import { parse, stringify } from "yaml";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { CONFIDENTIAL, prepareRestoreDrill } from "../../backup/drill/drill-source.ts";
 import { kubectlCommandIn, startPodSite, type PodSite } from "../../backup/drill/pod/drill-namespace.ts";
 import { describeOnBoth } from "../../support/real.ts";

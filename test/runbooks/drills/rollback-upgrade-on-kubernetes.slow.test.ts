@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
-import type { OpenBaoCluster, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth, describeWith } from "../../support/real.ts";
 import { abortedBy, answeredBy, approvedBy, carryOut, doneBy, mended, skippedBy, type Scene } from "./carry-out.ts";
 import { runKubectl } from "./kubectl.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it, jest } from "@jest/globals";
-import type { OpenBaoCluster, OpenBaoNode, OpenBaoSeal, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster, OpenBaoNode, OpenBaoSeal, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { AUTO_UNSEALED, isSealed, startKms } from "./auto-unsealed.ts";

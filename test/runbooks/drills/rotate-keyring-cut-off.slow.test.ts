@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { expect, it, jest } from "@jest/globals";
-import type { OpenBaoCluster, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { nodesWithoutKey, stepDown } from "../../troubles/cut-rotation.ts";

@@ -1,10 +1,10 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "@jest/globals";
+import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
+import { prepareSeal } from "../../../src/demo/openbao/seals.ts";
+import { configFile } from "../../../src/demo/openbao/server-node.ts";
 import { currentTitle } from "../../../src/runs/screen/request.ts";
-import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
-import { prepareSeal } from "../../../src/sandbox/openbao/seals.ts";
-import { configFile } from "../../../src/sandbox/openbao/server-node.ts";
 import { answeredBy, approvedBy, seeRun, type Moment, type Scene, type Script } from "./carry-out.ts";
 import type { DrillWorld } from "./drill-world.ts";
 import { commandsOf, openShell, type OperatorShell } from "./operator-shell.ts";

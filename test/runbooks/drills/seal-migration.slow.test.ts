@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { describe, expect, it, jest } from "@jest/globals";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { AUTO_UNSEALED, startKms } from "./auto-unsealed.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
+import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
-import type { OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { begin } from "../../support/slack-hands.ts";
 import { carryOut, mended, playOut, seeRun, type Scene } from "./carry-out.ts";

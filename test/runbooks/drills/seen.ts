@@ -1,5 +1,5 @@
+import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
-import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
 
 /** How each step of a run ended, by its path. */
 export function stepsOf({ run }: LoadedRun): Readonly<Record<string, string>> {

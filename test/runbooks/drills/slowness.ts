@@ -1,8 +1,8 @@
+import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { textsOf } from "../../../src/rehearsal/judge.ts";
 import { hasResult } from "../../../src/runs/engine/view.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
-import type { OpenBaoCluster, OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { startRequestLoop, type RunningLoop } from "../../support/request-loop.ts";
 import type { DrillWorld } from "./drill-world.ts";
 

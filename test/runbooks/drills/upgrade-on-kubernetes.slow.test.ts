@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
-import type { ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { serveProcess } from "../../acceptance/served-process.ts";
 import { ROLE, startPostgresql } from "../../support/postgresql.ts";
 import { describeWith, describeOnBoth } from "../../support/real.ts";

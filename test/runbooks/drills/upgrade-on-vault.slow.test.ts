@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { readVersion, requireBinary, type Tool } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";

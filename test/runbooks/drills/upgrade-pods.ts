@@ -1,5 +1,5 @@
-import type { OpenBaoNode, OpenBaoSeal, ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import type { OpenBaoNode, OpenBaoSeal, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { startKubernetesDrill, type KubernetesDrillOptions, type KubernetesDrillWorld } from "./on-kubernetes.ts";
 import { OFFERED, VERSIONS } from "./upgrade-hands.ts";

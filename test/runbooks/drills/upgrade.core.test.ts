@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { abortedBy, carryOut, inTurn, type CarriedOut } from "./carry-out.ts";

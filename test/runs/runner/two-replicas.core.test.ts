@@ -1,9 +1,9 @@
 import { describe, expect, it, jest } from "@jest/globals";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import type { RunRequest } from "../../../src/runs/runner/ports.ts";
 import type { RunningService } from "../../../src/runs/runner/run-service.ts";
 import { openSqliteStore } from "../../../src/runs/store/sqlite/open.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { describeWith } from "../../support/real.ts";
 import { testServer } from "../store/postgres/test-database.ts";
 import { temporaryFiles } from "../store/sqlite/temporary-file.ts";

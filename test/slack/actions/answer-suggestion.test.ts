@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { checkOptionsAnswer } from "../../../src/sandbox/slack/check/payload.ts";
+import { checkOptionsAnswer } from "../../../src/demo/slack/check/payload.ts";
 import { answerSuggestion } from "../../../src/slack/actions/search.ts";
 import { startRunModal } from "../../../src/slack/actions/start-form.ts";
 import type { Bot } from "../../../src/slack/bot.ts";

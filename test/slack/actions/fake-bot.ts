@@ -1,6 +1,6 @@
+import { checkView } from "../../../src/demo/slack/check/payload.ts";
 import { createKeyedMutex } from "../../../src/lib/keyed-mutex.ts";
 import type { Actor } from "../../../src/people/access/person.ts";
-import { checkView } from "../../../src/sandbox/slack/check/payload.ts";
 import type { Click } from "../../../src/slack/actions/button.ts";
 import type { Bot } from "../../../src/slack/bot.ts";
 import { fitView } from "../../../src/slack/draw/limits.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { StandInView } from "../../../src/sandbox/slack/workspace.ts";
+import type { StandInView } from "../../../src/demo/slack/workspace.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { catalogOf, runbookOf } from "../commands/fake-bot.ts";
 import { identify } from "../memory.ts";

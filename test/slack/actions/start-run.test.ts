@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
 import type { types } from "@slack/bolt";
 import fc from "fast-check";
+import { checkView } from "../../../src/demo/slack/check/payload.ts";
 import { Runbook } from "../../../src/runbook/schema.ts";
-import { checkView } from "../../../src/sandbox/slack/check/payload.ts";
 import { namedBy, optionOf } from "../../../src/slack/actions/fields.ts";
 import { startRunModal, type StartRunForm } from "../../../src/slack/actions/start-form.ts";
 import { fitView } from "../../../src/slack/draw/limits.ts";

@@ -1,10 +1,10 @@
 import type { types } from "@slack/bolt";
+import { checkMessage, checkView } from "../../../src/demo/slack/check/payload.ts";
 import type { ToldCluster } from "../../../src/diagnosis/told-cluster.ts";
 import { createKeyedMutex } from "../../../src/lib/keyed-mutex.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { Runbook } from "../../../src/runbook/schema.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
-import { checkMessage, checkView } from "../../../src/sandbox/slack/check/payload.ts";
 import type { Bot } from "../../../src/slack/bot.ts";
 import { answerSlash } from "../../../src/slack/commands/registry.ts";
 import { fitView } from "../../../src/slack/draw/limits.ts";

@@ -24,7 +24,7 @@ describe("the names of emoji", () => {
   });
 
   it("are Slack's own in the stand-in, which draws none that Slack lacks", async () => {
-    const names = (await read("src/sandbox/slack/page/signs.js")).match(/(?<=^ {2})\w+(?=: \[)/gmu) ?? [];
+    const names = (await read("src/demo/slack/page/signs.js")).match(/(?<=^ {2})\w+(?=: \[)/gmu) ?? [];
     expect(names).toContain("lock");
     expect(await notInSlack(names)).toEqual([]);
   });

@@ -1,6 +1,6 @@
 import { expect } from "@jest/globals";
 import fc from "fast-check";
-import { checkMessage, checkView } from "../../../src/sandbox/slack/check/payload.ts";
+import { checkMessage, checkView } from "../../../src/demo/slack/check/payload.ts";
 import type { Content } from "../../../src/slack/draw/content.ts";
 import { fitMessage, fitView, MAX } from "../../../src/slack/draw/limits.ts";
 import { clean } from "../../../src/slack/draw/mrkdwn.ts";

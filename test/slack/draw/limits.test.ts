@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { types } from "@slack/bolt";
 import fc from "fast-check";
-import { checkMessage, checkView, textSum } from "../../../src/sandbox/slack/check/payload.ts";
+import { checkMessage, checkView, textSum } from "../../../src/demo/slack/check/payload.ts";
 import { field, modal, NO_METADATA } from "../../../src/slack/actions/form.ts";
 import { buttons, context, header, section, type Block } from "../../../src/slack/draw/content.ts";
 import { fitHome, fitMessage, fitView, MAX } from "../../../src/slack/draw/limits.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
+import { checkMessage } from "../../../src/demo/slack/check/payload.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
-import { checkMessage } from "../../../src/sandbox/slack/check/payload.ts";
 import { fitMessage } from "../../../src/slack/draw/limits.ts";
 import { ACTIONS } from "../../../src/slack/ids.ts";
 import {

@@ -1,9 +1,9 @@
+import { checkView } from "../../../src/demo/slack/check/payload.ts";
 import type { ToldCluster } from "../../../src/diagnosis/told-cluster.ts";
 import type { Actor, Role } from "../../../src/people/access/person.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import type { OutboxItem } from "../../../src/runs/runner/ports.ts";
 import { summarize } from "../../../src/runs/runner/timeline.ts";
-import { checkView } from "../../../src/sandbox/slack/check/payload.ts";
 import type { Block } from "../../../src/slack/draw/content.ts";
 import { createHomeKeeper, type HomeParts } from "../../../src/slack/home/keep-home.ts";
 import type { BackupFacts, DrillFacts } from "../../../src/slack/insight.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
+import type { SlackStandInOptions } from "../../../src/demo/slack/stand-in.ts";
+import type { StandInUser } from "../../../src/demo/slack/workspace.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import { createFreshSlackDirectory } from "../../../src/people/identity/slack-cache.ts";
-import type { SlackStandInOptions } from "../../../src/sandbox/slack/stand-in.ts";
-import type { StandInUser } from "../../../src/sandbox/slack/workspace.ts";
 import { ACCOUNT_NOT_READ, FOREIGN } from "../../../src/slack/admission.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { createSlackDirectory } from "../../../src/slack/user-groups.ts";

@@ -1,7 +1,7 @@
+import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
 import type { Chart } from "../../../src/lib/chart.ts";
 import type { LogFacts, Logger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
-import { startSlackStandIn, type SlackStandIn } from "../../../src/sandbox/slack/stand-in.ts";
 import type { Wanted } from "../../../src/slack/draw/content.ts";
 import type { Outgoing, Place } from "../../../src/slack/outgoing.ts";
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { StandInCall } from "../../../src/sandbox/slack/workspace.ts";
+import type { StandInCall } from "../../../src/demo/slack/workspace.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { checked, gateOpened, runbook, started } from "../timeline.ts";
 import { buttonsOf, byKey, CHANNEL, openWorld, textOf, type World } from "../world.ts";

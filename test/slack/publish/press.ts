@@ -1,10 +1,10 @@
+import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../../src/demo/slack/stand-in.ts";
 import type { Timestamp } from "../../../src/lib/clock.ts";
 import type { LogFacts, Logger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import type { TimedLock } from "../../../src/lib/timed-lock.ts";
 import type { AlertGroup, Outbox } from "../../../src/runs/runner/ports.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
-import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../../src/sandbox/slack/stand-in.ts";
 import type { Outgoing } from "../../../src/slack/outgoing.ts";
 import { createOutgoing } from "../../../src/slack/publish/create-outgoing.ts";
 import { createPublisher, type Publisher, type PublisherOptions } from "../../../src/slack/publish/publisher.ts";

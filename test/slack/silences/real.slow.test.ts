@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { ACTIONS, BLOCKS, COMMAND, VIEWS } from "../../../src/slack/ids.ts";
 import { describeWith } from "../../support/real.ts";
 import { PEOPLE, type PersonName } from "../../support/slack-people.ts";

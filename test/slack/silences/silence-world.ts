@@ -3,7 +3,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { createCleanup } from "../../../src/app/app.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { startPlays, WEBHOOK_TOKEN } from "../../acceptance/slack-plays-world.ts";
 import { startAlertmanager } from "../../support/alertmanager.ts";
 import { requireBinary } from "../../support/binaries.ts";

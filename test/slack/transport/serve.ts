@@ -1,9 +1,9 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { App } from "@slack/bolt";
+import { signBody } from "../../../src/demo/slack/delivery/http-mode.ts";
 import { silentLogger, type Logger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
-import { signBody } from "../../../src/sandbox/slack/delivery/http-mode.ts";
 import type { Interaction, SlackObserver, SlackRefusal } from "../../../src/slack/observer.ts";
 import { createBoltApp } from "../../../src/slack/start-bot.ts";
 import { createHttp } from "../../../src/slack/transport/http.ts";

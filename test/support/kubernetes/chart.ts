@@ -1,4 +1,4 @@
-import type { ServerProduct } from "../../../src/sandbox/openbao/openbao.ts";
+import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { ensureNamespace, pathOf, type Release } from "./objects.ts";
 
 /** The values of the official charts that matter to sealwatch. */

@@ -2,8 +2,8 @@ import { constants } from "node:os";
 import { setImmediate as nextTurn, setTimeout as delay } from "node:timers/promises";
 import type { V1Container } from "@kubernetes/client-node";
 import { z } from "zod";
-import type { ApiClient } from "../../../src/sandbox/openbao/api-client.ts";
-import type { OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
+import type { ApiClient } from "../../../src/demo/openbao/api-client.ts";
+import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import type { Happening } from "./events.ts";
 
 type ContainerParts = {

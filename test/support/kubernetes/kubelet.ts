@@ -1,5 +1,5 @@
-import type { ApiClient } from "../../../src/sandbox/openbao/api-client.ts";
-import type { OpenBaoNode } from "../../../src/sandbox/openbao/openbao.ts";
+import type { ApiClient } from "../../../src/demo/openbao/api-client.ts";
+import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { startContainer, type Attempt, type Container } from "./container.ts";
 import type { EventRecorder, Happening } from "./events.ts";
 import { isReady, isTerminating, pathOf, type Pod, type Release } from "./objects.ts";

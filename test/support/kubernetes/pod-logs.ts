@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import { createCertificateAuthority } from "../../../src/sandbox/openbao/certificates.ts";
+import { createCertificateAuthority } from "../../../src/demo/openbao/certificates.ts";
 import { temporaryDirectory } from "../temporary-directory.ts";
 import type { Attempt } from "./container.ts";
 import type { Kubelet } from "./kubelet.ts";

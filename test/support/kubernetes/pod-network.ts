@@ -1,8 +1,8 @@
 import { randomInt } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
-import { findFreePorts } from "../../../src/sandbox/openbao/free-ports.ts";
-import type { OpenBaoNode, PodNetwork } from "../../../src/sandbox/openbao/openbao.ts";
-import { configFile } from "../../../src/sandbox/openbao/server-node.ts";
+import { findFreePorts } from "../../../src/demo/openbao/free-ports.ts";
+import type { OpenBaoNode, PodNetwork } from "../../../src/demo/openbao/openbao.ts";
+import { configFile } from "../../../src/demo/openbao/server-node.ts";
 import { portsOfWorker } from "../ports.ts";
 
 /** A /24 of loopback addresses for one cluster. Its certificates have the names that the charts' manuals advise. */

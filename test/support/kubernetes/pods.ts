@@ -1,9 +1,9 @@
 import { readlink } from "node:fs/promises";
+import { createApiClient, type ApiClient } from "../../../src/demo/openbao/api-client.ts";
+import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { SelfHealer } from "../../../src/lib/kubernetes-role.ts";
 import { kubernetesStatusOf } from "../../../src/lib/kubernetes.ts";
-import { createApiClient, type ApiClient } from "../../../src/sandbox/openbao/api-client.ts";
-import type { OpenBaoCluster } from "../../../src/sandbox/openbao/openbao.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import type { KubernetesApi } from "../kubernetes-api.ts";
 import { installChart, type ChartValues } from "./chart.ts";
 import { reconcileClaims } from "./claim-controller.ts";

@@ -6,8 +6,8 @@ import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import type { V1Container, V1PodSpec, V1Volume } from "@kubernetes/client-node";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { packageRoot } from "../../../src/lib/package/files.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import { requireBinary } from "../binaries.ts";
 
 /** Addresses for documentation (RFC 5737). They exist only on the loopback interface of each sandbox. */

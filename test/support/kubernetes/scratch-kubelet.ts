@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { pipeline, type Duplex } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
 import type { V1LabelSelector, V1NetworkPolicyPeer, V1NetworkPolicyPort } from "@kubernetes/client-node";
-import { createCertificateAuthority } from "../../../src/sandbox/openbao/certificates.ts";
+import { createCertificateAuthority } from "../../../src/demo/openbao/certificates.ts";
 import type { KubernetesApi } from "../kubernetes-api.ts";
 import { temporaryDirectory } from "../temporary-directory.ts";
 import { registerHost } from "./hosts.ts";

@@ -7,7 +7,7 @@ import { stringify } from "yaml";
 import { systemClock, systemTimers } from "../../../src/app/system.ts";
 import { Cluster } from "../../../src/config/sections/cluster.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { createDiscovery } from "../../../src/vault/discovery/create-discovery.ts";
 import type { PodChange } from "../../../src/vault/discovery/kubernetes.ts";
 import { openKubernetesApi } from "../../../src/vault/discovery/kubernetes-api.ts";

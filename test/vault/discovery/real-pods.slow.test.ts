@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { openClusters, type Clusters } from "../../../src/app/clusters.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
-import { waitFor } from "../../../src/sandbox/wait-for.ts";
 import type { ClusterIdentity, IdentityMemory, VaultCluster } from "../../../src/vault/cluster.ts";
 import { settingsOf } from "../../acceptance/night-world.ts";
 import { startKubernetesDrill, type KubernetesDrillWorld } from "../../runbooks/drills/on-kubernetes.ts";

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { findFreePorts } from "../../../src/sandbox/openbao/free-ports.ts";
+import { findFreePorts } from "../../../src/demo/openbao/free-ports.ts";
 import { seeRun } from "../../acceptance/night-world.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { startLoopbackServer } from "../../support/loopback-server.ts";

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:https";
 import { describe, expect, it } from "@jest/globals";
-import { createCertificateAuthority } from "../../../src/sandbox/openbao/certificates.ts";
+import { createCertificateAuthority } from "../../../src/demo/openbao/certificates.ts";
 import { createHttpProbes, type ProbeTarget } from "../../../src/web/server/probes.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { scratchPodGrants } from "../../../../src/backup/drill/pod/grants.ts";
 import { RestoreDrill } from "../../../../src/config/sections/backup/restore-drill.ts";
-import type { OpenBaoCluster, ServerProduct } from "../../../../src/sandbox/openbao/openbao.ts";
+import type { OpenBaoCluster, ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
 import { readVersion, requireBinary } from "../../../support/binaries.ts";
 import { startKubernetesApi, type KubernetesApi } from "../../../support/kubernetes-api.ts";
 import { OUTSIDE_IP, startScratchKubelet, type ScratchKubelet } from "../../../support/kubernetes/scratch-kubelet.ts";

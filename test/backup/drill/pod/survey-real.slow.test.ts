@@ -6,8 +6,8 @@ import { copyPod, networkPolicy, witnessPolicy } from "../../../../src/backup/dr
 import { removeLeftovers } from "../../../../src/backup/drill/pod/removal.ts";
 import { surveyNamespace, type PodDrillConfig, type Site } from "../../../../src/backup/drill/pod/survey.ts";
 import { Cluster } from "../../../../src/config/sections/cluster.ts";
+import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { describeGrant } from "../../../../src/lib/kubernetes-role.ts";
-import { waitFor } from "../../../../src/sandbox/wait-for.ts";
 import { describeWith } from "../../../support/real.ts";
 import { PODS, POLICIES, startDrillNamespace, type DrillNamespace } from "./drill-namespace.ts";
 

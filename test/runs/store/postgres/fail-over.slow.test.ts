@@ -1,8 +1,8 @@
 import { expect, it } from "@jest/globals";
+import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { FailureError } from "../../../../src/lib/failure.ts";
 import { openPostgresStore } from "../../../../src/runs/store/postgres/open.ts";
 import type { Store } from "../../../../src/runs/store/store.ts";
-import { waitFor } from "../../../../src/sandbox/wait-for.ts";
 import { startPostgresql, type RunningPostgresql } from "../../../support/postgresql.ts";
 import { describeWith } from "../../../support/real.ts";
 import { said, summary } from "../run-fixtures.ts";

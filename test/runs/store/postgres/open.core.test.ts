@@ -1,11 +1,11 @@
 import { expect, it } from "@jest/globals";
 import { Client } from "pg";
+import { findFreePorts } from "../../../../src/demo/openbao/free-ports.ts";
 import { FailureError, type FailureReason } from "../../../../src/lib/failure.ts";
 import { Secret } from "../../../../src/lib/secret.ts";
 import type { PostgresOptions } from "../../../../src/runs/store/postgres/connection.ts";
 import { openDatabase } from "../../../../src/runs/store/postgres/database.ts";
 import { askVersion } from "../../../../src/runs/store/postgres/open.ts";
-import { findFreePorts } from "../../../../src/sandbox/openbao/free-ports.ts";
 import { ROLE } from "../../../support/postgresql.ts";
 import { describeWith } from "../../../support/real.ts";
 import { onlyDue } from "../outbox.contract.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { z } from "zod";
-import { waitFor } from "../../../../src/sandbox/wait-for.ts";
+import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { describeWith } from "../../../support/real.ts";
 import { GROWING, useEverything } from "../use-everything.ts";
 import { testServer } from "./test-database.ts";

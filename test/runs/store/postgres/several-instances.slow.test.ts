@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
+import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../../src/lib/logger.ts";
 import { ConcurrencyError } from "../../../../src/runs/engine/concurrency-error.ts";
 import type { Store } from "../../../../src/runs/store/store.ts";
-import { waitFor } from "../../../../src/sandbox/wait-for.ts";
 import { describeWith } from "../../../support/real.ts";
 import { ended, finished, said, summary } from "../run-fixtures.ts";
 import { startCuttingProxy } from "./cutting-proxy.ts";

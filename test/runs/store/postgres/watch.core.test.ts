@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
+import { waitFor } from "../../../../src/demo/wait-for.ts";
 import type { Timers } from "../../../../src/lib/clock.ts";
 import type { RunStore } from "../../../../src/runs/runner/ports.ts";
-import { waitFor } from "../../../../src/sandbox/wait-for.ts";
 import { describeWith } from "../../../support/real.ts";
 import { ended, finished, said, summary } from "../run-fixtures.ts";
 import { alertGroup } from "../side-stores.contract.ts";

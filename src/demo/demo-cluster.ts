@@ -1,0 +1,166 @@
+import { mkdir } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { systemClock } from "../app/system.ts";
+import { FailureError } from "../lib/failure.ts";
+import { renderPolicy, type PolicyRule } from "../lib/vault-policy.ts";
+import { startSimulatedCluster, type SimulatedCluster } from "../sandbox/vault/simulated-cluster.ts";
+import { startOpenBao } from "./openbao/start-openbao.ts";
+
+/** The cluster's name, which approvers type. */
+export const CLUSTER = "prod";
+
+/** Always simulated, for the faults that need a key service or a load. */
+export const SECOND_CLUSTER = "payments";
+
+/** A simulated or real cluster, with the faults that the demo can inject. */
+export type DemoCluster = AsyncDisposable & {
+  readonly what: string;
+  readonly nodes: readonly { readonly name: string; readonly address: string }[];
+  /** Empty without TLS. */
+  readonly caFile: string;
+  /** Has the given policy and no other permission. */
+  readonly token: string;
+  readonly threshold: number;
+  readonly leader: () => Promise<string>;
+  readonly seal: (node: string) => Promise<void>;
+  /** Enters a key share directly at the node, not through sealwatch. */
+  readonly enterShare: (node: string, holder: number) => Promise<void>;
+  readonly kill: (node: string) => Promise<void>;
+  /** The node comes back sealed. */
+  readonly start: (node: string) => Promise<void>;
+  /** Installs the newer version, which runs from the node's next start. */
+  readonly install: (node: string) => void;
+  readonly newVersion: string;
+  readonly freeze: (node: string, isFrozen: boolean) => void;
+  /** From the other nodes; sealwatch still reaches it. */
+  readonly cutOff: (node: string, isCut: boolean) => void;
+  /** Kills the node and deletes its data. */
+  readonly destroy: (node: string) => Promise<void>;
+  /** Node ids in raft's configuration, read from the cluster itself. */
+  readonly members: () => Promise<readonly string[]>;
+};
+
+const NODES = 3;
+const SHARES = 3;
+const THRESHOLD = 2;
+const NEW_VERSION = "2.8.0";
+
+/** Three simulated nodes with a Shamir seal. */
+export async function startDemoSimulation(policy: readonly PolicyRule[]): Promise<DemoCluster> {
+  const cluster = await startSimulatedCluster({
+    clock: systemClock,
+    nodes: NODES,
+    clusterName: CLUSTER,
+    shares: SHARES,
+    threshold: THRESHOLD,
+    deadAfterMs: 2000,
+  });
+  const token = `s.${"demo".repeat(6)}`;
+  cluster.policy(token, policy);
+  const installed = new Set<string>();
+  return {
+    what: "a simulated cluster of three nodes",
+    nodes: cluster.nodes,
+    caFile: "",
+    token,
+    threshold: THRESHOLD,
+    leader: async () => cluster.leader() ?? "",
+    seal: async (node) => cluster.seal(node),
+    enterShare: async (node, holder) => cluster.unsealShare(node, cluster.unsealKeys[holder] ?? ""),
+    kill: cluster.stop,
+    start: async (node) => {
+      if (installed.has(node)) cluster.setVersion(node, NEW_VERSION);
+      await cluster.start(node);
+    },
+    install: (node) => void installed.add(node),
+    newVersion: NEW_VERSION,
+    freeze: (node, isFrozen) => (isFrozen ? cluster.freeze(node) : cluster.thaw(node)),
+    cutOff: cluster.sever,
+    destroy: async (node) => {
+      await cluster.stop(node);
+      cluster.removeData(node);
+    },
+    members: async () => await readMembers(cluster.nodes, cluster.leader() ?? "", cluster.rootToken),
+    [Symbol.asyncDispose]: cluster.close,
+  };
+}
+
+/** `token` gets the given policy and no other permission. */
+export async function startSecondCluster(policy: readonly PolicyRule[], token: string): Promise<SimulatedCluster> {
+  const names = ["pay-0", "pay-1", "pay-2"];
+  const cluster = await startSimulatedCluster({
+    clock: systemClock,
+    names,
+    clusterName: SECOND_CLUSTER,
+    product: "vault",
+    version: "2.2.0",
+    sealType: "awskms",
+  });
+  cluster.policy(token, policy);
+  cluster.setLeases({ total: 1200, irrevocable: {} });
+  return cluster;
+}
+
+/** Three real nodes of the given binary, with raft, TLS and a Shamir seal. */
+export async function startDemoOpenBao(
+  binary: string,
+  directory: string,
+  policy: readonly PolicyRule[],
+  newBinary?: string,
+): Promise<DemoCluster> {
+  const home = join(directory, "vault");
+  await mkdir(home, { recursive: true });
+  const cluster = await startOpenBao({
+    binary: locate(binary),
+    directory: home,
+    nodes: NODES,
+    seal: { type: "shamir", shares: SHARES, threshold: THRESHOLD },
+    clusterName: CLUSTER,
+    links: true,
+  });
+  return {
+    what: `a real cluster of three nodes (${binary})`,
+    nodes: cluster.nodes,
+    caFile: cluster.caFile,
+    token: await cluster.createToken(renderPolicy(policy)),
+    threshold: THRESHOLD,
+    leader: async () => (await cluster.activeNode()).name,
+    seal: async (node) => await cluster.node(node).seal(),
+    enterShare: async (node, holder) => await cluster.node(node).unsealWith(cluster.unsealKeys[holder] ?? ""),
+    kill: async (node) => await cluster.node(node).kill(),
+    start: async (node) => await cluster.node(node).start(),
+    install: (node) => {
+      const message = "cannot install a newer version: the demo has no second binary; start it with --upgrade-bin";
+      if (newBinary === undefined) throw new FailureError({ reason: "refused", retryable: false, message });
+      cluster.node(node).useBinary(locate(newBinary));
+    },
+    newVersion: "new version",
+    freeze: (node, isFrozen) => (isFrozen ? cluster.node(node).suspend() : cluster.node(node).resume()),
+    cutOff: (node, isCut) => (isCut ? cluster.node(node).link?.cut() : cluster.node(node).link?.mend()),
+    destroy: async (node) => {
+      await cluster.node(node).kill();
+      await cluster.node(node).removeData();
+    },
+    members: async () => {
+      const { body } = await cluster.call(await cluster.activeNode(), "GET", "sys/storage/raft/configuration");
+      return membersOf(body);
+    },
+    [Symbol.asyncDispose]: async () => await cluster[Symbol.asyncDispose](),
+  };
+}
+
+/** The servers run in their own directories, so a relative path is resolved here. A bare name is looked up in PATH. */
+function locate(binary: string): string {
+  return binary.includes("/") ? resolve(binary) : binary;
+}
+
+async function readMembers(nodes: DemoCluster["nodes"], leader: string, token: string): Promise<readonly string[]> {
+  const address = nodes.find(({ name }) => name === leader)?.address;
+  const answer = await fetch(`${address}/v1/sys/storage/raft/configuration`, { headers: { "X-Vault-Token": token } });
+  return membersOf(await answer.json());
+}
+
+function membersOf(body: unknown): readonly string[] {
+  const { data } = body as { data: { config: { servers: readonly { node_id: string }[] } } };
+  return data.config.servers.map(({ node_id: nodeId }) => nodeId);
+}
