@@ -11,6 +11,7 @@ export const rooms = [
   "people",
   "config",
   "vault",
+  "cloud",
   "backup",
   "kms",
   "kubernetes",
@@ -45,6 +46,7 @@ export const parts = {
   "lib/document": pure([], ["yaml", "zod"]),
   "lib/files": edge([]),
   "lib/kubernetes": edge([], ["@kubernetes/client-node"]),
+  "lib/metrics": edge([], ["prom-client"]),
   "lib/package": edge([]),
   "lib/wire": edge(["lib/files"], ["undici"]),
   runbook: pure(["lib/document", "runbook/expression"], ["re2js", "zod"]),
@@ -56,28 +58,31 @@ export const parts = {
   config: edge(["lib/document", "lib/files", "runbook", "runbook/expression", "people/access"], ["croner", "zod"]),
   vault: edge(["lib/files", "lib/wire"], ["node-vault", "zod"]),
   "vault/discovery": edge(["lib/kubernetes"], ["@kubernetes/client-node"]),
-  backup: edge(
-    ["lib/files", "lib/kubernetes", "lib/wire", "vault/endpoints"],
+  cloud: edge(
+    ["lib/wire"],
     [
       "@aws-sdk/client-s3",
       "@aws-sdk/credential-providers",
       "@azure/identity",
       "@azure/storage-blob",
-      "@google-cloud/storage",
       "google-auth-library",
       "zod",
     ],
+  ),
+  backup: edge(
+    ["lib/files", "lib/kubernetes", "lib/wire", "vault/endpoints", "cloud"],
+    ["@aws-sdk/client-s3", "@azure/storage-blob", "@google-cloud/storage", "google-auth-library", "zod"],
   ),
   "backup/drill": edge(["lib/files", "lib/wire", "vault", "backup"], ["zod"]),
   "backup/drill/pod": edge(
     ["lib/kubernetes", "lib/wire", "vault", "backup/drill"],
     ["@kubernetes/client-node", "ws", "zod"],
   ),
-  kms: edge(["lib/wire", "vault", "backup"], ["@aws-sdk/client-kms", "@azure/keyvault-keys", "zod"]),
+  kms: edge(["lib/wire", "vault", "cloud"], ["@aws-sdk/client-kms", "@azure/keyvault-keys", "zod"]),
   kubernetes: edge(["lib/kubernetes"], ["@kubernetes/client-node", "zod"]),
   "audit-log": edge(["vault/endpoints"], ["zod"]),
   diagnosis: pure(["vault/endpoints"], ["zod"]),
-  exporter: edge(["vault/endpoints", "diagnosis"], ["express", "prom-client"]),
+  exporter: edge(["lib/metrics", "vault/endpoints", "diagnosis"], ["express", "prom-client"]),
   actions: pure(["lib/document", "runbook", "vault/endpoints", "diagnosis"], ["zod"]),
   "actions/programs": edge([]),
   "runs/engine": pure(["runbook", "runbook/expression", "people/access"], ["@noble/hashes"]),
@@ -86,14 +91,14 @@ export const parts = {
   "runs/screen": pure(["runbook", "runs/engine"]),
   "runs/charts": pure(["runbook", "runbook/expression", "runs/engine"], ["zod"]),
   "runs/export": edge(["runbook", "runs/engine", "runs/charts"], ["zod"]),
-  "runs/metrics": edge(["exporter"], ["prom-client"]),
+  "runs/metrics": edge(["lib/metrics"], ["prom-client"]),
   alerting: edge(["lib/files", "lib/package", "lib/wire", "diagnosis"], ["express", "re2js", "yaml", "zod"]),
   slack: pure(
     ["lib/wire", "runbook", "runbook/expression", "people/access", "runs/engine", "runs/screen", "runs/charts"],
     ["@slack/bolt", "zod"],
   ),
   "slack/draw/chart": edge(["lib/package"], ["@resvg/resvg-js"]),
-  "slack/metrics": edge(["exporter"], ["prom-client"]),
+  "slack/metrics": edge(["lib/metrics"], ["prom-client"]),
   web: edge(
     [
       "runbook",
@@ -117,6 +122,13 @@ export const parts = {
   "demo/slack": edge(["lib/package", "demo/wait-for"], ["ws", "zod"]),
   "demo/wait-for": edge([]),
 };
+
+/** The first folder comes later than the second, and still knows nothing of it. What they share is in the third. */
+const apart = [
+  ["web", "slack", "runs, alerting or diagnosis"],
+  ["runs", "exporter", "lib/metrics"],
+  ["kms", "backup", "cloud"],
+];
 
 /** These put the parts together and may import all of them, but no driver. */
 const outermost = ["app", "rehearsal", "demo", "cli"];
@@ -167,6 +179,14 @@ const order = (room, index) =>
     `${room}/ may know only the folders before it in \`rooms\`. Declare the type here; the outer folder will fit it.`,
   );
 
+const keptApart = ([room, other, shared]) =>
+  rule(
+    `${room}-without-${other}`,
+    { path: `^src/${room}/` },
+    { path: `^src/${other}/` },
+    `${room}/ does not know ${other}/, not even its types. Move what both need down to ${shared}.`,
+  );
+
 const importsOf = (part) =>
   rule(
     `imports-of-${part}`,
@@ -204,6 +224,7 @@ export default {
       "A new folder of src needs its line in `parts`, and a new top folder one in `rooms` and in ARCHITECTURE.md.",
     ),
     ...rooms.slice(0, -1).map(order),
+    ...apart.map(keptApart),
     ...names.map(importsOf),
     ...names.map(packagesOf),
     ...names.filter((part) => !parts[part].io).map(noIo),

@@ -1,3 +1,4 @@
+import { backupFacts } from "../diagnosis/told-backup.ts";
 import type { ToldCluster } from "../diagnosis/told-cluster.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import { collect } from "../exporter/scrape.ts";
@@ -5,7 +6,6 @@ import { VITAL_COLLECTORS } from "../exporter/vitals.ts";
 import { cacheAge, wait, type Timestamp } from "../lib/clock.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { Sources } from "../web/sources.ts";
-import { backupFacts } from "./slack-backups.ts";
 import { systemClock, systemTimers } from "./system.ts";
 import type { Watching } from "./watching.ts";
 

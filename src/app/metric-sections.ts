@@ -1,15 +1,15 @@
+import { SNAPSHOT_FAMILIES } from "../backup/take/snapshot-metrics.ts";
 import type { FamilyDeclaration } from "../exporter/collector.ts";
 import { compat } from "../exporter/compat.ts";
 import { PASSTHROUGH_FAMILIES } from "../exporter/native/passthrough.ts";
 import { createCollectors } from "../exporter/registry.ts";
 import { SCRAPE_FAMILIES } from "../exporter/scrape-families.ts";
 import { createSelf } from "../exporter/self.ts";
-import { RUN_FAMILIES } from "../runs/metrics.ts";
+import { RUN_FAMILIES } from "../runs/metrics/run-metrics.ts";
+import { SCHEDULE_FAMILIES } from "../runs/metrics/schedule-metrics.ts";
 import { SLACK_FAMILIES } from "../slack/metrics.ts";
 import { selfGauges } from "./metrics.ts";
 import { PART_FAMILY } from "./parts.ts";
-import { SCHEDULE_FAMILIES } from "./schedule-metrics.ts";
-import { SNAPSHOT_FAMILIES } from "./snapshot-metrics.ts";
 
 /** Families that no collector gives: those of the scrape itself, of what is passed through, of the program. */
 export type MetricsSection = {

@@ -1,7 +1,6 @@
 import type { Router } from "express";
 import type { Config } from "../config/schema.ts";
 import type { Collector, Outcome } from "../exporter/collector.ts";
-import type { ExposedFamily } from "../exporter/expose.ts";
 import { exporterSetup, usedCollectors, type ExporterSetup } from "../exporter/modules.ts";
 import { createExporterPages } from "../exporter/pages.ts";
 import { createProbeHistory, type CallRecorder } from "../exporter/probe-history.ts";
@@ -10,16 +9,17 @@ import { createSelf, type Self, type SelfGauge, type SelfList } from "../exporte
 import type { LastGood } from "../lib/document/last-good.ts";
 import type { LeftOut } from "../lib/finding.ts";
 import type { Logger } from "../lib/logger.ts";
+import type { ExposedFamily } from "../lib/metrics/family.ts";
 import { packageRevision, packageVersion } from "../lib/package/files.ts";
 import type { BrokenRunbook, RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { Runbooks } from "../runbook/catalog/load.ts";
 import { REFUSALS as RUN_REFUSALS } from "../runs/engine/commands.ts";
-import { createRunMetrics, type RunMetrics } from "../runs/metrics.ts";
+import { createRunMetrics, type RunMetrics } from "../runs/metrics/run-metrics.ts";
+import type { ScheduleState } from "../runs/metrics/schedule-metrics.ts";
 import { createSlackMetrics, type SlackMetrics } from "../slack/metrics.ts";
 import { INTERACTIONS, REFUSALS as SLACK_REFUSALS } from "../slack/observer.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { sendPage } from "../web/page.ts";
-import type { ScheduleState } from "./schedule-metrics.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
 type ExporterOptions = {

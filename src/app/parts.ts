@@ -1,8 +1,8 @@
-import type { ExposedFamily } from "../exporter/expose.ts";
 import { wait, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import { formatMinute } from "../lib/iso-time.ts";
 import type { Logger } from "../lib/logger.ts";
+import type { ExposedFamily } from "../lib/metrics/family.ts";
 
 /**
  * Everything that `serve` does besides `/metrics` is a part: the store, the runs, Slack and so on. Each starts in the

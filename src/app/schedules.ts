@@ -4,10 +4,10 @@ import { timetableOf } from "../config/timetable.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { whyMissing } from "../runbook/broken-runbook.ts";
 import type { LoadedCatalog } from "../runbook/catalog/load.ts";
+import type { ScheduleState } from "../runs/metrics/schedule-metrics.ts";
 import { resolveInputs } from "../runs/runner/run-service.ts";
 import { abortUnattended, keepSchedule, type Scheduled, type SchedulerDeps } from "../runs/runner/scheduler.ts";
 import { createScheduleMemory } from "../runs/store/schedule-memory.ts";
-import type { ScheduleState } from "./schedule-metrics.ts";
 import type { Served } from "./start-server.ts";
 import { derivedId, systemClock } from "./system.ts";
 

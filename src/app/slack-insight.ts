@@ -3,6 +3,7 @@ import type { BackupWatch } from "../backup/watch.ts";
 import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import { committedIndexOf } from "../diagnosis/facts/progress.ts";
 import { operationSentences } from "../diagnosis/on-purpose.ts";
+import { backupFacts } from "../diagnosis/told-backup.ts";
 import { tellCluster } from "../diagnosis/told-cluster.ts";
 import type { Collector, Family } from "../exporter/collector.ts";
 import { collect } from "../exporter/scrape.ts";
@@ -13,7 +14,6 @@ import type { Runbook } from "../runbook/schema.ts";
 import type { RunService } from "../runs/runner/ports.ts";
 import type { DrillFacts, Insight, LeaseFacts } from "../slack/insight.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
-import { backupFacts } from "./slack-backups.ts";
 
 export type SlackInsightOptions = {
   readonly clusters: readonly VaultCluster[];

@@ -1,11 +1,13 @@
 import type { AgentState } from "../backup/take/agent.ts";
+import { snapshotFamilies } from "../backup/take/snapshot-metrics.ts";
 import type { Config } from "../config/schema.ts";
 import type { Collector } from "../exporter/collector.ts";
 import { createCallRecorder } from "../exporter/probe-history.ts";
 import { createCollectors } from "../exporter/registry.ts";
 import { createVitals, type Vitals } from "../exporter/vitals.ts";
 import type { Logger } from "../lib/logger.ts";
-import type { RunMetrics } from "../runs/metrics.ts";
+import type { RunMetrics } from "../runs/metrics/run-metrics.ts";
+import { scheduleFamilies, type ScheduleState } from "../runs/metrics/schedule-metrics.ts";
 import { createDrillRecords } from "../runs/store/drill-records.ts";
 import type { SlackMetrics } from "../slack/metrics.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
@@ -18,8 +20,6 @@ import { createExporter, openRunMetrics, openSlackMetrics, selfGauges, type Expo
 import { openDiagnosis, type Diagnoses, type DiagnosisOptions } from "./open-diagnosis.ts";
 import { createParts, partFamily, whyNoStore, type Parts } from "./parts.ts";
 import type { Reloadable } from "./reload.ts";
-import { scheduleFamilies, type ScheduleState } from "./schedule-metrics.ts";
-import { snapshotFamilies } from "./snapshot-metrics.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
 /** Flags of `serve`; they take precedence over the configuration. */

@@ -1,6 +1,6 @@
 import { constants, gunzipSync } from "node:zlib";
+import { Archived } from "../cloud/object-failures.ts";
 import { SMALLEST_BYTES, type BackupObject, type Doubt, type Findings, type Flaw } from "./listing.ts";
-import { Archived } from "./place.ts";
 import { packingOf } from "./snapshot/unpack.ts";
 
 export type Ends = { readonly first: Uint8Array; readonly last: Uint8Array };

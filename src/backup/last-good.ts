@@ -1,9 +1,10 @@
 import { constants, gunzipSync } from "node:zlib";
+import { NoSuchObject } from "../cloud/object-failures.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { suggestion } from "../lib/nearest.ts";
 import type { Flaw } from "./listing.ts";
-import { NoSuchObject, type BackupPlace, type BackupStorage } from "./place.ts";
+import type { BackupPlace, BackupStorage } from "./place.ts";
 import { readBackup } from "./read-backup.ts";
 import { NotWhole, type ReadSnapshot } from "./read-snapshot.ts";
 import { readMetadata, type SnapshotMetadata } from "./snapshot-metadata.ts";

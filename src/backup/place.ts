@@ -1,5 +1,4 @@
 import type { Timestamp } from "../lib/clock.ts";
-import { FailureError } from "../lib/failure.ts";
 import type { BackupDestination, BackupObject } from "./listing.ts";
 
 type Options = { readonly signal: AbortSignal };
@@ -42,20 +41,6 @@ export type BackupPlace = BackupDestination & {
 };
 
 export type StoringPlace = Required<BackupPlace>;
-
-/** The place answers, but has no such object. A missing bucket has the reason `not-found` too, but is not this. */
-export class NoSuchObject extends FailureError {
-  constructor(message: string) {
-    super({ reason: "not-found", retryable: false, message });
-  }
-}
-
-/** The object is in a storage class from which it must be restored before it can be read. */
-export class Archived extends FailureError {
-  constructor(message: string) {
-    super({ reason: "denied", retryable: false, message });
-  }
-}
 
 /**
  * For a storage's `write`. The pieces end with an error once the signal is aborted, and an error of `content` is thrown

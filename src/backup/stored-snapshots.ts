@@ -1,6 +1,7 @@
+import { NoSuchObject } from "../cloud/object-failures.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
-import { NoSuchObject, type BackupStorage } from "./place.ts";
+import type { BackupStorage } from "./place.ts";
 import { NotWhole, notWholeFailure, readSnapshot, type ReadSnapshot } from "./read-snapshot.ts";
 import { metadataOf, writeMetadata } from "./snapshot-metadata.ts";
 import type { SnapshotPlace } from "./snapshot-target.ts";

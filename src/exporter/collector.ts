@@ -2,10 +2,10 @@ import type { NodeProbe } from "../diagnosis/probe-nodes.ts";
 import type { Reads } from "../diagnosis/reads.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { toFailure, type Failure } from "../lib/failure.ts";
+import type { Sample } from "../lib/metrics/family.ts";
 import type { PolicyRule } from "../lib/vault-policy.ts";
 
-/** The value of one series. The scrape adds the label `vault_cluster`. */
-export type Sample = { readonly labels?: Readonly<Record<string, string>>; readonly value: number };
+export { inSeconds, withSamples, withValue, type Sample } from "../lib/metrics/family.ts";
 
 /** The metric names of grapeshot/vault_exporter. Only `compat.ts` uses them, and only if they are turned on. */
 type CompatName =
@@ -87,22 +87,6 @@ export function gauge(name: Family["name"], help: string, labels: readonly strin
 /** The name must end in `_total`. */
 export function counter(name: Family["name"], help: string, labels: readonly string[] = []): FamilyDeclaration {
   return { name, help, type: "counter", labels };
-}
-
-type Header = { readonly name: string; readonly help: string; readonly type: string };
-type Sampled<D extends Header> = Pick<D, keyof Header> & Pick<Family, "samples">;
-
-export function withSamples<D extends Header>({ name, help, type }: D, samples: readonly Sample[]): Sampled<D> {
-  return { name, help, type, samples };
-}
-
-/** One sample without labels, or none if the value is unknown. */
-export function withValue<D extends Header>(declaration: D, value: number | undefined): Sampled<D> {
-  return withSamples(declaration, value === undefined ? [] : [{ value }]);
-}
-
-export function inSeconds(milliseconds: number | undefined): number | undefined {
-  return milliseconds === undefined ? undefined : milliseconds / 1000;
 }
 
 /**

@@ -1,5 +1,5 @@
 import type * as Prometheus from "prom-client";
-import type { Sample } from "./collector.ts";
+import type { ExposedFamily } from "../lib/metrics/family.ts";
 
 /** Prometheus' text format 0.0.4, or OpenMetrics 1.0. */
 export type PageFormat = "text" | "openmetrics";
@@ -11,14 +11,6 @@ export const CONTENT_TYPES: Readonly<Record<PageFormat, string>> = {
 
 /** OpenMetrics treats a page without its end marker as truncated. */
 export const PAGE_END: Readonly<Record<PageFormat, string>> = { text: "", openmetrics: "# EOF\n" };
-
-/** A collector's family, or one of the process' own, where the samples of a histogram have several names. */
-export type ExposedFamily = {
-  readonly name: string;
-  readonly help: string;
-  readonly type: "gauge" | "counter" | "histogram" | "summary";
-  readonly samples: readonly (Sample & { readonly name?: string | undefined })[];
-};
 
 /**
  * Writes families, without the page's end marker. Each page has a registry of its own, so no series outlives the scrape

@@ -1,5 +1,6 @@
 import type { Gauge, Registry } from "prom-client";
-import type { ExposedFamily } from "./expose.ts";
+import type { ExposedFamily } from "../lib/metrics/family.ts";
+import { readRegistry } from "../lib/metrics/registry.ts";
 
 /** The program's metrics about itself: version, process and runtime. */
 export type Self = { readonly families: () => Promise<readonly ExposedFamily[]> };
@@ -69,27 +70,3 @@ async function openRegistry({ version, nodeVersion, revision = "", gauges = [] }
   }
   return registry;
 }
-
-export async function readRegistry(registry: Registry): Promise<readonly ExposedFamily[]> {
-  const metrics = await registry.getMetricsAsJSON();
-  return metrics.map(({ name, help, type, values }) => ({
-    name,
-    help,
-    type: TYPES[String(type)] ?? "gauge",
-    // The event loop lag is NaN for the second of two concurrent scrapes: the first took the measurements.
-    samples: values
-      .filter(({ value }) => !Number.isNaN(value))
-      .map((sample) => ({
-        value: sample.value,
-        name: "metricName" in sample ? String(sample.metricName) : undefined,
-        labels: Object.fromEntries(Object.entries(sample.labels).map(([label, value]) => [label, String(value)])),
-      })),
-  }));
-}
-
-const TYPES: Readonly<Record<string, ExposedFamily["type"]>> = {
-  counter: "counter",
-  gauge: "gauge",
-  histogram: "histogram",
-  summary: "summary",
-};

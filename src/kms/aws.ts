@@ -1,6 +1,6 @@
 import type * as Sdk from "@aws-sdk/client-kms";
-import { Judged, TRANSIENT, type Verdict } from "../backup/places/cloud-failure.ts";
-import { createS3Login, type S3Login } from "../backup/places/s3-login.ts";
+import { createS3Login, type S3Login } from "../cloud/aws-login.ts";
+import { Judged, TRANSIENT, type Verdict } from "../cloud/cloud-failure.ts";
 import { explainConnection } from "../lib/connection-error.ts";
 import { FailureError } from "../lib/failure.ts";
 import { shellWord } from "../lib/shell-word.ts";

@@ -1,7 +1,7 @@
 import type { KeyClient, KeyClientOptions, KeyProperties, KeyRotationPolicy } from "@azure/keyvault-keys";
-import { createEntraLogin, type EntraLoginOptions } from "../backup/places/azure-login.ts";
-import { cloudFailure, findCause, Judged, Refusal, type Verdict } from "../backup/places/cloud-failure.ts";
-import { CLOUD_LIMITS, createTransport, type CloudAnswer, type Send } from "../backup/places/cloud-transport.ts";
+import { createEntraLogin, type EntraLoginOptions } from "../cloud/azure-login.ts";
+import { cloudFailure, findCause, Judged, Refusal, type Verdict } from "../cloud/cloud-failure.ts";
+import { CLOUD_LIMITS, createTransport, type CloudAnswer, type Send } from "../cloud/cloud-transport.ts";
 import type { Clock, Timestamp } from "../lib/clock.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import type { Key, KeyDescription } from "./key.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { cloudFailure, Judged, type Refusal, type Verdict } from "../backup/places/cloud-failure.ts";
-import { CLOUD_LIMITS, createTransport, type CloudAnswer } from "../backup/places/cloud-transport.ts";
-import { createGcsLogin, type GcsLoginOptions } from "../backup/places/gcs-login.ts";
+import { cloudFailure, Judged, type Refusal, type Verdict } from "../cloud/cloud-failure.ts";
+import { CLOUD_LIMITS, createTransport, type CloudAnswer } from "../cloud/cloud-transport.ts";
+import { createGcsLogin, type GcsLoginOptions } from "../cloud/google-login.ts";
 import { parseIsoTime } from "../lib/iso-time.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import type { Key, KeyDescription, KeyState } from "./key.ts";

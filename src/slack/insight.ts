@@ -1,29 +1,6 @@
+import type { BackupFacts } from "../diagnosis/told-backup.ts";
 import type { ToldCluster } from "../diagnosis/told-cluster.ts";
 import type { Timestamp } from "../lib/clock.ts";
-
-export type BackupFacts = {
-  readonly cluster: string;
-  /** The backup's name in the configuration. */
-  readonly name: string;
-  /** When the location was last checked; undefined before the first check. */
-  readonly at: Timestamp | undefined;
-  /** A reported success has no size. */
-  readonly newest: { readonly at: Timestamp; readonly bytes?: number } | undefined;
-  readonly maxAgeMs: number | undefined;
-  readonly state: "fresh" | "stale" | "missing" | "unknown";
-  /** Why the state is `unknown`, or why the newest backup is unverified. */
-  readonly why: string | undefined;
-  /** What verification has found in the newest backup: writes at risk, and the seal that a restore needs. */
-  readonly verified?: string | undefined;
-  /** A newer object that does not count. `isUnfinished`: it may still be being written. */
-  readonly broken?: { readonly text: string; readonly isUnfinished: boolean } | undefined;
-  /** Absent if it is not known, or if the location has no files to restore. */
-  readonly drill?: { readonly text: string; readonly isTrouble: boolean } | undefined;
-  /** Describes other files in the location that were not counted as backups. */
-  readonly ignored?: string;
-  /** Set if the location only reports backups; `trouble` is what it says against itself. */
-  readonly report?: { readonly trouble: string | undefined };
-};
 
 /** The backup may still be fresh, but the job that makes it no longer works. */
 export function isTroubled({ report, broken }: BackupFacts): boolean {

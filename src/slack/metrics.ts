@@ -1,11 +1,9 @@
 import type { Counter, Histogram, Registry } from "prom-client";
-import { inSeconds, withValue } from "../exporter/collector.ts";
-import type { ExposedFamily } from "../exporter/expose.ts";
-import { openRegistry, type OwnFamily } from "../exporter/instruments.ts";
-import { readRegistry } from "../exporter/self.ts";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
+import { inSeconds, withValue, type ExposedFamily, type OwnFamily } from "../lib/metrics/family.ts";
+import { openRegistry, readRegistry } from "../lib/metrics/registry.ts";
 import type { SlackObserver } from "./observer.ts";
 import type { SlackBot } from "./start-bot.ts";
 

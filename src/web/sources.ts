@@ -1,3 +1,4 @@
+import type { BackupFacts } from "../diagnosis/told-backup.ts";
 import type { ToldCluster } from "../diagnosis/told-cluster.ts";
 import type { Vital } from "../exporter/vitals.ts";
 import type { Clock, Timestamp } from "../lib/clock.ts";
@@ -5,7 +6,6 @@ import type { RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { RunbookWithIncludes } from "../runbook/steps.ts";
 import type { Summaries } from "../runs/engine/flow-words.ts";
 import type { RunService } from "../runs/runner/ports.ts";
-import type { BackupFacts } from "../slack/insight.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 
 /** What the pages and an assistant read. Nothing here changes anything. */

@@ -1,8 +1,8 @@
 import { buffer } from "node:stream/consumers";
 import { ContainerSASPermissions, type ContainerClient } from "@azure/storage-blob";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
-import { NoSuchObject } from "../../src/backup/place.ts";
 import { createBucketPlace } from "../../src/backup/places/bucket.ts";
+import { NoSuchObject } from "../../src/cloud/object-failures.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { backupPlaceContract, type Place } from "../contracts/backup-place.contract.ts";
 import { AZURITE_ACCOUNT, AZURITE_KEY, startAzurite, type RunningAzurite } from "../support/azurite.ts";

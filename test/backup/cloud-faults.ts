@@ -3,7 +3,7 @@ import { buffer } from "node:stream/consumers";
 import { inspect } from "node:util";
 import { describe, expect, it } from "@jest/globals";
 import type { BackupStorage } from "../../src/backup/place.ts";
-import type { CloudLimits } from "../../src/backup/places/cloud-transport.ts";
+import type { CloudLimits } from "../../src/cloud/cloud-transport.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import type { ProxyVariables } from "../../src/lib/wire/proxy.ts";

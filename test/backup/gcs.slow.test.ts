@@ -1,8 +1,8 @@
 import { buffer } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
-import { NoSuchObject } from "../../src/backup/place.ts";
 import { createBucketPlace } from "../../src/backup/places/bucket.ts";
+import { NoSuchObject } from "../../src/cloud/object-failures.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { backupPlaceContract, type Place } from "../contracts/backup-place.contract.ts";
 import { startFakeGcs, type RunningFakeGcs } from "../support/fake-gcs.ts";

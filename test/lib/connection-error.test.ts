@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
-import { verdictOnConnection } from "../../src/backup/places/cloud-failure.ts";
 import { s3Failure } from "../../src/backup/places/s3-failure.ts";
+import { verdictOnConnection } from "../../src/cloud/cloud-failure.ts";
 import { explainConnection } from "../../src/lib/connection-error.ts";
 import { requestFailure } from "../../src/lib/wire/service-client.ts";
 import { postgresFailure } from "../../src/runs/store/postgres/failure.ts";

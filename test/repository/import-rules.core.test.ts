@@ -77,6 +77,9 @@ const plants: readonly Plant[] = [
   { rule: "order-of-exporter", ...usesType("src/exporter/knows-runs.ts", "runs/engine") },
   { rule: "order-of-vault", ...usesType("src/vault/simulates.ts", "sandbox") },
   { rule: "order-of-app", ...usesType("src/app/knows-the-demo.ts", "demo/slack") },
+  { rule: "web-without-slack", ...usesType("src/web/knows-slack.ts", "slack") },
+  { rule: "runs-without-exporter", ...usesType("src/runs/metrics/knows-the-exporter.ts", "exporter") },
+  { rule: "kms-without-backup", ...usesType("src/kms/knows-a-backup.ts", "backup") },
   { rule: "order-of-web", ...usesType("src/web/knows-the-app.ts", "app") },
   {
     rule: "no-io-in-runs/engine",

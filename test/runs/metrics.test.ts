@@ -9,7 +9,7 @@ import {
   type RunMetrics,
   type RunMetricsOptions,
   type RunSource,
-} from "../../src/runs/metrics.ts";
+} from "../../src/runs/metrics/run-metrics.ts";
 import type { RunSummary } from "../../src/runs/runner/ports.ts";
 import type { Appended } from "../../src/runs/runner/timeline.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";

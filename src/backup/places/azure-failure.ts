@@ -1,4 +1,4 @@
-import { NAME_TAKEN, NO_SUCH_OBJECT, WRONG_SERVER, type Refusal, type Verdict } from "./cloud-failure.ts";
+import { NAME_TAKEN, NO_SUCH_OBJECT, WRONG_SERVER, type Refusal, type Verdict } from "../../cloud/cloud-failure.ts";
 
 export type AzureTask = "list" | "read" | "write" | "point" | "remove";
 

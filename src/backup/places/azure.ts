@@ -1,14 +1,14 @@
 import { createHash, randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
 import type { BlobItem, BlockBlobClient, ContainerClient, IHttpClient } from "@azure/storage-blob";
+import { createAzureLogin, type AzureLogin, type AzureLoginOptions } from "../../cloud/azure-login.ts";
+import { cloudFailure, findCause, Judged, NAME_TAKEN, Refusal, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
+import { CLOUD_LIMITS, createTransport, type CloudLimits, type Send } from "../../cloud/cloud-transport.ts";
 import type { FailureError } from "../../lib/failure.ts";
 import type { BackupObject } from "../listing.ts";
 import type { BackupStorage } from "../place.ts";
 import { explainAzure, type AzureTask } from "./azure-failure.ts";
-import { createAzureLogin, type AzureLogin, type AzureLoginOptions } from "./azure-login.ts";
-import { cloudFailure, findCause, Judged, NAME_TAKEN, Refusal, WRONG_SERVER } from "./cloud-failure.ts";
 import { followPages, partsOf, type Page } from "./cloud-pieces.ts";
-import { CLOUD_LIMITS, createTransport, type CloudLimits, type Send } from "./cloud-transport.ts";
 
 export type AzureOptions = AzureLoginOptions & {
   readonly container: string;

@@ -1,3 +1,4 @@
+import { Archived } from "../../cloud/object-failures.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { createContentCheck, FIRST_BYTES, LAST_BYTES, type ContentCheck, type Ends } from "../content-check.ts";
@@ -9,7 +10,7 @@ import {
   type BackupObject,
   type NameKind,
 } from "../listing.ts";
-import { Archived, type BackupStorage, type StoringPlace } from "../place.ts";
+import type { BackupStorage, StoringPlace } from "../place.ts";
 import { createIgnoredTally, createTally, type IgnoredTally, type Tally } from "../tally.ts";
 
 type BucketOptions = Suffixes & {

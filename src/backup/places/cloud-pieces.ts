@@ -1,5 +1,5 @@
+import { Judged, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
 import type { BackupObject } from "../listing.ts";
-import { Judged, WRONG_SERVER } from "./cloud-failure.ts";
 
 export type Page = { readonly objects: readonly BackupObject[]; readonly next: string | undefined };
 

@@ -3,9 +3,10 @@ import { createReadStream, rmSync } from "node:fs";
 import { link, lstat, open, rename, rm, stat, symlink } from "node:fs/promises";
 import path from "node:path";
 import process from "node:process";
+import { NoSuchObject } from "../../cloud/object-failures.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { BackupObject } from "../listing.ts";
-import { NoSuchObject, watchContent, type BackupStorage } from "../place.ts";
+import { watchContent, type BackupStorage } from "../place.ts";
 import { bytesOf, ignoreVanished, openEntries, pathOf, readable, readObject } from "./directory-entries.ts";
 import { codeOf, failureOf } from "./directory-failure.ts";
 

@@ -1,5 +1,5 @@
-import { NAME_TAKEN, NO_SUCH_OBJECT, type Refusal, type Verdict } from "./cloud-failure.ts";
-import type { CloudAnswer } from "./cloud-transport.ts";
+import { NAME_TAKEN, NO_SUCH_OBJECT, type Refusal, type Verdict } from "../../cloud/cloud-failure.ts";
+import type { CloudAnswer } from "../../cloud/cloud-transport.ts";
 
 export type GcsTask = "list" | "read" | "write" | "point" | "remove";
 

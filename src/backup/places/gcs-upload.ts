@@ -1,6 +1,6 @@
-import { findCause, Judged, Refusal, WRONG_SERVER } from "./cloud-failure.ts";
+import { findCause, Judged, Refusal, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
+import { RESUME_INCOMPLETE, type CloudAnswer, type Send } from "../../cloud/cloud-transport.ts";
 import type { Part } from "./cloud-pieces.ts";
-import { RESUME_INCOMPLETE, type CloudAnswer, type Send } from "./cloud-transport.ts";
 
 /** A resumable upload that has begun. The SDK's own stream for it retries on timers that outlive an abort. */
 export type Upload = {

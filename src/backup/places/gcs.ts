@@ -3,15 +3,16 @@ import { pipeline, type Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import type { Bucket, File } from "@google-cloud/storage";
 import { z } from "zod";
+import { cloudFailure, findCause, Judged, Refusal, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
+import { CLOUD_LIMITS, createTransport } from "../../cloud/cloud-transport.ts";
+import type { CloudAnswer, CloudLimits, Send } from "../../cloud/cloud-transport.ts";
+import { ANY_PROJECT, createGcsLogin, through, type GcsLoginOptions } from "../../cloud/google-login.ts";
+import { NoSuchObject } from "../../cloud/object-failures.ts";
 import type { FailureError } from "../../lib/failure.ts";
 import { parseUntrusted } from "../../lib/parse-untrusted.ts";
-import { NoSuchObject, type BackupStorage } from "../place.ts";
-import { cloudFailure, findCause, Judged, Refusal, WRONG_SERVER } from "./cloud-failure.ts";
+import type { BackupStorage } from "../place.ts";
 import { followPages, partsOf, type Page, type Part } from "./cloud-pieces.ts";
-import { CLOUD_LIMITS, createTransport } from "./cloud-transport.ts";
-import type { CloudAnswer, CloudLimits, Send } from "./cloud-transport.ts";
 import { explainGcs, gcsWordOf, NO_SUCH_BUCKET, type GcsTask } from "./gcs-failure.ts";
-import { ANY_PROJECT, createGcsLogin, through, type GcsLoginOptions } from "./gcs-login.ts";
 import { cancelUpload, sendPart, type Upload } from "./gcs-upload.ts";
 
 export type GcsOptions = GcsLoginOptions & {

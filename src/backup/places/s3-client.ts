@@ -1,10 +1,10 @@
 import type * as Sdk from "@aws-sdk/client-s3";
+import { createS3Login, type S3Login } from "../../cloud/aws-login.ts";
 import { followTlsFiles, type CurrentTls } from "../../lib/files/tls-files.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { limitBody } from "../../lib/wire/limit-body.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
-import { UnusableAnswer, WRONG_SERVER } from "./s3-failure.ts";
-import { createS3Login, type S3Login } from "./s3-login.ts";
+import { loginFailure, UnusableAnswer, WRONG_SERVER } from "./s3-failure.ts";
 
 export type S3Options = S3Login & {
   readonly name: string;
@@ -77,6 +77,7 @@ export function createS3Opener(options: S3Options): OpenS3 {
   const logIn = createS3Login(
     options,
     async () => await connection(options, limits, stsEndpoint === undefined ? undefined : tls),
+    loginFailure,
   );
   return async (purpose, abortSignal) => {
     const sdk = await import("@aws-sdk/client-s3");

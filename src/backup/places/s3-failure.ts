@@ -1,7 +1,7 @@
+import { NETWORK, NO_SUCH_OBJECT, TRANSIENT, verdictOnConnection, type Verdict } from "../../cloud/cloud-failure.ts";
+import { Archived } from "../../cloud/object-failures.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { proxyFor, type ProxyVariables } from "../../lib/wire/proxy.ts";
-import { Archived } from "../place.ts";
-import { NETWORK, NO_SUCH_OBJECT, TRANSIENT, verdictOnConnection, type Verdict } from "./cloud-failure.ts";
 
 /** The server answered, but the answer cannot be used. */
 export class UnusableAnswer extends Error {

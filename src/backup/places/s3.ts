@@ -1,6 +1,7 @@
 import type { _Object as S3Object, ListObjectsV2CommandOutput } from "@aws-sdk/client-s3";
+import { NoSuchObject } from "../../cloud/object-failures.ts";
 import type { BackupObject } from "../listing.ts";
-import { NoSuchObject, watchContent, type BackupStorage, type StoringPlace } from "../place.ts";
+import { watchContent, type BackupStorage, type StoringPlace } from "../place.ts";
 import { createBucketPlace } from "./bucket.ts";
 import { createS3Opener, type OpenS3, type S3Options, type S3Session } from "./s3-client.ts";
 import { isMissing, s3Failure, UnusableAnswer, WRONG_SERVER, type S3Task } from "./s3-failure.ts";

@@ -1,7 +1,7 @@
+import { Archived } from "../../cloud/object-failures.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { BackupObject } from "../listing.ts";
-import { Archived } from "../place.ts";
 import { readMetadata } from "../snapshot-metadata.ts";
 import type { Turn } from "./job.ts";
 import { scheduledAt } from "./names.ts";

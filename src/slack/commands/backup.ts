@@ -1,8 +1,9 @@
+import type { BackupFacts } from "../../diagnosis/told-backup.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { context, say, type Content } from "../draw/content.ts";
 import { code, line, time } from "../draw/mrkdwn.ts";
-import { isTroubled, worstFirst, type BackupFacts } from "../insight.ts";
+import { isTroubled, worstFirst } from "../insight.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
 const SIGNS: Readonly<Record<BackupFacts["state"], string>> = {
   missing: ":red_circle: *none*",

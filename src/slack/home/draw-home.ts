@@ -1,3 +1,4 @@
+import type { BackupFacts } from "../../diagnosis/told-backup.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
@@ -15,7 +16,7 @@ import { markWords, stepTitle } from "../draw/run-words.ts";
 import { headerLine } from "../draw/runbook-text.ts";
 import { startRow } from "../draw/start-button.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
-import { isTroubled, worstFirst, type BackupFacts, type DrillFacts } from "../insight.ts";
+import { isTroubled, worstFirst, type DrillFacts } from "../insight.ts";
 import { couldApprove, couldMoveOn, type HomeState, type WaitingRun } from "./home-state.ts";
 
 type HomePage = {

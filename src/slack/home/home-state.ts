@@ -1,3 +1,4 @@
+import type { BackupFacts } from "../../diagnosis/told-backup.ts";
 import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { covers, type Actor, type Role } from "../../people/access/person.ts";
@@ -7,7 +8,7 @@ import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
 import type { ListedRun } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
 import { KEYS } from "../ids.ts";
-import type { BackupFacts, DrillFacts } from "../insight.ts";
+import type { DrillFacts } from "../insight.ts";
 import { refusalLines } from "../refused-channels.ts";
 
 export type WaitingRun = {

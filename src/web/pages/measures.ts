@@ -1,3 +1,4 @@
+import type { BackupFacts } from "../../diagnosis/told-backup.ts";
 import { VITAL_STEP_MS, type Vital } from "../../exporter/vitals.ts";
 import { scaleOf, writeScaled } from "../../lib/chart.ts";
 import type { TimedChart } from "../../lib/chart/fit-chart.ts";
@@ -5,7 +6,6 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { chartsOf } from "../../runs/charts.ts";
 import type { FinishedRun, OpenRun } from "../../runs/engine/run.ts";
-import type { BackupFacts } from "../../slack/insight.ts";
 import type { Measures } from "../sources.ts";
 import { chartFigure, smallChart } from "./chart.ts";
 import { clockTag, distance, inline, type Reader } from "./text.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { describe, expect, it } from "@jest/globals";
-import { snapshotFamilies } from "../../../src/app/snapshot-metrics.ts";
 import { SnapshotAgent, type AgentOptions } from "../../../src/backup/take/agent.ts";
+import { snapshotFamilies } from "../../../src/backup/take/snapshot-metrics.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { createKeyedMutex } from "../../../src/lib/keyed-mutex.ts";
 import { LOCK_TTL_MS } from "../../../src/lib/timed-lock.ts";

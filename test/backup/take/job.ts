@@ -1,7 +1,8 @@
 import { systemTimers } from "../../../src/app/system.ts";
-import { NoSuchObject, type BackupStorage } from "../../../src/backup/place.ts";
+import type { BackupStorage } from "../../../src/backup/place.ts";
 import type { SnapshotSource } from "../../../src/backup/take/take-snapshot.ts";
 import { createVerifier } from "../../../src/backup/verifier.ts";
+import { NoSuchObject } from "../../../src/cloud/object-failures.ts";
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import { silentLogger, type LogFacts, type Logger } from "../../../src/lib/logger.ts";
 import { inPieces, wholeSnapshot } from "../make-snapshot.ts";

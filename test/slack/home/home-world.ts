@@ -1,4 +1,5 @@
 import { checkView } from "../../../src/demo/slack/check/payload.ts";
+import type { BackupFacts } from "../../../src/diagnosis/told-backup.ts";
 import type { ToldCluster } from "../../../src/diagnosis/told-cluster.ts";
 import type { Actor, Role } from "../../../src/people/access/person.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
@@ -6,7 +7,7 @@ import type { OutboxItem } from "../../../src/runs/runner/ports.ts";
 import { summarize } from "../../../src/runs/runner/timeline.ts";
 import type { Block } from "../../../src/slack/draw/content.ts";
 import { createHomeKeeper, type HomeParts } from "../../../src/slack/home/keep-home.ts";
-import type { BackupFacts, DrillFacts } from "../../../src/slack/insight.ts";
+import type { DrillFacts } from "../../../src/slack/insight.ts";
 import { memoryMessages, memoryRuns } from "../memory.ts";
 import { runbook, T0 } from "../timeline.ts";
 import { WELL } from "../told.ts";

@@ -1,6 +1,6 @@
-import type { AgentState } from "../backup/take/agent.ts";
-import type { ExposedFamily } from "../exporter/expose.ts";
-import { FAILURE_REASONS } from "../lib/failure.ts";
+import { FAILURE_REASONS } from "../../lib/failure.ts";
+import type { ExposedFamily } from "../../lib/metrics/family.ts";
+import type { AgentState } from "./agent.ts";
 
 const labels = ["vault_cluster", "destination"] as const;
 

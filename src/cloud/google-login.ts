@@ -1,7 +1,7 @@
 import type { AuthClient, AwsClientOptions, IdentityPoolClientOptions } from "google-auth-library";
 import { z } from "zod";
-import type { Secret } from "../../lib/secret.ts";
-import type { ProxyVariables } from "../../lib/wire/proxy.ts";
+import type { Secret } from "../lib/secret.ts";
+import type { ProxyVariables } from "../lib/wire/proxy.ts";
 import { Judged, verdictOnConnection } from "./cloud-failure.ts";
 import { awaitLogin, type CloudLimits } from "./cloud-transport.ts";
 
@@ -53,7 +53,7 @@ async function openClient(
   limits: CloudLimits,
 ) {
   const { GoogleAuth } = await import("google-auth-library");
-  const { createFetch } = await import("../../lib/wire/dispatcher.ts");
+  const { createFetch } = await import("../lib/wire/dispatcher.ts");
   const carry = createFetch({ connectMs: limits.connectMs, proxies });
   const send: Fetch = async (url, init) =>
     await carry(url, { ...init, redirect: "manual", signal: AbortSignal.timeout(limits.silenceMs) });

@@ -1,7 +1,7 @@
 import type { TokenCredential, TokenCredentialOptions } from "@azure/identity";
 import type { StorageSharedKeyCredential } from "@azure/storage-blob";
-import { Secret } from "../../lib/secret.ts";
-import type { ProxyVariables } from "../../lib/wire/proxy.ts";
+import { Secret } from "../lib/secret.ts";
+import type { ProxyVariables } from "../lib/wire/proxy.ts";
 import { Judged } from "./cloud-failure.ts";
 import { awaitLogin, type CloudLimits } from "./cloud-transport.ts";
 
@@ -95,7 +95,7 @@ async function openIdentity(secret: string | undefined, options: EntraLoginOptio
 
 /** Entra ID is reached with the same proxy and authorities as the storage. */
 async function ownConnections({ proxies }: EntraLoginOptions, limits: CloudLimits): Promise<TokenCredentialOptions> {
-  const { createAgents } = await import("../../lib/wire/dispatcher.ts");
+  const { createAgents } = await import("../lib/wire/dispatcher.ts");
   const { httpsAgent } = createAgents({ connectMs: limits.connectMs, proxies });
   return {
     additionalPolicies: [

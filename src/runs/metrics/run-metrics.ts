@@ -1,17 +1,15 @@
 import type { Counter, Histogram, Registry } from "prom-client";
-import { withSamples, type Sample } from "../exporter/collector.ts";
-import type { ExposedFamily } from "../exporter/expose.ts";
-import { openRegistry, type OwnFamily } from "../exporter/instruments.ts";
-import { readRegistry } from "../exporter/self.ts";
-import type { Clock, Timers } from "../lib/clock.ts";
-import { FailureError, toFailure } from "../lib/failure.ts";
-import type { Logger } from "../lib/logger.ts";
-import type { StepKind } from "../runbook/schema.ts";
-import type { RunEvent } from "./engine/events.ts";
-import type { RunResult } from "./engine/run.ts";
-import type { ClusterLocks, ListedRun, RunStore } from "./runner/ports.ts";
-import type { RunObserver } from "./runner/run-service.ts";
-import type { Appended } from "./runner/timeline.ts";
+import type { Clock, Timers } from "../../lib/clock.ts";
+import { FailureError, toFailure } from "../../lib/failure.ts";
+import type { Logger } from "../../lib/logger.ts";
+import { withSamples, type ExposedFamily, type OwnFamily, type Sample } from "../../lib/metrics/family.ts";
+import { openRegistry, readRegistry } from "../../lib/metrics/registry.ts";
+import type { StepKind } from "../../runbook/schema.ts";
+import type { RunEvent } from "../engine/events.ts";
+import type { RunResult } from "../engine/run.ts";
+import type { ClusterLocks, ListedRun, RunStore } from "../runner/ports.ts";
+import type { RunObserver } from "../runner/run-service.ts";
+import type { Appended } from "../runner/timeline.ts";
 
 /** Gauges are read from the store and survive a restart; counters and histograms count what this process did. */
 export const RUN_FAMILIES = {

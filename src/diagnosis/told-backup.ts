@@ -1,11 +1,34 @@
 import type { BackupListing } from "../backup/listing.ts";
 import type { BackupState, BackupWatch } from "../backup/watch.ts";
-import { isDrillOverdue, tellLastDrill, tellUnfinished, tellVerification } from "../diagnosis/backup-words.ts";
-import { foundIn } from "../diagnosis/facts/backups.ts";
-import { whyBroken } from "../diagnosis/problems/broken-backup.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
-import type { BackupFacts } from "../slack/insight.ts";
+import { isDrillOverdue, tellLastDrill, tellUnfinished, tellVerification } from "./backup-words.ts";
+import { foundIn } from "./facts/backups.ts";
+import { whyBroken } from "./problems/broken-backup.ts";
+
+export type BackupFacts = {
+  readonly cluster: string;
+  /** The backup's name in the configuration. */
+  readonly name: string;
+  /** When the location was last checked; undefined before the first check. */
+  readonly at: Timestamp | undefined;
+  /** A reported success has no size. */
+  readonly newest: { readonly at: Timestamp; readonly bytes?: number } | undefined;
+  readonly maxAgeMs: number | undefined;
+  readonly state: "fresh" | "stale" | "missing" | "unknown";
+  /** Why the state is `unknown`, or why the newest backup is unverified. */
+  readonly why: string | undefined;
+  /** What verification has found in the newest backup: writes at risk, and the seal that a restore needs. */
+  readonly verified?: string | undefined;
+  /** A newer object that does not count. `isUnfinished`: it may still be being written. */
+  readonly broken?: { readonly text: string; readonly isUnfinished: boolean } | undefined;
+  /** Absent if it is not known, or if the location has no files to restore. */
+  readonly drill?: { readonly text: string; readonly isTrouble: boolean } | undefined;
+  /** Describes other files in the location that were not counted as backups. */
+  readonly ignored?: string;
+  /** Set if the location only reports backups; `trouble` is what it says against itself. */
+  readonly report?: { readonly trouble: string | undefined };
+};
 
 /** The alert VaultBackupStale fires after two intervals, and the bot must agree with it. */
 const STALE_AFTER_INTERVALS = 2;
@@ -17,7 +40,7 @@ type Around = {
   readonly now: Timestamp;
 };
 
-/** What the bot shows of one destination. Uses the watch's last result and makes no request. */
+/** What Slack and the web UI show of one destination. Uses the watch's last result and makes no request. */
 export function backupFacts(watch: BackupWatch, around: Around): BackupFacts {
   const { cluster, destination, intervalMs, isOpaque } = watch;
   const seen = watch.state();

@@ -1,6 +1,6 @@
-import { explainConnection, type ConnectionWords } from "../../lib/connection-error.ts";
-import { errorCode, FailureError, type FailureReason } from "../../lib/failure.ts";
-import { Archived, NoSuchObject } from "../place.ts";
+import { explainConnection, type ConnectionWords } from "../lib/connection-error.ts";
+import { errorCode, FailureError, type FailureReason } from "../lib/failure.ts";
+import { Archived, NoSuchObject } from "./object-failures.ts";
 
 export type Verdict = readonly [reason: FailureReason, why: string, advice: string, mark?: "archived"];
 

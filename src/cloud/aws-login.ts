@@ -1,8 +1,7 @@
 import type { S3ClientConfig } from "@aws-sdk/client-s3";
-import type { Clock } from "../../lib/clock.ts";
-import { FailureError } from "../../lib/failure.ts";
-import type { Secret } from "../../lib/secret.ts";
-import { loginFailure } from "./s3-failure.ts";
+import type { Clock } from "../lib/clock.ts";
+import { FailureError } from "../lib/failure.ts";
+import type { Secret } from "../lib/secret.ts";
 
 type S3Keys = {
   readonly accessKeyId: Secret;
@@ -32,7 +31,7 @@ const RENEW_BEFORE_MS = 300_000;
 export function createS3Login(
   login: S3Login,
   connectToSts: () => Promise<Connection>,
-  explain: (error: unknown, roleArn: string | undefined) => Error = loginFailure,
+  explain: (error: unknown, roleArn: string | undefined) => Error,
 ): () => Promise<Credentials> {
   let held: Credentials | undefined;
   return async () => {

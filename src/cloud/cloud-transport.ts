@@ -1,9 +1,9 @@
 import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import { abortable } from "../../lib/abortable.ts";
-import { createBodyLimit } from "../../lib/body-limit.ts";
-import type { Dispatcher } from "../../lib/wire/dispatcher.ts";
-import type { ProxyVariables } from "../../lib/wire/proxy.ts";
+import { abortable } from "../lib/abortable.ts";
+import { createBodyLimit } from "../lib/body-limit.ts";
+import type { Dispatcher } from "../lib/wire/dispatcher.ts";
+import type { ProxyVariables } from "../lib/wire/proxy.ts";
 import { Judged, mayPass, Refusal, WRONG_SERVER } from "./cloud-failure.ts";
 
 export type CloudLimits = {
@@ -71,7 +71,7 @@ export function createTransport(options: TransportOptions): Send {
   const { limits, proxies } = options;
   let pool: Dispatcher | undefined;
   return async (request) => {
-    const { createDispatcher } = await import("../../lib/wire/dispatcher.ts");
+    const { createDispatcher } = await import("../lib/wire/dispatcher.ts");
     pool ??= createDispatcher({ connectMs: limits.connectMs, proxies });
     for (let attempt = 1; ; attempt += 1) {
       try {

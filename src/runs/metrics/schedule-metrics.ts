@@ -1,6 +1,6 @@
-import type { ExposedFamily } from "../exporter/expose.ts";
-import type { Timestamp } from "../lib/clock.ts";
-import type { ScheduleRecord } from "../runs/runner/scheduler.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import type { ExposedFamily } from "../../lib/metrics/family.ts";
+import type { ScheduleRecord } from "../runner/scheduler.ts";
 
 export type ScheduleState = {
   readonly name: string;
