@@ -1,3 +1,5 @@
+import { createBackupAge, type OpenBackupAge } from "../actions/adapters/backup-age.ts";
+import { createHttpCalls } from "../actions/adapters/http-calls.ts";
 import { createExecCommands } from "../actions/programs.ts";
 import type { ActionServices, ExecCommand, Investigations } from "../actions/services.ts";
 import { createDirectoryLists } from "../audit-log/directory-lists.ts";
@@ -14,8 +16,7 @@ import type { RunStore } from "../runs/runner/ports.ts";
 import { createRunHistory } from "../runs/runner/run-history.ts";
 import { createConnectPort, createHttpProbes } from "../web/server/probes.ts";
 import { openVerifier } from "./backup-proofs.ts";
-import { createBackupAge, openPlace, type OpenBackupAge } from "./backups.ts";
-import { createHttpCalls } from "./http-calls.ts";
+import { openPlace } from "./backups.ts";
 import { createKeyServices } from "./kms-keys.ts";
 import { openLastGood } from "./last-good.ts";
 import { openPrometheus } from "./open-prometheus.ts";

@@ -1,3 +1,4 @@
+import { openWebAccess } from "../config/follow-web-config.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
 import { beginParts, beginSchedule, followSnapshots, redrawAlerts } from "./begin-parts.ts";
@@ -9,7 +10,6 @@ import { createReloadable } from "./reload.ts";
 import { createSlackRouter, startServer } from "./start-server.ts";
 import { holderName, systemClock } from "./system.ts";
 import { followConfig, openWatching, type ServeFlags } from "./watching.ts";
-import { openWebAccess } from "./web-access.ts";
 
 export type AppOptions = {
   readonly settings: ConfigSettings;

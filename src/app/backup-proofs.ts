@@ -1,13 +1,11 @@
 import type { DrillRecords } from "../backup/drill/record.ts";
 import type { LastDrill } from "../backup/last-drill.ts";
-import type { BackupListing } from "../backup/listing.ts";
 import type { BackupPlace } from "../backup/place.ts";
 import { createVerifier, type Verifier } from "../backup/verifier.ts";
 import type { Backup } from "../config/sections/backup/backup.ts";
 import { verifyBudget } from "../config/sections/backup/verify.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import type { StoreConfig } from "../config/sections/store.ts";
-import { untilAborted } from "../exporter/until-aborted.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
 import { readDrillRecords } from "../runs/store/drill-records.ts";
 import { peekRecords } from "./peek-records.ts";
@@ -25,12 +23,6 @@ export function openVerifier(
   if (storage === undefined || budgetBytes === undefined) return undefined;
   const time = { clock: systemClock, timers: systemTimers };
   return createVerifier({ cluster, destination: backup.name, storage, budgetBytes, ...time, logger });
-}
-
-/** Waits for the verification of a listing until the signal aborts. The read goes on afterwards. */
-export async function verifyUntil(verifier: Verifier, listing: BackupListing, signal: AbortSignal): Promise<void> {
-  // `verify` never rejects, so this only ignores the abort.
-  await untilAborted(verifier.verify(listing), signal, "cannot verify the newest backup").catch(() => undefined);
 }
 
 /** The last restore drill from each destination, by its name. Empty if the store cannot be read; never changes it. */

@@ -1,16 +1,16 @@
+import { fromLabels, mergeAlerts, type Placed } from "../alerting/cluster-alerts.ts";
+import { cleaned, readFiringAlerts } from "../alerting/firing-alerts.ts";
+import { alertText } from "../alerting/records/read-alerts.ts";
 import type { Config } from "../config/schema.ts";
-import type { Firing, FiringAlerts } from "../diagnosis/firing.ts";
+import type { FiringAlerts } from "../diagnosis/firing.ts";
 import { abortable } from "../lib/abortable.ts";
-import { FailureError, toFailure } from "../lib/failure.ts";
+import { FailureError } from "../lib/failure.ts";
 import { silentLogger } from "../lib/logger.ts";
-import { alertText } from "../slack/read-alerts.ts";
-import { cleaned, readFiringAlerts } from "./firing-alerts.ts";
 import type { OpenStoreOptions } from "./postgres-options.ts";
 import { lateStore, type ViewStore } from "./view-store.ts";
 
 type AlertSources = Pick<Config, "alertmanager" | "prometheus"> &
   Pick<OpenStoreOptions, "env"> & { readonly view: ViewStore };
-type Placed = Firing & { readonly cluster: string | undefined };
 
 /** All sources are asked at once, and Slack waits 2.5 s for a status. */
 const WITHIN_MS = 1500;
@@ -23,22 +23,7 @@ export async function readClusterAlerts(sources: AlertSources, cluster: string):
     readReceived(sources),
     askPrometheus(sources, matchers),
   ]);
-  const [listed, received, evaluated] = answers.map((answer) =>
-    answer.status === "fulfilled" ? answer.value : undefined,
-  );
-  // Alertmanager's own list is newer than what it has sent. Prometheus has no summaries, so it only adds to them.
-  const told = listed ?? received ?? [];
-  const isOurs = (alert: Placed): boolean =>
-    alert.cluster === undefined ? alert.name.startsWith("Sealwatch") : alert.cluster === cluster;
-  const added = (evaluated ?? []).filter(
-    ({ name, node }) => !told.some((each) => isOurs(each) && each.name === name && each.node === node),
-  );
-  const distinct = new Map(
-    [...told, ...added].filter(isOurs).map((alert) => [`${alert.name} ${alert.node} ${alert.summary}`, alert]),
-  );
-  const failed = answers.find((answer) => answer.status === "rejected");
-  const isCurrent = listed !== undefined || evaluated !== undefined;
-  return { firing: [...distinct.values()], unread: isCurrent ? undefined : failed && toFailure(failed.reason).message };
+  return mergeAlerts(answers, cluster);
 }
 
 async function readReceived({ alertmanager, view }: AlertSources): Promise<readonly Placed[] | undefined> {
@@ -94,17 +79,4 @@ async function askPrometheus(
   } finally {
     client.close();
   }
-}
-
-function fromLabels(given: Readonly<Record<string, string>>): Placed {
-  const labels = cleaned(given);
-  return {
-    name: alertText(labels, "alertname") ?? "An alert without a name",
-    severity: alertText(labels, "severity"),
-    cluster: alertText(labels, "vault_cluster"),
-    node: alertText(labels, "vault_node"),
-    runbook: alertText(labels, "runbook"),
-    summary: undefined,
-    since: undefined,
-  };
 }

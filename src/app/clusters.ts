@@ -7,7 +7,7 @@ import { createVaultCluster, type ClusterDependencies } from "../vault/create-cl
 import { createDiscovery } from "../vault/discovery/create-discovery.ts";
 import type { NodeDiscovery } from "../vault/discovery/node-discovery.ts";
 import type { OneAddress } from "../vault/one-address/one-address.ts";
-import { createLiveList } from "./live-list.ts";
+import { createLiveList } from "../lib/live-list.ts";
 import { steadyClock, systemChance, systemClock, systemTimers } from "./system.ts";
 
 /** How long callers wait for the first discovery of nodes. Nodes found later are added as they come. */

@@ -13,9 +13,9 @@ import { createTransitKey } from "../kms/transit.ts";
 import { createKeyWatch, type KeyWatch } from "../kms/watch.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { readJsonSecret, readSecret, readToken, type SecretEnvironment } from "../lib/files/read-secret.ts";
+import { createLiveList } from "../lib/live-list.ts";
 import type { Logger } from "../lib/logger.ts";
 import { credentialsOf } from "./aws-credentials.ts";
-import { createLiveList } from "./live-list.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
 type WithKeys = Pick<ClusterConfig, "name" | "kmsKeys">;

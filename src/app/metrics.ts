@@ -1,5 +1,6 @@
 import type { Router } from "express";
 import type { Config } from "../config/schema.ts";
+import { createCollectorLife } from "../exporter/collector-life.ts";
 import type { Collector, Outcome } from "../exporter/collector.ts";
 import { exporterSetup, usedCollectors, type ExporterSetup } from "../exporter/modules.ts";
 import { createExporterPages } from "../exporter/pages.ts";
@@ -93,47 +94,6 @@ function cachedSetup({ config, compatMetrics, clusters, collectors }: ExporterOp
       last = { loaded, setup: exporterSetup({ exporter }, { clusters, collectors }) };
     }
     return last.setup;
-  };
-}
-
-/** Starts and stops the collectors' background work. */
-type CollectorLife = {
-  /** Starts the named collectors, also on newly added clusters, and stops all others. */
-  readonly use: (names: ReadonlySet<string>) => void;
-  readonly stop: () => Promise<void>;
-};
-
-/** A stopped collector is not restarted in this process, because its data would have an invisible gap. */
-export function createCollectorLife(collectors: readonly Collector[], logger: Logger): CollectorLife {
-  const working = new Map<string, () => Promise<void>>();
-  const ended = new Map<string, Promise<void>>();
-
-  const begin = ({ name, background }: Collector): void => {
-    if (background === undefined) return;
-    if (ended.has(name)) {
-      logger.warn("a collector that was switched off needs a restart to work again", { collector: name });
-      return;
-    }
-    background.start();
-    working.set(name, background.stop);
-  };
-  const end = (name: string): void => {
-    const stop = working.get(name);
-    if (stop === undefined) return;
-    working.delete(name);
-    ended.set(name, stop());
-  };
-
-  return {
-    use: (names) => {
-      for (const collector of collectors)
-        if (names.has(collector.name)) begin(collector);
-        else end(collector.name);
-    },
-    stop: async () => {
-      for (const name of working.keys()) end(name);
-      await Promise.all(ended.values());
-    },
   };
 }
 

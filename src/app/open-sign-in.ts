@@ -7,13 +7,14 @@ import type { Logger } from "../lib/logger.ts";
 import type { ReadUserinfo } from "../people/identity/id-tokens.ts";
 import { createOidcClient, type OidcClient } from "../people/identity/oidc-client.ts";
 import { createSessions, type SessionMemory } from "../people/identity/sessions.ts";
+import { askedFirst } from "../people/lookup/on-call.ts";
+import { findResponder } from "../people/lookup/people.ts";
 import type { Store } from "../runs/store/store.ts";
 import { createSignInLog } from "../web/sign-in/failure-log.ts";
 import { trustProxy } from "../web/sign-in/proxy.ts";
 import type { SignIn } from "../web/sign-in/sign-in.ts";
 import type { LateRuns } from "./late-runs.ts";
-import { askedFirst } from "./on-call.ts";
-import { findResponder, openPeople } from "./people.ts";
+import { openPeople } from "./open-people.ts";
 import { systemClock } from "./system.ts";
 import type { Watching } from "./watching.ts";
 

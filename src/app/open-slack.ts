@@ -1,4 +1,5 @@
 import { fillInputs, matchRunbook } from "../alerting/match-runbook.ts";
+import type { Silencer } from "../alerting/records/silences.ts";
 import type { Config } from "../config/schema.ts";
 import type { GroupEntry } from "../config/sections/access.ts";
 import { channelOf, type Slack } from "../config/sections/slack.ts";
@@ -6,24 +7,24 @@ import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import type { Collector } from "../exporter/collector.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import type { Logger } from "../lib/logger.ts";
+import { askedFirst } from "../people/lookup/on-call.ts";
+import type { People } from "../people/lookup/people.ts";
 import type { Runbooks } from "../runbook/catalog/load.ts";
 import type { Gate } from "../runs/engine/run.ts";
 import type { AlertFact, AlertGroup } from "../runs/runner/ports.ts";
 import type { GateApprovers, SlackBotConfig } from "../slack/bot.ts";
 import type { SlackMetrics } from "../slack/metrics.ts";
 import type { GroupMatch } from "../slack/publish/match-alert.ts";
-import type { Silencer } from "../slack/silences/records.ts";
+import { createSlackInsight, LOOK_MS } from "../slack/read-insight.ts";
 import { startSlackBot, type SlackBot } from "../slack/start-bot.ts";
 import type { BackupWatches } from "./backups.ts";
 import type { Clusters } from "./clusters.ts";
 import type { Core } from "./core.ts";
 import { createLookAtCluster } from "./diagnose.ts";
-import { askedFirst } from "./on-call.ts";
 import { openAlertmanager } from "./open-alertmanager.ts";
+import { openPeople } from "./open-people.ts";
 import { whyNoRuns, type Parts } from "./parts.ts";
-import { openPeople, type People } from "./people.ts";
 import type { Reloadable } from "./reload.ts";
-import { createSlackInsight, LOOK_MS } from "./slack-insight.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
 export type SlackParts = {

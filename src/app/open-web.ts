@@ -1,18 +1,19 @@
 import express, { type Request, type RequestHandler, type Router } from "express";
 import { registryFor } from "../actions/registry.ts";
+import { readFiringAlerts } from "../alerting/firing-alerts.ts";
 import { channelOf } from "../config/sections/slack.ts";
 import { tellCluster } from "../diagnosis/told-cluster.ts";
+import { usedCollectors } from "../exporter/modules.ts";
 import { onceItWorks } from "../lib/once-it-works.ts";
 import { siteOf, type Site } from "../lib/site.ts";
 import { createClusterReader } from "../web/cluster-reader.ts";
+import { createMeasure } from "../web/measure.ts";
 import { createWebRouter } from "../web/router.ts";
 import type { SignIn } from "../web/sign-in/sign-in.ts";
 import { mayReadDetails } from "../web/sign-in/visitor.ts";
 import type { ExportRun, Sources } from "../web/sources.ts";
 import { createLookAtCluster } from "./diagnose.ts";
-import { readFiringAlerts } from "./firing-alerts.ts";
 import type { LateRuns } from "./late-runs.ts";
-import { createMeasure } from "./measure.ts";
 import { partLines } from "./parts.ts";
 import { readExport } from "./read-export.ts";
 import { systemClock, systemTimers } from "./system.ts";
@@ -72,7 +73,16 @@ function sourcesOf(served: Served): Sources {
     files: reloadable.runbooks,
     clusters: () => clusters.all,
     look: async (cluster) => tellCluster(await look(cluster, new AbortController())),
-    measure: createMeasure(served),
+    measure: createMeasure({
+      vitals,
+      collectors: () => {
+        const used = usedCollectors(reloadable.config.current());
+        return served.collectors.filter(({ name }) => used.has(name));
+      },
+      watches: served.watches.all,
+      clock: systemClock,
+      timers: systemTimers,
+    }),
     vitals: vitals.of,
     alerts: config.alertmanager && (async () => await readFiringAlerts(store.store, reloadable.runbooks.current())),
     clock: systemClock,

@@ -7,7 +7,7 @@ import { exportMarkdown } from "../runs/export/markdown.ts";
 import { draftPostmortem, windowOf } from "../runs/export/postmortem.ts";
 import { reportRun } from "../runs/export/report.ts";
 import type { AlertStore, LoadedRun } from "../runs/runner/ports.ts";
-import { findIncident } from "../slack/read-alerts.ts";
+import { findIncident } from "../alerting/records/read-alerts.ts";
 import type { ExportFormat } from "../web/sources.ts";
 import { openPrometheus } from "./open-prometheus.ts";
 import type { Core } from "./core.ts";

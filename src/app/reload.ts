@@ -1,3 +1,4 @@
+import type { FollowedWebConfig } from "../config/follow-web-config.ts";
 import { createReloadableConfig } from "../config/load.ts";
 import type { Config } from "../config/schema.ts";
 import type { LastGood } from "../lib/document/last-good.ts";
@@ -9,7 +10,6 @@ import { createCurrentCatalog, type CurrentCatalog } from "../runbook/catalog/cu
 import type { ConfigSettings } from "./load-settings.ts";
 import { readRunbooks } from "./read-runbooks.ts";
 import { systemClock } from "./system.ts";
-import type { FollowedWebConfig } from "./web-access.ts";
 
 /** The parts of the configuration that a reload applies. Changes to others need a restart, and the log says so. */
 const RELOADABLE: readonly string[] = [

@@ -1,6 +1,6 @@
-import { stat } from "node:fs/promises";
 import type { BackupStorage } from "../backup/place.ts";
 import type { Job } from "../backup/take/job.ts";
+import { siblingsOf } from "../backup/take/siblings.ts";
 import type { Verifier } from "../backup/verifier.ts";
 import { verifyObject } from "../backup/verify-object.ts";
 import type { Backup } from "../config/sections/backup/backup.ts";
@@ -58,23 +58,4 @@ function directoryReadBack(storage: BackupStorage, verifier: Verifier | undefine
       await verifyObject(object, { storage, stop, spend, clock: systemClock, timers: systemTimers }),
     readsTwice: true,
   };
-}
-
-async function siblingsOf(own: Backup, all: readonly Backup[]): ReturnType<Job["siblings"]> {
-  const here = await folderOf(own);
-  const siblings = all.map(async ({ name: destination, take, ...other }) => {
-    if (take === undefined || destination === own.name) return [];
-    // A folder that cannot be examined may be this one.
-    const isAlike = other.suffix === own.suffix && (other.directory === undefined) === (own.directory === undefined);
-    const isHere = isAlike && (await folderOf(other).catch(() => here)) === here;
-    return [{ destination, everyMs: take.every, keep: take.keep, isHere }];
-  });
-  return (await Promise.all(siblings)).flat();
-}
-
-/** Equal for two paths of one directory, and for two endpoints of one bucket. */
-async function folderOf({ directory, prefix = "", s3, gcs, azure }: Omit<Backup, "name">): Promise<string> {
-  if (directory === undefined) return `${(s3 ?? gcs)?.bucket ?? azure?.container}/${(s3 ?? gcs ?? azure)?.prefix}`;
-  const { dev, ino } = await stat(directory, { bigint: true });
-  return `${dev}:${ino}/${prefix}`;
 }

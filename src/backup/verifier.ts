@@ -1,3 +1,4 @@
+import { abortable } from "../lib/abortable.ts";
 import { mayBeUnfinished } from "../lib/backups.ts";
 import { formatBytes } from "../lib/bytes.ts";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
@@ -199,4 +200,10 @@ function logResult(options: VerifierOptions, { name }: BackupObject, found: Veri
   if (found.result === "verified") logger.info("verified a backup", { ...facts, index: found.index });
   else if (found.result === "damaged") logger.warn("a backup is damaged", { ...facts, cause: found.why });
   else if ("why" in found) logger.warn("cannot verify a backup", { ...facts, reason: found.result, cause: found.why });
+}
+
+/** Waits for the verification of a listing until the signal aborts. The read goes on afterwards. */
+export async function verifyUntil(verifier: Verifier, listing: BackupListing, signal: AbortSignal): Promise<void> {
+  // `verify` never rejects, so this only ignores the abort.
+  await abortable(verifier.verify(listing), signal).catch(() => undefined);
 }

@@ -1,5 +1,5 @@
+import { readFiringAlerts } from "../alerting/firing-alerts.ts";
 import type { WholeApp } from "../app/app.ts";
-import { readFiringAlerts } from "../app/firing-alerts.ts";
 import { viewRun } from "../runs/engine/view.ts";
 import type { Alerting } from "./alerting.ts";
 

@@ -1,3 +1,4 @@
+import type { Silencer } from "../alerting/records/silences.ts";
 import type { Chart } from "../lib/chart.ts";
 import type { Clock, Timers } from "../lib/clock.ts";
 import type { KeyedMutex } from "../lib/keyed-mutex.ts";
@@ -15,7 +16,6 @@ import type { Insight } from "./insight.ts";
 import type { SlackObserver } from "./observer.ts";
 import type { Outgoing } from "./outgoing.ts";
 import type { MatchAlert } from "./publish/match-alert.ts";
-import type { Silencer } from "./silences/records.ts";
 import type { Delay } from "./timing.ts";
 import type { SlackRoute } from "./web-client.ts";
 

@@ -86,8 +86,6 @@ export const KEYS = {
   /** The reply to an alert's card that says that it is resolved. */
   alertResolved: (alertId: string, startsAt: number): string => `alert:${alertId}/resolved:${startsAt}`,
   alertAgain: (alertId: string, startsAt: number): string => `alert:${alertId}/again:${startsAt}`,
-  /** The silences of an alert group. */
-  silenced: (alertId: string): string => `silenced:${alertId}`,
   /** What the channel is to be told about a silence. It is also the outbox subject; `posted` is the message's key. */
   silenceNotice: (silenceId: string, what: "made" | "removed"): string => `silence:${silenceId}/${what}`,
   posted: (notice: string): string => `${notice}/message`,
@@ -132,16 +130,6 @@ export function writeValue(runId: string, what: string): string {
 export function readValue(value: string): { readonly runId: string; readonly what: string } {
   const at = value.indexOf(":");
   return at === -1 ? { runId: value, what: "" } : { runId: value.slice(0, at), what: value.slice(at + 1) };
-}
-
-export async function sha256(text: string): Promise<string> {
-  const hash = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(text));
-  return [...new Uint8Array(hash)].map((byte) => byte.toString(16).padStart(2, "0")).join("");
-}
-
-/** A short id for an Alertmanager group, whose key has braces and quotes and may be too long for a button's value. */
-export async function alertId(groupKey: string): Promise<string> {
-  return (await sha256(groupKey)).slice(0, 12);
 }
 
 /** Slack refuses a row in which two buttons have the same `action_id`. The number plays no part in the click. */

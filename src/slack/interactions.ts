@@ -1,6 +1,7 @@
 import type { App } from "@slack/bolt";
 import { toFailure } from "../lib/failure.ts";
 import { findSecret, redact } from "../lib/secret.ts";
+import { sha256 } from "../lib/sha256.ts";
 import type { Actor } from "../people/access/person.ts";
 import { FormMetadata, placeOf, readMetadata, type Outcome } from "./actions/form.ts";
 import { BUTTONS, MODALS } from "./actions/registry.ts";
@@ -11,7 +12,7 @@ import { answerSlash } from "./commands/registry.ts";
 import { say, type Content } from "./draw/content.ts";
 import { escape } from "./draw/mrkdwn.ts";
 import { handleEvent } from "./events.ts";
-import { COMMAND, sha256, unnumbered } from "./ids.ts";
+import { COMMAND, unnumbered } from "./ids.ts";
 import type { Place } from "./outgoing.ts";
 import { ClickBody, CommandBody, SubmitBody } from "./payloads.ts";
 import { secretRefusal } from "./secrets.ts";

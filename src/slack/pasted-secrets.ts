@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { alertId, findIncident } from "../alerting/records/read-alerts.ts";
 import { toFailure } from "../lib/failure.ts";
 import { redact } from "../lib/secret.ts";
 import type { Actor } from "../people/access/person.ts";
@@ -6,8 +7,7 @@ import type { LoadedRun } from "../runs/runner/ports.ts";
 import { DELETE_YOURSELF, rememberPasted } from "./actions/delete-message.ts";
 import type { Bot } from "./bot.ts";
 import { buttons, context, section, type Content } from "./draw/content.ts";
-import { ACTIONS, alertId, KEYS } from "./ids.ts";
-import { findIncident } from "./read-alerts.ts";
+import { ACTIONS, KEYS } from "./ids.ts";
 import { findPastedSecret, rotation } from "./secrets.ts";
 
 type Reader = Pick<

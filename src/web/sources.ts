@@ -1,7 +1,8 @@
+import type { FiringAlert } from "../alerting/firing-alerts.ts";
 import type { BackupFacts } from "../diagnosis/told-backup.ts";
 import type { ToldCluster } from "../diagnosis/told-cluster.ts";
 import type { Vital } from "../exporter/vitals.ts";
-import type { Clock, Timestamp } from "../lib/clock.ts";
+import type { Clock } from "../lib/clock.ts";
 import type { RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { RunbookWithIncludes } from "../runbook/steps.ts";
 import type { Summaries } from "../runs/engine/flow-words.ts";
@@ -31,24 +32,6 @@ export type Sources = {
 export type OfferedRunbook = RunbookWithIncludes & { readonly digest?: string; readonly replaces?: string };
 
 export type Measures = { readonly vitals: readonly Vital[]; readonly backups: readonly BackupFacts[] };
-
-/** An alert that Alertmanager last reported as firing. Its texts are foreign. */
-export type FiringAlert = {
-  /** The key of its group. */
-  readonly group: string;
-  readonly name: string;
-  readonly severity: string | undefined;
-  readonly cluster: string | undefined;
-  readonly node: string | undefined;
-  readonly summary: string | undefined;
-  /** Its label of that name. */
-  readonly runbook?: string | undefined;
-  readonly since: Timestamp;
-  /** It is or was under a silence, so it may have ended without a notification. */
-  readonly mayHaveEnded: boolean;
-  /** The runbook that answers it, with the inputs from its labels. */
-  readonly answer: { readonly runbook: string; readonly inputs: Readonly<Record<string, string>> } | undefined;
-};
 
 export type ExportFormat = "markdown" | "json" | "postmortem";
 

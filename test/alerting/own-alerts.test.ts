@@ -1,10 +1,10 @@
 import { describe, expect, it } from "@jest/globals";
 import { joinOwnAlerts } from "../../src/alerting/own-alerts.ts";
+import { mutingOf } from "../../src/alerting/records/silences.ts";
 import { checkSlack } from "../../src/config/check-config.ts";
 import { Alertmanager } from "../../src/config/sections/alertmanager.ts";
 import { postsProblems, Slack } from "../../src/config/sections/slack.ts";
 import type { AlertFact, AlertGroup } from "../../src/runs/runner/ports.ts";
-import { mutingOf } from "../../src/slack/silences/records.ts";
 import { NOW } from "../diagnosis/seen.ts";
 import { ALL_SEALED, HEALTHY, ONE_SEALED, watchWorld } from "./watch-world.ts";
 

@@ -7,8 +7,8 @@ import { decide } from "../../src/runs/engine/decide.ts";
 import { effects } from "../../src/runs/engine/effects.ts";
 import { replay } from "../../src/runs/engine/evolve.ts";
 import type { OpenRun } from "../../src/runs/engine/run.ts";
+import { openPeopleWorld, type PeopleWorld } from "../people/lookup/directory-of-people.ts";
 import { actor, play, program, reading, start, T0, toGate } from "../runs/engine/run-specification.ts";
-import { openPeopleWorld, type PeopleWorld } from "./directory-of-people.ts";
 
 const oidc = { issuer: "https://issuer.example", audience: "sealwatch" };
 const BY_CLAIM = { name: "ops", role: "approver", claim: { value: "ops" } };

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { describe, expect, it } from "@jest/globals";
 import { selfGauges } from "../../src/app/metrics.ts";
-import { openPeople } from "../../src/app/people.ts";
+import { openPeople } from "../../src/app/open-people.ts";
 import { createReloadable } from "../../src/app/reload.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { recordingLogger } from "./recording-logger.ts";

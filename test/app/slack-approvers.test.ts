@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
 import { slackApprovers } from "../../src/app/open-slack.ts";
 import type { Gate } from "../../src/runs/engine/run.ts";
+import { openPeopleWorld, type PeopleWorld } from "../people/lookup/directory-of-people.ts";
 import { gate, gateOpened, started } from "../slack/timeline.ts";
 import { byKey, openWorld, textOf, type World } from "../slack/world.ts";
-import { openPeopleWorld, type PeopleWorld } from "./directory-of-people.ts";
 
 const ACCESS = {
   people: [

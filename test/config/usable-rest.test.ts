@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { parse, stringify } from "yaml";
-import { openPeople } from "../../src/app/people.ts";
+import { openPeople } from "../../src/app/open-people.ts";
 import { loadConfig } from "../../src/config/load.ts";
 import type { Config } from "../../src/config/schema.ts";
 import { silentLogger } from "../../src/lib/logger.ts";

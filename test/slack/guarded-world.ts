@@ -1,8 +1,8 @@
-import { createPeople, type People } from "../../src/app/people.ts";
 import { Access } from "../../src/config/sections/access.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import { createFreshSlackDirectory } from "../../src/people/identity/slack-cache.ts";
+import { createPeople, type People } from "../../src/people/lookup/people.ts";
 import type { RunningService } from "../../src/runs/runner/run-service.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import type { Store } from "../../src/runs/store/store.ts";

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
 import { FailureError } from "../../src/lib/failure.ts";
-import { createVaultCluster, type ClusterAddress, type NodeAddress } from "../../src/vault/create-cluster.ts";
+import { createVaultCluster, type ClusterAddress } from "../../src/vault/create-cluster.ts";
 import type { DiscoveredNode } from "../../src/vault/discovery/node-discovery.ts";
+import type { NodeAddress } from "../../src/vault/live-nodes.ts";
 import { createVaultTransport } from "../../src/vault/transport.ts";
 import { settled } from "../runs/runner/manual-time.ts";
 import { json, startRawServer } from "./raw-server.ts";

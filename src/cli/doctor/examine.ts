@@ -1,8 +1,9 @@
 import type { LookAtCluster } from "../../actions/services.ts";
-import { openVerifier, peekLastDrills, verifyUntil } from "../../app/backup-proofs.ts";
+import { openVerifier, peekLastDrills } from "../../app/backup-proofs.ts";
 import { openPlace } from "../../app/backups.ts";
 import type { LastDrill } from "../../backup/last-drill.ts";
 import type { VerifiedListing } from "../../backup/verified-listing.ts";
+import { verifyUntil } from "../../backup/verifier.ts";
 import type { Backup } from "../../config/sections/backup/backup.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";

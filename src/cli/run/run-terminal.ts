@@ -1,8 +1,8 @@
 import { openCore, type Core } from "../../app/core.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { createLogger } from "../../app/logger.ts";
+import { openPeople } from "../../app/open-people.ts";
 import { probeStoreFile } from "../../app/open-store.ts";
-import { findResponder, openPeople } from "../../app/people.ts";
 import { terminalUser } from "../../app/system.ts";
 import { loadConfig } from "../../config/load.ts";
 import type { Config } from "../../config/schema.ts";
@@ -10,6 +10,7 @@ import type { StoreConfig } from "../../config/sections/store.ts";
 import { readSecret } from "../../lib/files/read-secret.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import type { Actor } from "../../people/access/person.ts";
+import { findResponder } from "../../people/lookup/people.ts";
 import type { LoadedCatalog } from "../../runbook/catalog/load.ts";
 import type { RunAnswer } from "../../runs/runner/ports.ts";
 import { allClusterNames } from "../choose-cluster.ts";

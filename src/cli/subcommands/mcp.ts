@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { registryFor } from "../../actions/registry.ts";
+import { readFiringAlerts } from "../../alerting/firing-alerts.ts";
 import type { Core } from "../../app/core.ts";
 import { createTerminalDiagnosis } from "../../app/diagnose.ts";
-import { readFiringAlerts } from "../../app/firing-alerts.ts";
 import { allMetrics } from "../../app/metric-sections.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import { serveOnStdio } from "../../assistant/server.ts";

@@ -1,4 +1,5 @@
 import type { AlertmanagerClient } from "../../alerting/alertmanager.ts";
+import { writeTerminalAuthor } from "../../alerting/records/silences.ts";
 import type { Matcher, Silence } from "../../alerting/silence.ts";
 import { openAlertmanager } from "../../app/open-alertmanager.ts";
 import { systemClock } from "../../app/system.ts";
@@ -8,7 +9,6 @@ import { plain } from "../../lib/plain-text.ts";
 import { findSecret } from "../../lib/secret.ts";
 import { silenceStart } from "../../lib/silence-start.ts";
 import { whyNot, type Actor, type Role } from "../../people/access/person.ts";
-import { writeTerminalAuthor } from "../../slack/silences/records.ts";
 import { allClusterNames, whyNoCluster } from "../choose-cluster.ts";
 import { EXIT, table, type Io } from "../io.ts";
 import { createIdentify, refused, type RunTerminal } from "../run/run-terminal.ts";

@@ -73,7 +73,7 @@ async function openHttp({ env, signal }: Cli, written: string): Promise<Snapshot
   const url = URL.parse(written);
   if (url?.protocol !== "https:" && url?.protocol !== "http:")
     throw unreadable("this URL", "refused", "it is not a valid https, http, s3, gs or azure URL; check it");
-  const { download, withoutQuery } = await import("../../app/download.ts");
+  const { download, withoutQuery } = await import("../../lib/wire/download.ts");
   return { name: withoutQuery(url), ...(await download(url, { proxies: env, timers: systemTimers, signal })) };
 }
 

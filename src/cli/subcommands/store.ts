@@ -1,13 +1,13 @@
 import { setImmediate } from "node:timers/promises";
 import { createLogger } from "../../app/logger.ts";
 import { openStore, probeStoreFile } from "../../app/open-store.ts";
-import { settleRestore } from "../../app/settle-restore.ts";
 import { backUpStore, restoreStore } from "../../app/store-backup.ts";
 import { systemClock } from "../../app/system.ts";
 import { RunAge, type StoreConfig } from "../../config/sections/store.ts";
 import { refusal } from "../../lib/failure.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 import { silentLogger } from "../../lib/logger.ts";
+import { settleRestore } from "../../runs/store/settle-restore.ts";
 import type { Store } from "../../runs/store/store.ts";
 import { EXIT, table } from "../io.ts";
 import type { Cli } from "../options.ts";

@@ -1,9 +1,9 @@
+import { CALL_OPTIONS, explained } from "../../actions/adapters/http-calls.ts";
 import { httpText } from "../../actions/own/http-request.ts";
 import { createExecCommands, keptOutput } from "../../actions/programs.ts";
 import type { ActionServices, ExecCommands, HttpCalls, HttpProbes, ProcessEnd } from "../../actions/services.ts";
 import { argvText } from "../../actions/shared/programs.ts";
 import { toCommand } from "../../app/action-services.ts";
-import { CALL_OPTIONS, explained } from "../../app/http-calls.ts";
 import { CutOff } from "../../lib/wire/send.ts";
 import { requestFailure } from "../../lib/wire/service-client.ts";
 import type { OwnCalls, Reply } from "../answer.ts";

@@ -1,6 +1,6 @@
+import { sha256 } from "../../lib/sha256.ts";
 import { covers } from "../../people/access/person.ts";
 import type { MessageStore } from "../../runs/runner/ports.ts";
-import { sha256 } from "../ids.ts";
 import { sortSlackError } from "../web-client.ts";
 import type { ButtonHandler } from "./button.ts";
 

@@ -1,4 +1,5 @@
 import type { types } from "@slack/bolt";
+import type { Silencer } from "../../alerting/records/silences.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { covers, whyNot, type Actor } from "../../people/access/person.ts";
 import type { Bot } from "../bot.ts";
@@ -7,7 +8,6 @@ import { code, escape } from "../draw/mrkdwn.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../ids.ts";
 import type { Place } from "../outgoing.ts";
 import { choicesForGroup, choicesForWords, type Choices, type Field } from "../silences/choices.ts";
-import type { Silencer } from "../silences/records.ts";
 import type { ButtonHandler } from "./button.ts";
 import { optionOf } from "./fields.ts";
 import { field, metadataOf, modal, NO_METADATA, openForm, type FormMetadata } from "./form.ts";

@@ -1,3 +1,4 @@
+import { writeAuthor } from "../../alerting/records/silences.ts";
 import type { Matcher, Silence } from "../../alerting/silence.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { silenceStart } from "../../lib/silence-start.ts";
@@ -9,7 +10,6 @@ import { BLOCKS } from "../ids.ts";
 import { inputValue, type SubmitBody } from "../payloads.ts";
 import type { Choices, Field } from "../silences/choices.ts";
 import { announce, inSilenceTurn, ourSilences, storeSilences, type SilencingBot } from "../silences/follow.ts";
-import { writeAuthor } from "../silences/records.ts";
 import type { ButtonHandler } from "./button.ts";
 import { optionOf } from "./fields.ts";
 import { CLOSED, type ModalHandler, type Outcome } from "./form.ts";

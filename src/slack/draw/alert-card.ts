@@ -1,8 +1,8 @@
+import { alertText, isInfo, valuesOf } from "../../alerting/records/read-alerts.ts";
+import { mutingOf, type GroupSilences, type Muting } from "../../alerting/records/silences.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { AlertFact, Incident } from "../../runs/runner/ports.ts";
 import { ACTIONS, KEYS } from "../ids.ts";
-import { alertText, isInfo, valuesOf } from "../read-alerts.ts";
-import { mutingOf, type GroupSilences, type Muting } from "../silences/records.ts";
 import {
   buttons,
   context,

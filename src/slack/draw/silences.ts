@@ -1,6 +1,6 @@
+import { readAuthor, type Muting, type SilenceNotice } from "../../alerting/records/silences.ts";
 import type { Silence } from "../../alerting/silence.ts";
 import { ACTIONS } from "../ids.ts";
-import { readAuthor, type Muting, type SilenceNotice } from "../silences/records.ts";
 import { buttons, context, section, type Block, type Content } from "./content.ts";
 import { bold, code, line, time } from "./mrkdwn.ts";
 

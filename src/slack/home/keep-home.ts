@@ -1,10 +1,11 @@
 import { cacheAge } from "../../lib/clock.ts";
 import { canonicalJson, type Json } from "../../lib/json.ts";
+import { sha256 } from "../../lib/sha256.ts";
 import type { OutboxItem } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
 import { section, type Block } from "../draw/content.ts";
 import { time } from "../draw/mrkdwn.ts";
-import { KEYS, sha256 } from "../ids.ts";
+import { KEYS } from "../ids.ts";
 import { sortSlackError } from "../web-client.ts";
 import { drawHome, drawWithoutRole, footer } from "./draw-home.ts";
 import { readHomeState, type HomeState } from "./home-state.ts";

@@ -2,10 +2,11 @@ import { scaleOf, writeScaled, type Chart, type ChartSeries, type Scale } from "
 import type { Clock } from "../../lib/clock.ts";
 import { canonicalJson } from "../../lib/json.ts";
 import type { Logger } from "../../lib/logger.ts";
+import { sha256 } from "../../lib/sha256.ts";
 import type { MessageStore } from "../../runs/runner/ports.ts";
 import type { Block, Content, Wanted } from "../draw/content.ts";
 import { clean, code, cut } from "../draw/mrkdwn.ts";
-import { KEYS, sha256 } from "../ids.ts";
+import { KEYS } from "../ids.ts";
 import type { Outgoing, Place } from "../outgoing.ts";
 import { createUploads, type Job, type UploadStatus, type Uploads } from "./uploads.ts";
 

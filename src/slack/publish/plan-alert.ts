@@ -1,3 +1,5 @@
+import { alertId, findIncident, INFO_SEVERITIES, valuesOf } from "../../alerting/records/read-alerts.ts";
+import { readGroupSilences, silencesKey, type GroupSilences, type Silencer } from "../../alerting/records/silences.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type {
@@ -11,10 +13,8 @@ import type {
 import { alertMessages, type AlertCard } from "../draw/alert-card.ts";
 import { type Wanted } from "../draw/content.ts";
 import { earlierCard, firingAgain } from "../draw/repeated-alert.ts";
-import { alertId, KEYS } from "../ids.ts";
+import { KEYS } from "../ids.ts";
 import type { Insight } from "../insight.ts";
-import { findIncident, INFO_SEVERITIES, valuesOf } from "../read-alerts.ts";
-import { readGroupSilences, type GroupSilences, type Silencer } from "../silences/records.ts";
 import type { Rank } from "./lanes.ts";
 import { isInsteadOf, type Records } from "./ledger.ts";
 import type { MatchAlert } from "./match-alert.ts";
@@ -49,7 +49,7 @@ export async function planAlert(planner: AlertPlanner, groupKey: string, at?: Ti
   if (group === undefined) return { calls: [], againAt: undefined, root: undefined };
   const id = await alertId(groupKey);
   const records = await planner.sender.ledger.records(KEYS.alert(id));
-  const silences = planner.silencer && readGroupSilences(await planner.records.get(KEYS.silenced(id)));
+  const silences = planner.silencer && readGroupSilences(await planner.records.get(silencesKey(id)));
   const drawing = { group, id, records, silences, runs: await readRuns(planner, groupKey) };
   const card = records.get(KEYS.alertCard(id, group.incidentAt));
   const current = currentMessages(planner, drawing, await readNotices(planner, group));

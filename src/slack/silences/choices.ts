@@ -1,10 +1,10 @@
+import { alertText, valuesOf } from "../../alerting/records/read-alerts.ts";
 import type { Matcher } from "../../alerting/silence.ts";
 import { formatDuration, parseDuration } from "../../lib/duration.ts";
 import type { AlertFact, AlertGroup } from "../../runs/runner/ports.ts";
 import { MOST_OPTIONS, optionOf } from "../actions/fields.ts";
 import type { Bot } from "../bot.ts";
 import { meant, shown } from "../commands/subcommand.ts";
-import { alertText, valuesOf } from "../read-alerts.ts";
 
 /** An option of the form. Its words say everything that its matchers allow, and no two options have the same words. */
 export type Choice = { readonly words: string; readonly matchers: readonly Matcher[] };

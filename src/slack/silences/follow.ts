@@ -1,11 +1,19 @@
+import { alertId } from "../../alerting/records/read-alerts.ts";
+import {
+  readAuthor,
+  readGroupSilences,
+  silencesKey,
+  type GroupSilences,
+  type SilenceNotice,
+  type Silencer,
+} from "../../alerting/records/silences.ts";
 import type { Accepts, Silence } from "../../alerting/silence.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { AlertFact, AlertGroup } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
-import { alertId, KEYS } from "../ids.ts";
+import { KEYS } from "../ids.ts";
 import type { Delay } from "../timing.ts";
-import { readAuthor, readGroupSilences, type GroupSilences, type SilenceNotice, type Silencer } from "./records.ts";
 
 export type SilencingBot = Pick<
   Bot,
@@ -57,17 +65,17 @@ export async function storeSilences(
 ): Promise<readonly AlertGroup[]> {
   const { alerts, records, outbox, clock, silencer } = bot;
   const now = clock.now();
-  const stored = await records.list(KEYS.silenced(""));
+  const stored = await records.list(silencesKey(""));
   const firing = await alerts.firing();
   const seen = Map.groupBy([...before, ...firing], ({ key }) => key);
   const keys = new Set(seen.keys());
   for (const [key, record] of stored) {
     if (readGroupSilences(record).active.length === 0) continue;
-    const group = await alerts.find(key.slice(KEYS.silenced("").length));
+    const group = await alerts.find(key.slice(silencesKey("").length));
     if (group !== undefined) keys.add(group.key);
   }
   for (const groupKey of keys) {
-    const key = KEYS.silenced(await alertId(groupKey));
+    const key = silencesKey(await alertId(groupKey));
     const known = readGroupSilences(stored.get(key));
     const facts = (seen.get(groupKey) ?? []).flatMap((group) => group.alerts);
     const next = nextSilences(known, { listed, alerts: facts, now, accepts: silencer.accepts });

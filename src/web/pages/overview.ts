@@ -1,8 +1,9 @@
+import type { FiringAlert } from "../../alerting/firing-alerts.ts";
 import type { LeftOut } from "../../lib/finding.ts";
 import { html, type Html, type Page } from "../../lib/html.ts";
 import { whyBroken, type BrokenRunbook, type RunbookFiles } from "../../runbook/broken-runbook.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
-import type { FiringAlert, OfferedRunbook } from "../sources.ts";
+import type { OfferedRunbook } from "../sources.ts";
 import { clusterPanel, type ShownCluster } from "./cluster-panel.ts";
 import { runSection } from "./run-list.ts";
 import { distance, inline, type Read, type Reader } from "./text.ts";

@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
-import { download } from "../../../src/app/download.ts";
+import { download } from "../../../src/lib/wire/download.ts";
 import { makeSnapshot, wholeSnapshot } from "../../backup/make-snapshot.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { startTunnelProxy } from "../../support/tunnel-proxy.ts";

@@ -4,7 +4,7 @@ import { createServer as createTcpServer, type AddressInfo } from "node:net";
 import { once } from "node:events";
 import { describe, expect, it } from "@jest/globals";
 import { fillHttp, httpFact } from "../../../src/actions/own/http-request.ts";
-import { createHttpCalls } from "../../../src/app/http-calls.ts";
+import { createHttpCalls } from "../../../src/actions/adapters/http-calls.ts";
 import { openAlertmanager } from "../../../src/app/open-alertmanager.ts";
 import { openPrometheus } from "../../../src/app/open-prometheus.ts";
 import { systemClock } from "../../../src/app/system.ts";

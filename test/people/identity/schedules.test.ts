@@ -1,9 +1,10 @@
 import { describe, expect, it } from "@jest/globals";
-import { identify } from "../../../src/app/identify.ts";
-import { openOnCall } from "../../../src/app/on-call.ts";
+import { steadyClock, systemClock } from "../../../src/app/system.ts";
 import { Access } from "../../../src/config/sections/access.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { readOnCall } from "../../../src/people/identity/schedules.ts";
+import { identify } from "../../../src/people/lookup/identify.ts";
+import { createOnCall } from "../../../src/people/lookup/on-call.ts";
 import { json, startRawServer } from "../../vault/raw-server.ts";
 
 const env = { KEY: "canary" };
@@ -45,7 +46,7 @@ describe("a PagerDuty schedule", () => {
     const sources = {
       access: () => access,
       slack: undefined,
-      onCall: openOnCall(env, silentLogger),
+      onCall: createOnCall({ env, clock: systemClock, steady: steadyClock, logger: silentLogger }),
       keepsUnreadGroups: true,
     };
     const bob = await identify(sources, { id: "bob", name: "bob" }, { account: "cli:bob", groups: ["on-call"] });

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
+import { alertId } from "../../../src/alerting/records/read-alerts.ts";
 import type { AlertGroup, MergeGroups, SentMessage } from "../../../src/runs/runner/ports.ts";
 import type { Machine } from "../../../src/runs/store/holder.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { alertId } from "../../../src/slack/ids.ts";
 import { ended, finished, said, summary } from "./run-fixtures.ts";
 
 /** Makes an alert group as Alertmanager told it at a time. */

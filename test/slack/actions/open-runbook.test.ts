@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
+import { alertId } from "../../../src/alerting/records/read-alerts.ts";
 import type { Actor } from "../../../src/people/access/person.ts";
 import { openRunbook, openRunbookForm } from "../../../src/slack/actions/open-runbook.ts";
-import { alertId } from "../../../src/slack/ids.ts";
 import { alertGroup, gateOpened, GROUP_KEY, runbook, started } from "../timeline.ts";
 import { fakeBot, type FakeBot } from "./fake-bot.ts";
 

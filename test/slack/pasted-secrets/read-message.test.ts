@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
-import { alertId, KEYS } from "../../../src/slack/ids.ts";
+import { alertId } from "../../../src/alerting/records/read-alerts.ts";
+import { KEYS } from "../../../src/slack/ids.ts";
 import { readMessage } from "../../../src/slack/pasted-secrets.ts";
 import { started } from "../timeline.ts";
 import { fakeBot } from "./fake-bot.ts";

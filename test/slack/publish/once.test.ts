@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
-import { alertId, KEYS } from "../../../src/slack/ids.ts";
+import { alertId } from "../../../src/alerting/records/read-alerts.ts";
+import { KEYS } from "../../../src/slack/ids.ts";
 import { checked, alertGroup, noted, GROUP_KEY, started, T0 } from "../timeline.ts";
 import { byKey, until } from "../world.ts";
 import { mortal } from "./mortal.ts";

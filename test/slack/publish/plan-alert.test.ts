@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { nextGroup } from "../../../src/alerting/alert-group.ts";
-import { ACTIONS, alertId } from "../../../src/slack/ids.ts";
+import { alertId } from "../../../src/alerting/records/read-alerts.ts";
+import { ACTIONS } from "../../../src/slack/ids.ts";
 import { ALERT, alertGroup, finished, gateOpened, GROUP_KEY, started, T0 } from "../timeline.ts";
 import { buttonsOf, byKey, CHANNEL, textOf } from "../world.ts";
 import { openPress, type Press } from "./press.ts";

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
+import { alertId } from "../../../src/alerting/records/read-alerts.ts";
 import type { Fault } from "../../../src/demo/slack/web-api.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
-import { alertId, KEYS } from "../../../src/slack/ids.ts";
+import { KEYS } from "../../../src/slack/ids.ts";
 import { fitted } from "../../../src/slack/publish/create-outgoing.ts";
 import { drawRun } from "../../../src/slack/publish/plan-run.ts";
 import type { Publisher } from "../../../src/slack/publish/publisher.ts";

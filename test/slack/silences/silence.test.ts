@@ -1,4 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
+import { alertId } from "../../../src/alerting/records/read-alerts.ts";
+import { readGroupSilences, silencesKey, type Silencer } from "../../../src/alerting/records/silences.ts";
 import { createAccepts, type Silence } from "../../../src/alerting/silence.ts";
 import type { Actor } from "../../../src/people/access/person.ts";
 import type { AlertFact, AlertGroup } from "../../../src/runs/runner/ports.ts";
@@ -10,10 +12,9 @@ import { answerSlash } from "../../../src/slack/commands/registry.ts";
 import { alertCard, alertMessages } from "../../../src/slack/draw/alert-card.ts";
 import { fitMessage } from "../../../src/slack/draw/limits.ts";
 import { matcherWords } from "../../../src/slack/draw/silences.ts";
-import { ACTIONS, alertId, BLOCKS, KEYS } from "../../../src/slack/ids.ts";
+import { ACTIONS, BLOCKS } from "../../../src/slack/ids.ts";
 import { choicesForGroup, choicesForWords, type Choices } from "../../../src/slack/silences/choices.ts";
 import { storeSilences } from "../../../src/slack/silences/follow.ts";
-import { readGroupSilences, type Silencer } from "../../../src/slack/silences/records.ts";
 import { fakeBot } from "../actions/fake-bot.ts";
 import { ALERT, alertGroup, GROUP_KEY, T0 } from "../timeline.ts";
 import { buttonsOf, textOf } from "../world.ts";
@@ -66,7 +67,7 @@ function open(role: Actor["role"] = "responder") {
     return JSON.stringify(await submitSilence(bot, { actor, slackId: "U0BOB", metadata, body }));
   };
   const card = async (group: AlertGroup) => {
-    const silences = readGroupSilences(await records.get(KEYS.silenced(await alertId(GROUP_KEY))));
+    const silences = readGroupSilences(await records.get(silencesKey(await alertId(GROUP_KEY))));
     return textOf(alertCard({ ...CARD, group, silences }));
   };
   const notices = async () => [...(await records.list("silence:")).keys()];

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AlertmanagerClient } from "../../../alerting/alertmanager.ts";
+import { alertId } from "../../../alerting/records/read-alerts.ts";
 import { routesOf, type Labels, type Route } from "../../../alerting/routing.ts";
 import { openAlertmanager } from "../../../app/open-alertmanager.ts";
 import { steadyClock, systemClock } from "../../../app/system.ts";
@@ -10,7 +11,7 @@ import { formatDuration } from "../../../lib/duration.ts";
 import { refusal } from "../../../lib/failure.ts";
 import { silentLogger } from "../../../lib/logger.ts";
 import type { AlertGroup } from "../../../runs/runner/ports.ts";
-import { alertId, KEYS } from "../../../slack/ids.ts";
+import { KEYS } from "../../../slack/ids.ts";
 import type { Env } from "../../settings.ts";
 import { failed, ok, problem, someOf, type Verdict } from "../../verdict.ts";
 import { addedLabels, type Target } from "./alertmanager.ts";

@@ -1,11 +1,11 @@
-import { createPeople, type People } from "../../src/app/people.ts";
-import { Access } from "../../src/config/sections/access.ts";
-import { FailureError } from "../../src/lib/failure.ts";
-import type { LogFacts } from "../../src/lib/logger.ts";
-import type { SlackAccountKind } from "../../src/people/access/sources.ts";
-import type { VerifiedToken } from "../../src/people/identity/id-tokens.ts";
-import { createFreshSlackDirectory } from "../../src/people/identity/slack-cache.ts";
-import { recordingLogger } from "./recording-logger.ts";
+import { Access } from "../../../src/config/sections/access.ts";
+import { FailureError } from "../../../src/lib/failure.ts";
+import type { LogFacts } from "../../../src/lib/logger.ts";
+import type { SlackAccountKind } from "../../../src/people/access/sources.ts";
+import type { VerifiedToken } from "../../../src/people/identity/claims.ts";
+import { createFreshSlackDirectory } from "../../../src/people/identity/slack-cache.ts";
+import { createPeople, type People } from "../../../src/people/lookup/people.ts";
+import { recordingLogger } from "../../app/recording-logger.ts";
 
 /** When every test begins. */
 export const T0 = Date.UTC(2026, 10, 22, 12);

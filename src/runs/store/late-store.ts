@@ -1,7 +1,7 @@
-import { FailureError } from "../lib/failure.ts";
-import type { AlertStore } from "../runs/runner/ports.ts";
-import type { Store } from "../runs/store/store.ts";
-import type { ClusterIdentity, IdentityMemory } from "../vault/cluster.ts";
+import { FailureError } from "../../lib/failure.ts";
+import type { ClusterIdentity, IdentityMemory } from "../../vault/cluster.ts";
+import type { AlertStore } from "../runner/ports.ts";
+import type { Store } from "./store.ts";
 
 /** A stand-in for the store that can be handed out before the store is open. */
 export type LateStore = {

@@ -1,10 +1,10 @@
-import type { Timestamp } from "../lib/clock.ts";
-import { toFailure } from "../lib/failure.ts";
-import { endAllSessions } from "../people/identity/sessions.ts";
-import { replay } from "../runs/engine/evolve.ts";
-import { afterRestore } from "../runs/engine/restored.ts";
-import { summarize } from "../runs/runner/timeline.ts";
-import { RESTORED, type Store } from "../runs/store/store.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import { toFailure } from "../../lib/failure.ts";
+import { endAllSessions } from "../../people/identity/sessions.ts";
+import { replay } from "../engine/evolve.ts";
+import { afterRestore } from "../engine/restored.ts";
+import { summarize } from "../runner/timeline.ts";
+import { RESTORED, type Store } from "./store.ts";
 
 /** Voids the approvals and sessions of a restored store. After a crash, the next process to open the store does it. */
 export async function settleRestore({ runs, records }: Store, at: Timestamp): Promise<void> {

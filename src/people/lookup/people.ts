@@ -1,14 +1,10 @@
-import type { Config } from "../config/schema.ts";
-import type { Access, Oidc } from "../config/sections/access.ts";
-import { FailureError } from "../lib/failure.ts";
-import { readSecret } from "../lib/files/read-secret.ts";
-import type { Logger } from "../lib/logger.ts";
-import { suggestion } from "../lib/nearest.ts";
-import { onceItWorks } from "../lib/once-it-works.ts";
-import type { Secret } from "../lib/secret.ts";
-import { identityAccounts } from "../people/access/accounts.ts";
-import type { Identity } from "../people/access/identity.ts";
-import { covers, NOBODY, type Actor, type Person, type Role } from "../people/access/person.ts";
+import { FailureError } from "../../lib/failure.ts";
+import type { SecretEnvironment } from "../../lib/files/read-secret.ts";
+import { suggestion } from "../../lib/nearest.ts";
+import type { Secret } from "../../lib/secret.ts";
+import { identityAccounts } from "../access/accounts.ts";
+import type { Identity } from "../access/identity.ts";
+import { covers, NOBODY, type Actor, type Person, type Role } from "../access/person.ts";
 import {
   evaluate,
   findListed,
@@ -16,15 +12,15 @@ import {
   type ListedPerson,
   type Roster,
   type Surface,
-} from "../people/access/roster.ts";
-import type { SlackAccount, SlackDirectory, Told } from "../people/access/sources.ts";
-import type { IdTokens, ReadUserinfo } from "../people/identity/id-tokens.ts";
-import { findTokenHolder, tokenRefused } from "../people/identity/personal-tokens.ts";
-import { createFreshSlackDirectory, type FreshSlackDirectory } from "../people/identity/slack-cache.ts";
+} from "../access/roster.ts";
+import type { SlackAccount, Told } from "../access/sources.ts";
+import type { IdTokens, OidcSettings, ReadUserinfo } from "../identity/id-tokens.ts";
+import { findTokenHolder, tokenRefused } from "../identity/personal-tokens.ts";
+import type { FreshSlackDirectory } from "../identity/slack-cache.ts";
 import { identify, type Sources } from "./identify.ts";
-import { isOnCall, openOnCall, readSchedules, type ReadOnCall } from "./on-call.ts";
+import { isOnCall, readSchedules, type ReadOnCall } from "./on-call.ts";
+import type { AccessSettings } from "./settings.ts";
 import { isMember, readMembers, type Members } from "./slack-evidence.ts";
-import { steadyClock, systemClock } from "./system.ts";
 
 /** Everyone with at least this role, or everyone in this group. */
 type Wanted = { readonly role: Role } | { readonly group: string };
@@ -61,9 +57,9 @@ export type People = {
 };
 
 type PeopleOptions = Sources & {
-  readonly idTokens: (oidc: Oidc) => IdTokens;
+  readonly idTokens: (oidc: OidcSettings) => IdTokens;
   /** Where personal tokens with `{ env }` are looked up; empty by default. */
-  readonly env?: OpenPeopleOptions["env"];
+  readonly env?: SecretEnvironment["env"];
 };
 
 /** A person who is not listed is identified by their Slack, terminal or OIDC id, and has only what groups grant. */
@@ -140,7 +136,7 @@ async function identifyHolder(token: Secret, { access, env = {} }: PeopleOptions
   throw tokenRefused("no person has it; ask for a new one");
 }
 
-function oidcOf({ oidc }: Access): Oidc {
+function oidcOf({ oidc }: AccessSettings): OidcSettings {
   if (oidc !== undefined) return oidc;
   const message =
     "cannot tell who you are by an ID token: no issuer is configured; write it under access.oidc, or omit the token";
@@ -148,7 +144,7 @@ function oidcOf({ oidc }: Access): Oidc {
 }
 
 /** Keeps the verifier, and with it the issuer's keys, until the OIDC settings change. */
-function cacheVerifier(make: (oidc: Oidc) => IdTokens): (oidc: Oidc) => IdTokens {
+function cacheVerifier(make: (oidc: OidcSettings) => IdTokens): (oidc: OidcSettings) => IdTokens {
   let last: { readonly settings: string; readonly made: IdTokens } | undefined;
   return (oidc) => {
     const settings = JSON.stringify(oidc);
@@ -158,7 +154,7 @@ function cacheVerifier(make: (oidc: Oidc) => IdTokens): (oidc: Oidc) => IdTokens
 }
 
 async function slackIds(
-  roster: Access,
+  roster: AccessSettings,
   wanted: Wanted,
   slack: FreshSlackDirectory | undefined,
   onCall: ReadOnCall | undefined,
@@ -181,69 +177,4 @@ async function slackIds(
     });
     return "role" in wanted ? covers(role, wanted.role) : groups.includes(wanted.group);
   });
-}
-
-type OpenPeopleOptions = Pick<Sources, "keepsUnreadGroups"> & {
-  /** The current configuration: `access` follows reloads. */
-  readonly config: () => Config;
-  readonly env: Readonly<Record<string, string | undefined>>;
-  readonly logger: Logger;
-};
-
-/** Makes no request and loads nothing of Slack until a person has to be identified. */
-export function openPeople({ config, env, logger, ...more }: OpenPeopleOptions): People {
-  const { slack } = config();
-  return createPeople({
-    ...more,
-    env,
-    access: () => config().access,
-    slack:
-      slack === undefined
-        ? undefined
-        : createFreshSlackDirectory({
-            directory: openDirectory(slack, env, logger),
-            clock: systemClock,
-            steady: steadyClock,
-            logger,
-          }),
-    idTokens: (oidc) => openIdTokens(oidc, env),
-    onCall: openOnCall(env, logger),
-  });
-}
-
-/** Uses no cached answer of Slack or of a schedule: a call depends on it. */
-export async function identifyAgain(options: OpenPeopleOptions, persons: readonly Person[]): Promise<readonly Actor[]> {
-  return await Promise.all(persons.map(openPeople(options).again));
-}
-
-/**
- * Loads Bolt on first use, because it is heavy and a terminal rarely needs it. The bot token is read for every request,
- * because it may be rotated.
- */
-function openDirectory(
-  slack: NonNullable<Config["slack"]>,
-  env: OpenPeopleOptions["env"],
-  logger: Logger,
-): SlackDirectory {
-  let opened: { readonly botToken: Secret; readonly directory: SlackDirectory } | undefined;
-  const open = async (): Promise<SlackDirectory> => {
-    const { createSlackDirectory } = await import("../slack/user-groups.ts");
-    const botToken = await readSecret(slack.botToken, { env });
-    if (opened?.botToken.reveal() !== botToken.reveal())
-      opened = { botToken, directory: createSlackDirectory({ botToken, apiUrl: slack.apiUrl, proxies: env, logger }) };
-    return opened.directory;
-  };
-  return {
-    members: async (userGroup) => await (await open()).members(userGroup),
-    account: async (memberId) => await (await open()).account(memberId),
-  };
-}
-
-/** Loads the JWT library with the first token. */
-function openIdTokens(oidc: Oidc, env: OpenPeopleOptions["env"]): IdTokens {
-  const open = onceItWorks(async () => {
-    const { createIdTokens } = await import("../people/identity/id-tokens.ts");
-    return createIdTokens({ oidc, clock: systemClock, proxies: env });
-  });
-  return { verify: async (token, more) => await (await open()).verify(token, more) };
 }

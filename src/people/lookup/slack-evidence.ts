@@ -1,7 +1,7 @@
-import { NOBODY } from "../people/access/person.ts";
-import type { Evidence, ListedPerson, Roster } from "../people/access/roster.ts";
-import type { SlackAccountKind, Told } from "../people/access/sources.ts";
-import type { FreshSlackDirectory } from "../people/identity/slack-cache.ts";
+import { NOBODY } from "../access/person.ts";
+import type { Evidence, ListedPerson, Roster } from "../access/roster.ts";
+import type { SlackAccountKind, Told } from "../access/sources.ts";
+import type { FreshSlackDirectory } from "../identity/slack-cache.ts";
 
 /** What Slack says about an account. `barred` is the reason why it may do nothing at all. */
 type SlackEvidence = Pick<Evidence, "inSlackGroup" | "notes"> & {

@@ -1,16 +1,16 @@
 import { describe, expect, it } from "@jest/globals";
-import { slackApprovers } from "../../src/app/open-slack.ts";
-import { createPeople, type People } from "../../src/app/people.ts";
-import { Access } from "../../src/config/sections/access.ts";
-import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../src/demo/slack/stand-in.ts";
-import { Secret } from "../../src/lib/secret.ts";
-import { createFreshSlackDirectory } from "../../src/people/identity/slack-cache.ts";
-import type { RunRequest } from "../../src/runs/runner/ports.ts";
-import { ACTIONS } from "../../src/slack/ids.ts";
-import { createSlackDirectory } from "../../src/slack/user-groups.ts";
-import { gateOpened, started } from "../slack/timeline.ts";
-import { BOT_TOKEN, byKey, CHANNEL, openWorld, textOf } from "../slack/world.ts";
-import { recordingLogger } from "./recording-logger.ts";
+import { slackApprovers } from "../../../src/app/open-slack.ts";
+import { Access } from "../../../src/config/sections/access.ts";
+import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../../src/demo/slack/stand-in.ts";
+import { Secret } from "../../../src/lib/secret.ts";
+import { createFreshSlackDirectory } from "../../../src/people/identity/slack-cache.ts";
+import { createPeople, type People } from "../../../src/people/lookup/people.ts";
+import type { RunRequest } from "../../../src/runs/runner/ports.ts";
+import { ACTIONS } from "../../../src/slack/ids.ts";
+import { createSlackDirectory } from "../../../src/slack/user-groups.ts";
+import { recordingLogger } from "../../app/recording-logger.ts";
+import { gateOpened, started } from "../../slack/timeline.ts";
+import { BOT_TOKEN, byKey, CHANNEL, openWorld, textOf } from "../../slack/world.ts";
 
 /*
  * People as the program makes them, over a Slack on a real socket. Only the clock is the tests'.

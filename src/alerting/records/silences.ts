@@ -2,10 +2,10 @@
  * Alertmanager owns the silences. What messages say about them is copied into records, as JSON, so that Slack stays a
  * view of the store.
  */
-import type { AlertmanagerClient } from "../../alerting/alertmanager.ts";
-import type { Silence } from "../../alerting/silence.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { AlertFact, Incident } from "../../runs/runner/ports.ts";
+import type { AlertmanagerClient } from "../alertmanager.ts";
+import type { Silence } from "../silence.ts";
 
 /** Alertmanager's API, with the limits of `alertmanager.api`. */
 export type Silencer = Omit<AlertmanagerClient, "status" | "post"> & {
@@ -27,6 +27,11 @@ export type GroupSilences = {
 
 /** What the channel is told: a silence was made in Slack, or this person removed one. */
 export type SilenceNotice = { readonly silence: Silence; readonly removedBy?: string | undefined };
+
+/** The key of an alert group's silences in the store. NEVER change it: stored records have it. */
+export function silencesKey(alertId: string): string {
+  return `silenced:${alertId}`;
+}
 
 export function readGroupSilences(record: string | undefined): GroupSilences {
   return record === undefined ? { active: [] } : (JSON.parse(record) as GroupSilences);

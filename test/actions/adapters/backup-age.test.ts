@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
-import { createBackupAge } from "../../src/app/backups.ts";
-import type { BackupDestination, BackupListing } from "../../src/backup/listing.ts";
-import { listingOfReport } from "../../src/backup/report.ts";
-import { FailureError } from "../../src/lib/failure.ts";
+import { createBackupAge } from "../../../src/actions/adapters/backup-age.ts";
+import type { BackupDestination, BackupListing } from "../../../src/backup/listing.ts";
+import { listingOfReport } from "../../../src/backup/report.ts";
+import { FailureError } from "../../../src/lib/failure.ts";
 
 const NEVER = new AbortController().signal;
 

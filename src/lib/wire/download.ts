@@ -1,9 +1,9 @@
-import type { Timers } from "../lib/clock.ts";
-import { explainConnection } from "../lib/connection-error.ts";
-import { formatDuration } from "../lib/duration.ts";
-import { FailureError, type FailureReason } from "../lib/failure.ts";
-import type { ProxyVariables } from "../lib/wire/proxy.ts";
-import { openStream, type WireStream } from "../lib/wire/send.ts";
+import type { Timers } from "../clock.ts";
+import { explainConnection } from "../connection-error.ts";
+import { formatDuration } from "../duration.ts";
+import { FailureError, type FailureReason } from "../failure.ts";
+import type { ProxyVariables } from "./proxy.ts";
+import { openStream, type WireStream } from "./send.ts";
 
 export type Download = { readonly bytes: number | undefined; readonly content: AsyncIterable<Uint8Array> };
 
@@ -28,7 +28,7 @@ export async function download(url: URL, { proxies, timers, signal }: Options): 
     new FailureError({ reason, retryable: true, message: `cannot read ${withoutQuery(url)}: ${why}` });
   if (url.username !== "" || url.password !== "")
     throw fail("refused", "sealwatch takes no password in a URL; download it with curl, and pipe it in as -");
-  const { createDispatcher } = await import("../lib/wire/dispatcher.ts");
+  const { createDispatcher } = await import("./dispatcher.ts");
   const dispatcher = createDispatcher({ connectMs: CONNECT_MS, proxies });
   const silent = new AbortController();
   const patiently = async <T>(work: Promise<T>): Promise<T> => {

@@ -1,7 +1,7 @@
-import type { HttpCalls, HttpRequest } from "../actions/services.ts";
-import { FailureError, toFailure } from "../lib/failure.ts";
-import type { SecretEnvironment } from "../lib/files/read-secret.ts";
-import { createServiceClient, type RequestFailure } from "../lib/wire/service-client.ts";
+import { FailureError, toFailure } from "../../lib/failure.ts";
+import type { SecretEnvironment } from "../../lib/files/read-secret.ts";
+import { createServiceClient, type RequestFailure } from "../../lib/wire/service-client.ts";
+import type { HttpCalls, HttpRequest } from "../services.ts";
 
 export const CALL_OPTIONS = { section: "calls[]", connectMs: 5000 };
 

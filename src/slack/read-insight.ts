@@ -12,8 +12,8 @@ import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { Runbook } from "../runbook/schema.ts";
 import type { RunService } from "../runs/runner/ports.ts";
-import type { DrillFacts, Insight, LeaseFacts } from "../slack/insight.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
+import type { DrillFacts, Insight, LeaseFacts } from "./insight.ts";
 
 export type SlackInsightOptions = {
   readonly clusters: readonly VaultCluster[];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
-import { createCollectorLife } from "../../src/app/metrics.ts";
+import { createCollectorLife } from "../../src/exporter/collector-life.ts";
 import type { Collector } from "../../src/exporter/collector.ts";
-import { recordingLogger } from "./recording-logger.ts";
+import { recordingLogger } from "../app/recording-logger.ts";
 
 function begin() {
   const events: string[] = [];

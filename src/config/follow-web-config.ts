@@ -1,15 +1,17 @@
 import { createHash } from "node:crypto";
-import { loadWebConfig, type WebConfig } from "../config/web-config.ts";
 import { cacheAge, type Clock } from "../lib/clock.ts";
 import { keepLastGood, type LastGood, type Loading } from "../lib/document/last-good.ts";
 import { FailureError } from "../lib/failure.ts";
 import { readPem } from "../lib/files/tls-files.ts";
 import { formatFinding } from "../lib/finding.ts";
 import type { Logger } from "../lib/logger.ts";
-import type { WebAccess } from "../web/server/guard.ts";
+import { loadWebConfig, type WebConfig } from "./web-config.ts";
 
 /** A web configuration that reloads itself when its files change. */
-export type FollowedWebConfig = WebAccess & Pick<LastGood<WebConfig>, "status" | "reload">;
+export type FollowedWebConfig = Pick<LastGood<WebConfig>, "current" | "status" | "reload"> & {
+  /** Reloads if a file has changed. Never throws. */
+  readonly freshen: () => Promise<void>;
+};
 
 /** Throws reason `refused`, with all findings, if the file is invalid. */
 export async function openWebAccess(file: string, clock: Clock, logger: Logger): Promise<FollowedWebConfig> {

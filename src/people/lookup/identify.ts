@@ -1,14 +1,14 @@
-import type { Access } from "../config/sections/access.ts";
-import { listedAccounts, splitAccount } from "../people/access/accounts.ts";
-import type { Actor, Login, Person } from "../people/access/person.ts";
-import { evaluate, findListed, type Evidence, type ListedPerson } from "../people/access/roster.ts";
-import type { FreshSlackDirectory } from "../people/identity/slack-cache.ts";
+import { listedAccounts, splitAccount } from "../access/accounts.ts";
+import type { Actor, Login, Person } from "../access/person.ts";
+import { evaluate, findListed, type Evidence, type ListedPerson } from "../access/roster.ts";
+import type { FreshSlackDirectory } from "../identity/slack-cache.ts";
 import { isOnCall, readSchedules, type ReadOnCall } from "./on-call.ts";
+import type { AccessSettings } from "./settings.ts";
 import { askSlack, askSlackAboutListed } from "./slack-evidence.ts";
 
 export type Sources = {
   /** The current configuration. */
-  readonly access: () => Access;
+  readonly access: () => AccessSettings;
   /** Undefined when no Slack is configured. */
   readonly slack: FreshSlackDirectory | undefined;
   /** Default: no schedule is read, and none grants anything. */
@@ -49,7 +49,7 @@ export async function identify(sources: Sources, known: Person, login: Login): P
 }
 
 /** Only e-mail addresses and the names from a proxy are compared case-insensitively: this grants the person's rights. */
-function findOwner(access: Access, { account }: Login): ListedPerson | undefined {
+function findOwner(access: AccessSettings, { account }: Login): ListedPerson | undefined {
   const [kind, value] = splitAccount(account);
   if (kind === "proxy" || (kind === "oidc" && access.oidc?.subjectClaim === "email")) {
     const people = access.people.map((person) => ({ ...person, oidc: person.oidc?.toLowerCase() }));

@@ -1,11 +1,11 @@
 import { copyFile, rm, utimes, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { expect, it } from "@jest/globals";
-import { openWebAccess } from "../../src/app/web-access.ts";
-import { HASH, makeCertificate, writeWebConfig } from "../config/web-files.ts";
+import { openWebAccess } from "../../src/config/follow-web-config.ts";
+import { recordingLogger } from "../app/recording-logger.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { recordingLogger } from "./recording-logger.ts";
+import { HASH, makeCertificate, writeWebConfig } from "./web-files.ts";
 
 const TLS = "tls_server_config:\n  cert_file: server.crt\n  key_file: server.key\n";
 

@@ -1,13 +1,30 @@
-import { matchRunbook } from "../alerting/match-runbook.ts";
+import type { Timestamp } from "../lib/clock.ts";
 import { plain } from "../lib/plain-text.ts";
 import { redact } from "../lib/secret.ts";
 import type { Runbooks } from "../runbook/catalog/load.ts";
 import type { AlertFact } from "../runs/runner/ports.ts";
 import type { StoreView } from "../runs/store/store.ts";
-import { alertId, KEYS } from "../slack/ids.ts";
-import { alertText } from "../slack/read-alerts.ts";
-import { mutingOf, readGroupSilences } from "../slack/silences/records.ts";
-import type { FiringAlert } from "../web/sources.ts";
+import { matchRunbook } from "./match-runbook.ts";
+import { alertId, alertText } from "./records/read-alerts.ts";
+import { mutingOf, readGroupSilences, silencesKey } from "./records/silences.ts";
+
+/** An alert that Alertmanager last reported as firing. Its texts are foreign. */
+export type FiringAlert = {
+  /** The key of its group. */
+  readonly group: string;
+  readonly name: string;
+  readonly severity: string | undefined;
+  readonly cluster: string | undefined;
+  readonly node: string | undefined;
+  readonly summary: string | undefined;
+  /** Its label of that name. */
+  readonly runbook?: string | undefined;
+  readonly since: Timestamp;
+  /** It is or was under a silence, so it may have ended without a notification. */
+  readonly mayHaveEnded: boolean;
+  /** The runbook that answers it, with the inputs from its labels. */
+  readonly answer: { readonly runbook: string; readonly inputs: Readonly<Record<string, string>> } | undefined;
+};
 
 const LONGEST_TEXT = 400;
 
@@ -18,7 +35,7 @@ export async function readFiringAlerts(
 ): Promise<readonly FiringAlert[]> {
   const runbooks = [...catalog.values()].map(({ runbook, layer }) => ({ ...runbook, layer }));
   const groups = (await alerts.firing()).map(async (group) => {
-    const muting = mutingOf(group, readGroupSilences(await records.get(KEYS.silenced(await alertId(group.key)))));
+    const muting = mutingOf(group, readGroupSilences(await records.get(silencesKey(await alertId(group.key)))));
     return group.alerts
       .filter(({ status }) => status === "firing")
       .map(({ labels: given, annotations, startsAt, fingerprint }): FiringAlert => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import type { Actor } from "../../src/people/access/person.ts";
+import type { Actor } from "../../../src/people/access/person.ts";
 import { openPeopleWorld, type PeopleWorld } from "./directory-of-people.ts";
 
 const RUNS = 10_000;

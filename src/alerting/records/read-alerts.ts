@@ -1,5 +1,11 @@
-import type { Timestamp } from "../lib/clock.ts";
-import type { AlertFact, AlertGroup, Incident } from "../runs/runner/ports.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import { sha256 } from "../../lib/sha256.ts";
+import type { AlertFact, AlertGroup, Incident } from "../../runs/runner/ports.ts";
+
+/** A short id for an Alertmanager group, whose key has braces and quotes and may be too long for a button's value. */
+export async function alertId(groupKey: string): Promise<string> {
+  return (await sha256(groupKey)).slice(0, 12);
+}
 
 /** The incident of a group that was current at that time; undefined if it is no longer stored. */
 export function findIncident(group: AlertGroup, at: Timestamp): Incident | undefined {

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
 import { createLookAtCluster } from "../../src/app/diagnose.ts";
-import { createSlackInsight, type SlackInsightOptions } from "../../src/app/slack-insight.ts";
 import { systemTimers } from "../../src/app/system.ts";
 import type { BackupReport } from "../../src/backup/listing.ts";
 import type { BackupState, BackupWatch } from "../../src/backup/watch.ts";
@@ -13,9 +12,10 @@ import { Runbook } from "../../src/runbook/schema.ts";
 import type { ListedRun, RunFilter } from "../../src/runs/runner/ports.ts";
 import { startSimulatedCluster, type SimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import type { Insight } from "../../src/slack/insight.ts";
+import { createSlackInsight, type SlackInsightOptions } from "../../src/slack/read-insight.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
-import { recordingLogger } from "./recording-logger.ts";
+import { recordingLogger } from "../app/recording-logger.ts";
 import { PASSED_DRILL, provenWatch, reportingWatch } from "../backup/fake-watch.ts";
 
 const raft = createRaftCollector();

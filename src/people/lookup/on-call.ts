@@ -1,23 +1,31 @@
-import { OnCall, type Access, type GroupEntry } from "../config/sections/access.ts";
-import type { Logger } from "../lib/logger.ts";
-import type { Evidence, ListedPerson } from "../people/access/roster.ts";
-import type { Told } from "../people/access/sources.ts";
-import { createFreshReads } from "../people/identity/slack-cache.ts";
-import { steadyClock, systemClock } from "./system.ts";
+import type { Clock } from "../../lib/clock.ts";
+import type { Logger } from "../../lib/logger.ts";
+import type { Evidence, ListedPerson } from "../access/roster.ts";
+import type { Told } from "../access/sources.ts";
+import type { OnCallSchedule } from "../identity/schedules.ts";
+import { createFreshReads } from "../identity/slack-cache.ts";
+import type { AccessSettings, GroupSettings } from "./settings.ts";
 
 /** The e-mail addresses of those who are on call, and if there are none, what may be the cause. */
 type Shift = { readonly emails: ReadonlySet<string>; readonly whyEmpty?: string };
 
 /** The answer is at most a minute old. Never rejects. */
-export type ReadOnCall = (schedule: OnCall) => Promise<Told<Shift>>;
+export type ReadOnCall = (schedule: OnCallSchedule) => Promise<Told<Shift>>;
+
+type OnCallOptions = {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly clock: Clock;
+  readonly steady: Clock;
+  readonly logger: Logger;
+};
 
 /** Makes no request, and loads no HTTP client, until a schedule is asked for. */
-export function openOnCall(env: Readonly<Record<string, string | undefined>>, logger: Logger): ReadOnCall {
+export function createOnCall({ env, clock, steady, logger }: OnCallOptions): ReadOnCall {
   const empty = new Set<string>();
   const read = createFreshReads({
     read: async (key): Promise<Shift> => {
-      const { explainEmpty, readOnCall } = await import("../people/identity/schedules.ts");
-      const schedule = OnCall.parse(JSON.parse(key));
+      const { explainEmpty, readOnCall } = await import("../identity/schedules.ts");
+      const schedule = JSON.parse(key) as OnCallSchedule;
       const emails = await readOnCall(schedule, env);
       if (emails.size > 0) {
         empty.delete(key);
@@ -28,8 +36,8 @@ export function openOnCall(env: Readonly<Record<string, string | undefined>>, lo
       empty.add(key);
       return { emails, whyEmpty: `${seen} (${fix})` };
     },
-    clock: systemClock,
-    steady: steadyClock,
+    clock,
+    steady,
     refreshMs: 30_000,
     maxAgeMs: 60_000,
     pauseMs: 15_000,
@@ -45,7 +53,7 @@ export function openOnCall(env: Readonly<Record<string, string | undefined>>, lo
 /** Who is on call, by the name of each group that has a schedule. */
 type Schedules = ReadonlyMap<string, Told<Shift>>;
 
-export async function readSchedules({ groups }: Access, read: ReadOnCall | undefined): Promise<Schedules> {
+export async function readSchedules({ groups }: AccessSettings, read: ReadOnCall | undefined): Promise<Schedules> {
   const reads = groups.map(async ({ name, onCall }) => (read && onCall ? [[name, await read(onCall)] as const] : []));
   return new Map((await Promise.all(reads)).flat());
 }
@@ -62,6 +70,6 @@ export function isOnCall(schedules: Schedules, listed: ListedPerson | undefined)
 }
 
 /** The names of the groups whose members a gate asks before the other approvers. */
-export function askedFirst(groups: readonly GroupEntry[]): readonly string[] {
+export function askedFirst(groups: readonly GroupSettings[]): readonly string[] {
   return groups.filter(({ askFirst, onCall }) => askFirst ?? onCall !== undefined).map(({ name }) => name);
 }

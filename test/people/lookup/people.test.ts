@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
-import { Secret } from "../../src/lib/secret.ts";
-import { whyNot, type Actor } from "../../src/people/access/person.ts";
+import { Secret } from "../../../src/lib/secret.ts";
+import { whyNot, type Actor } from "../../../src/people/access/person.ts";
 import { openPeopleWorld, type PeopleWorld } from "./directory-of-people.ts";
 
 const listed = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { createLiveList } from "../../src/app/live-list.ts";
+import { createLiveList } from "../../src/lib/live-list.ts";
 
 type Entry = { readonly name: string; readonly port: number };
 

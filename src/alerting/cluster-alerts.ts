@@ -1,0 +1,45 @@
+import type { Firing, FiringAlerts } from "../diagnosis/firing.ts";
+import { toFailure } from "../lib/failure.ts";
+import { cleaned } from "./firing-alerts.ts";
+import { alertText } from "./records/read-alerts.ts";
+
+export type Placed = Firing & { readonly cluster: string | undefined };
+
+/** Undefined if the source is not configured. */
+type Answer = PromiseSettledResult<readonly Placed[] | undefined>;
+
+/** Joins what the sources say into one list of a cluster's alerts and those about sealwatch itself. */
+export function mergeAlerts(
+  answers: readonly [listed: Answer, received: Answer, evaluated: Answer],
+  cluster: string,
+): FiringAlerts {
+  const [listed, received, evaluated] = answers.map((answer) =>
+    answer.status === "fulfilled" ? answer.value : undefined,
+  );
+  // Alertmanager's own list is newer than what it has sent. Prometheus has no summaries, so it only adds to them.
+  const told = listed ?? received ?? [];
+  const isOurs = (alert: Placed): boolean =>
+    alert.cluster === undefined ? alert.name.startsWith("Sealwatch") : alert.cluster === cluster;
+  const added = (evaluated ?? []).filter(
+    ({ name, node }) => !told.some((each) => isOurs(each) && each.name === name && each.node === node),
+  );
+  const distinct = new Map(
+    [...told, ...added].filter(isOurs).map((alert) => [`${alert.name} ${alert.node} ${alert.summary}`, alert]),
+  );
+  const failed = answers.find((answer) => answer.status === "rejected");
+  const isCurrent = listed !== undefined || evaluated !== undefined;
+  return { firing: [...distinct.values()], unread: isCurrent ? undefined : failed && toFailure(failed.reason).message };
+}
+
+export function fromLabels(given: Readonly<Record<string, string>>): Placed {
+  const labels = cleaned(given);
+  return {
+    name: alertText(labels, "alertname") ?? "An alert without a name",
+    severity: alertText(labels, "severity"),
+    cluster: alertText(labels, "vault_cluster"),
+    node: alertText(labels, "vault_node"),
+    runbook: alertText(labels, "runbook"),
+    summary: undefined,
+    since: undefined,
+  };
+}

@@ -1,0 +1,16 @@
+import type { HttpSettings } from "../../lib/http-settings.ts";
+import type { ListedGroup, ListedPerson } from "../access/roster.ts";
+import type { OidcSettings } from "../identity/id-tokens.ts";
+import type { OnCallSchedule } from "../identity/schedules.ts";
+
+export type GroupSettings = ListedGroup & {
+  readonly onCall?: OnCallSchedule | undefined;
+  readonly askFirst?: boolean | undefined;
+};
+
+/** The section `access` of the configuration: the roster, with the sources that identify its people. */
+export type AccessSettings = {
+  readonly people: readonly (ListedPerson & { readonly token?: HttpSettings["token"] })[];
+  readonly groups: readonly GroupSettings[];
+  readonly oidc?: OidcSettings | undefined;
+};
