@@ -263,7 +263,7 @@ export default {
     rule(
       "packages-of-tools",
       { path: "^tools/" },
-      { dependencyTypes: npm, pathNot: "node_modules/(@grafana/grafana-foundation-sdk|yaml|zod|@types)/" },
+      { dependencyTypes: npm, pathNot: "node_modules/(@grafana/grafana-foundation-sdk|commander|yaml|zod|@types)/" },
       "The generators turn the program's declarations into text. They speak to no other system.",
     ),
     rule(

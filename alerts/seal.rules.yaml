@@ -3,7 +3,7 @@
 # In every file of this folder:
 # - `max by (vault_cluster, ...)` makes one series of several sealwatch replicas, and keeps an alert alive while their pods change.
 # - After `{{/* says */}}` and `{{/* helps */}}`, `npm run generate` writes the rest of the line: the words of the alert's problems
-#   (docs/problems.md). The line below it is said when the diagnosis names none of them, as without the collector `problems`.
+#   (docs/reference/problems.md). The line below it is said when the diagnosis names none of them, as without the collector `problems`.
 # - Such a rule reads the same facts as its problems, from metrics of their own, so that it also fires without that collector. Where
 #   the diagnosis knows more, the rule yields to it.
 # - severity: critical wakes somebody, warning is for working hours.

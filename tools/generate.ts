@@ -6,6 +6,8 @@ import { rulesOf, shippedRuleFiles, withThresholds } from "../src/alerting/rule-
 import { declarations } from "../src/app/core.ts";
 import { metricsSections } from "../src/app/metric-sections.ts";
 import { EXIT, type Io } from "../src/cli/io.ts";
+import { createProgram } from "../src/cli/main.ts";
+import type { Cli } from "../src/cli/options.ts";
 import { mintingCommands, mintingFor, operatorPolicy, operatorSetups } from "../src/cli/subcommands/policy.ts";
 import { configJsonSchema } from "../src/config/schema.ts";
 import { DEFAULT_COLLECTORS } from "../src/config/sections/exporter.ts";
@@ -23,6 +25,7 @@ import { chartFiles } from "./chart/chart-files.ts";
 import { dashboardFiles } from "./dashboards/index.ts";
 import { actionsPage } from "./docs/actions-page.ts";
 import { alertsPage } from "./docs/alerts-page.ts";
+import { cliPage } from "./docs/cli-page.ts";
 import { configurationPage } from "./docs/configuration-page.ts";
 import { wrapProse } from "./docs/markdown.ts";
 import { metricsPage } from "./docs/metrics-page.ts";
@@ -30,6 +33,20 @@ import { problemsPage } from "./docs/problems-page.ts";
 import { referencePage } from "./docs/reference-page.ts";
 import { runbooksPage } from "./docs/runbooks-page.ts";
 import { manifestFiles } from "./docs/slack-manifests.ts";
+
+/** The commands are only described, and no variable of this shell may become a default. */
+const NO_TERMINAL: Cli = {
+  io: {
+    out: () => {},
+    exact: () => {},
+    err: () => {},
+    ask: async () => await Promise.resolve(undefined),
+    interactive: false,
+  },
+  env: {},
+  signal: new AbortController().signal,
+  done: () => {},
+};
 
 /** Gives every generated file, by its path below the repository. */
 export async function generatedFiles(): Promise<ReadonlyMap<string, string>> {
@@ -39,16 +56,18 @@ export async function generatedFiles(): Promise<ReadonlyMap<string, string>> {
   const sources = { runbooks: [...runbooks.values()].map(({ runbook }) => runbook), checks, actions };
   const takesNode = (id: string): boolean => runbooks.get(id)?.runbook.inputs["node"]?.type === "node";
   const alertmanager = withInhibitions(await readAlerts("alertmanager.example.yaml"), PROBLEMS);
+  const rules = (await shippedRuleFiles()).flatMap(rulesOf);
   const files: readonly (readonly [string, string])[] = [
-    ["docs/metrics.md", metricsPage(collectors, await metricsSections())],
-    ["docs/problems.md", problemsPage(PROBLEMS)],
-    ["docs/alerts.md", alertsPage((await shippedRuleFiles()).flatMap(rulesOf))],
+    ["docs/reference/metrics.md", metricsPage(collectors, await metricsSections())],
+    ["docs/reference/problems.md", problemsPage(PROBLEMS)],
+    ["docs/reference/alerts.md", alertsPage(rules)],
     ["alerts/problems.rules.yaml", problemAlerts(PROBLEMS, takesNode)],
     ["alerts/alertmanager.example.yaml", alertmanager],
-    ["docs/actions.md", actionsPage([...checks.values()], [...actions.values()])],
-    ["docs/runbook-reference.md", referencePage()],
-    ["docs/runbooks.md", runbooksPage(sources.runbooks)],
-    ["docs/configuration.md", configurationPage(configJsonSchema())],
+    ["docs/reference/actions.md", actionsPage([...checks.values()], [...actions.values()])],
+    ["docs/reference/runbook-reference.md", referencePage()],
+    ["docs/reference/runbooks.md", runbooksPage(sources.runbooks, rules)],
+    ["docs/reference/cli.md", cliPage(createProgram(NO_TERMINAL))],
+    ["docs/reference/configuration.md", configurationPage(configJsonSchema())],
     ["docs/runbook.schema.json", `${JSON.stringify(runbookJsonSchema(declarations), undefined, 2)}\n`],
     ["docs/runbook-test.schema.json", `${JSON.stringify(runbookTestJsonSchema(), undefined, 2)}\n`],
     ["docs/config.schema.json", `${JSON.stringify(configJsonSchema(), undefined, 2)}\n`],

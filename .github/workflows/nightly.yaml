@@ -57,7 +57,7 @@ jobs:
       - uses: actions/upload-artifact@v4
         with:
           name: table
-          path: docs/test-results.md
+          path: docs/development/test-results.md
 
   audit:
     runs-on: ubuntu-24.04

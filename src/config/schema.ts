@@ -13,7 +13,7 @@ import { Slack } from "./sections/slack.ts";
 import { Store, type StoreConfig } from "./sections/store.ts";
 import { LenientBaseUrl } from "./sections/values.ts";
 
-/** The whole configuration file; its parts are in sections/. The `describe` texts become docs/configuration.md. */
+/** The whole configuration file; its parts are in sections/. The `describe` texts become docs/reference/configuration.md. */
 export const Config = z.strictObject({
   listen: z
     .string()
@@ -50,7 +50,7 @@ export const Config = z.strictObject({
   thresholds: z
     .partialRecord(z.enum(Object.keys(ALERT_THRESHOLDS) as (keyof AlertThresholds)[]), z.number().min(0))
     .optional()
-    .describe("Limits of problems, named as in the alert rules; see [alerting.md](alerting.md#alerts-in-status)."),
+    .describe("Limits of problems, named as in the alert rules; see [alerting.md](alerting.md#thresholds)."),
   probes: z.array(Probe).default([]).describe("URLs that runbooks may request by name."),
   exec: z.array(Exec).default([]).describe("Programs that runbooks may run by name, without a shell."),
   calls: z.array(Call).default([]).describe("Checks and actions of your own; see [calls.md](calls.md)."),
@@ -60,7 +60,7 @@ export const Config = z.strictObject({
   slack: Slack.optional(),
   access: Access.prefault({}),
   signIn: SignIn.optional().describe(
-    "Lets people act in a browser and from their own terminal; see [web.md](web.md). Without it, the pages only show.",
+    "Lets people act in a browser and from their own terminal; see [sign-in.md](sign-in.md). Without it, the pages only show.",
   ),
 });
 

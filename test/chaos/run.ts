@@ -1,6 +1,6 @@
 /*
  * `npm run chaos -- [--minutes N] [--seed N] [--product vault|openbao]`: breaks two replicas and all around them at
- * random, while people click at random, and checks the promises of docs/promises.md. It stops at the first broken one.
+ * random, while people click at random, and checks the promises of docs/development/promises.md. It stops at the first broken one.
  * A seed repeats the faults and their order. It cannot repeat the timing of real servers.
  */
 import { mkdir, writeFile } from "node:fs/promises";

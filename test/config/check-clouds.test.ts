@@ -24,7 +24,7 @@ const azure = (more: object) => ({ azure: { account: "acme", container: "backups
 
 describe("places at Google and Azure in the configuration", () => {
   it("accepts the examples of the manual", async () => {
-    const manual = await readFile(join(packageRoot, "docs/backup-places.md"), "utf8");
+    const manual = await readFile(join(packageRoot, "docs/backup-destinations.md"), "utf8");
     const examples = [...manual.matchAll(/```yaml\n(backups:\n.*\n +(?:gcs|azure):\n[^`]*)```/gu)];
     const backups = examples.flatMap(([, yaml = ""]) => (parse(yaml) as { backups: object[] }).backups);
 

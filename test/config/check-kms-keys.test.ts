@@ -24,7 +24,7 @@ const pkcs11 = (more = {}) => ({ pkcs11: { library: "/lib/hsm.so", tokenLabel: "
 
 describe("keys of auto-unseal in the configuration", () => {
   it("accepts the manual's example of each provider", async () => {
-    const manual = await readFile(join(packageRoot, "docs/key-services.md"), "utf8");
+    const manual = await readFile(join(packageRoot, "docs/kms.md"), "utf8");
     const examples = (manual.match(/^ *(?:aws|gcp|azure|transit|pkcs11): \{.*$/gmu) ?? []).map(
       (line) => parse(line) as object,
     );

@@ -124,7 +124,7 @@ async function uninstall(folder: string): Promise<void> {
 }
 
 async function verifyUnit(): Promise<void> {
-  const text = await readFile(join(root, "docs", "operating.md"), "utf8");
+  const text = await readFile(join(root, "docs", "install.md"), "utf8");
   const unit = /^```ini\n(?<unit>[\s\S]*?)^```$/mu.exec(text)?.groups?.["unit"] ?? "";
   const file = join(work, "sealwatch.service");
   await writeFile(file, unit.replace("/usr/bin/node", process.execPath));
@@ -189,7 +189,7 @@ describe("the package:", () => {
   });
   it("npm uninstall leaves nothing behind", async () => await uninstall(folder));
   (existsSync("/usr/bin/systemd-analyze") ? it : it.skip)(
-    "systemd-analyze takes the unit of docs/operating.md",
+    "systemd-analyze takes the unit of docs/install.md",
     verifyUnit,
   );
 });

@@ -7,7 +7,8 @@ import { Change } from "../../src/rehearsal/change.ts";
 import { call } from "../cli/captured-io.ts";
 
 const fixtures = fileURLToPath(new URL("../fixtures/own-calls/", import.meta.url));
-const manual = await readFile(new URL("../../docs/testing-runbooks.md", import.meta.url), "utf8");
+const page = async (name: string) => await readFile(new URL(`../../docs/${name}.md`, import.meta.url), "utf8");
+const manual = (await page("testing-runbooks")) + (await page("reference/runbook-tests"));
 let directory = "";
 
 beforeAll(async () => {
@@ -93,6 +94,8 @@ describe("the manual of tests", () => {
       await mkdir(dirname(file), { recursive: true });
       await writeFile(file, text);
     }
+    const [, first = ""] = /```yaml\n(.*?)```/su.exec(await page("writing-runbooks")) ?? [];
+    await writeFile(join(directory, "manual", "runbooks", "free-a-node.yaml"), first);
     const { out } = await call(["runbook", "test", join(directory, "manual", "runbooks")]);
     expect(out).toContain("4 test(s), 0 failed");
   });

@@ -7,8 +7,10 @@ const { packages } = JSON.parse((await readText("package-lock.json")) ?? "") as 
 const { dependencies, bundledIntoDist } = JSON.parse((await readText("package.json")) ?? "");
 
 describe("the packages that sealwatch needs at run time", () => {
-  it("each have a row in docs/dependencies.md, which says whether they are bundled", async () => {
-    const rows = [...((await readText("docs/dependencies.md")) ?? "").matchAll(/^\| `(?<name>[^`]+)`.*/gmu)];
+  it("each have a row in docs/development/dependencies.md, which says whether they are bundled", async () => {
+    const rows = [
+      ...((await readText("docs/development/dependencies.md")) ?? "").matchAll(/^\| `(?<name>[^`]+)`.*/gmu),
+    ];
 
     const names = new Set<string>([...Object.keys(dependencies), ...bundledIntoDist]);
     expect(rows.map(([, name]) => name)).toEqual([...names].toSorted());

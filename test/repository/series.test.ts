@@ -31,7 +31,7 @@ describe("the series of the exporter", () => {
     const goldens = await textsOf("test/fixtures/exposition", (name) => name.endsWith(".txt"));
     const series = [page, ...goldens].flatMap((text) => text.match(/^sealwatch_[a-z0-9_]+/gmu) ?? []);
     emitted = new Set(series);
-    const docs = await readFile(join(root, "docs", "metrics.md"), "utf8");
+    const docs = await readFile(join(root, "docs", "reference", "metrics.md"), "utf8");
     documented = new Set(
       [...docs.matchAll(/^\| `(?<name>[a-z0-9_]+)`/gmu)].map(({ groups }) => groups?.["name"] ?? ""),
     );

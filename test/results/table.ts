@@ -5,7 +5,7 @@ import { WITHOUT_SCENE, type Proof } from "./subjects.ts";
 
 /** One file of JSON lines for each run of Jest. To join shards, copy their files into it. */
 export const RESULTS = join(CACHE, "results");
-export const TABLE = "docs/test-results.md";
+export const TABLE = "docs/development/test-results.md";
 
 export type Result = {
   readonly id: string;
@@ -46,7 +46,7 @@ export function resultsPage(rows: readonly string[][]): string {
 # Results on real servers
 
 The last result of each runbook and alert, and the commit that was tested.
-[test/README.md](../test/README.md#drills-and-scenes) gives the method and its limits.
+[test/README.md](../../test/README.md#drills-and-scenes) gives the method and its limits.
 
 ${untested.join("\n")}
 

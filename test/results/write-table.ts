@@ -1,4 +1,4 @@
-/* npm run test:table: brings docs/test-results.md up to date with the results in .cache/results. */
+/* npm run test:table: brings docs/development/test-results.md up to date with the results in .cache/results. */
 import { glob, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { packageRoot } from "../../src/lib/package/files.ts";

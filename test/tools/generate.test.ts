@@ -20,9 +20,9 @@ describe("the generated files", () => {
 
   it("hold every collector, check, action and option", async () => {
     const files = await generatedFiles();
-    expect(files.get("docs/metrics.md")).toContain("`sealwatch_node_sealed`");
-    expect(files.get("docs/actions.md")).toContain("### `vault.raft-remove-peer`");
-    expect(files.get("docs/configuration.md")).toContain("`clusters[].nodes[].address`");
+    expect(files.get("docs/reference/metrics.md")).toContain("`sealwatch_node_sealed`");
+    expect(files.get("docs/reference/actions.md")).toContain("### `vault.raft-remove-peer`");
+    expect(files.get("docs/reference/configuration.md")).toContain("`clusters[].nodes[].address`");
     expect(files.get("docs/policies/runbooks.hcl")).toContain(
       'path "sys/storage/raft/remove-peer" { capabilities = ["update"] }',
     );

@@ -5,7 +5,7 @@ import type { TroubledWorld } from "./troubled-world.ts";
 
 /** Trouble is what happened to people, made again on a real cluster. */
 export type Trouble = {
-  /** Its number in docs/troubles.md, which links the public reports. Absent if there is none. */
+  /** Its number in docs/development/troubles.md, which links the public reports. Absent if there is none. */
   readonly report?: `V${number}`;
   /** What happened, as a sentence. */
   readonly title: string;

@@ -6,7 +6,7 @@ import { isForChildNamespaces, renderPolicyRule, type PolicyRule } from "../../s
 import { describeType, zodValueType } from "../../src/runbook/expression/types.ts";
 import { generatedNote, inCode, markdownTable } from "./markdown.ts";
 
-/** Writes `docs/actions.md`: what runbooks may read and change. */
+/** Writes `docs/reference/actions.md`: what runbooks may read and change. */
 export function actionsPage(checks: readonly Check[], actions: readonly Action[]): string {
   return `${generatedNote("src/actions")}
 
@@ -22,7 +22,7 @@ A step gives the inputs under \`with\`. It reads the outputs as \`result.NAME\`,
 A check that succeeds gives every output, so mind which value stands for "unknown". An action gives none if its answer
 was lost, even when its effect is then seen: ask \`has(steps.ID.NAME)\` first.
 
-\`exec.run\` runs a program under \`exec\`. The configuration's [\`calls\`](calls.md) are the fuller way: your own programs, HTTP
+\`exec.run\` runs a program under \`exec\`. The configuration's [\`calls\`](../calls.md) are the fuller way: your own programs, HTTP
 requests and requests to Vault, with inputs and outputs.
 
 ## Checks
@@ -89,7 +89,7 @@ function roleText({ kubernetes }: Check | Action): string {
 function policyText(policy: readonly PolicyRule[]): string {
   if (policy.length === 0) return "needs no token: works while everything is sealed";
   const own = policy.filter((rule) => !isForChildNamespaces(rule));
-  const more = own.length < policy.length ? ", and [more for namespaces](namespaces.md#policies)" : "";
+  const more = own.length < policy.length ? ", and [more for namespaces](clusters.md#namespaces)" : "";
   return `policy${more}\n\n  \`\`\`hcl\n${own.map((rule) => `  ${renderPolicyRule(rule)}`).join("\n")}\n  \`\`\``;
 }
 

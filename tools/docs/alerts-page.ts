@@ -7,7 +7,7 @@ const SECTIONS: readonly (readonly [Severity, string])[] = [
   ["info", "For information: `severity: info`"],
 ];
 
-/** Writes `docs/alerts.md`: every alert and threshold, and how to change them. */
+/** Writes `docs/reference/alerts.md`: every alert and threshold, and how to change them. */
 export function alertsPage(rules: readonly Rule[]): string {
   const sorted = rules.toSorted((left, right) => (left.alert < right.alert ? -1 : 1));
   const sections = SECTIONS.flatMap(([severity, title]) => {
@@ -20,7 +20,7 @@ export function alertsPage(rules: readonly Rule[]): string {
 
 # Alerts
 
-The ${rules.length} alerts of [alerts/](../alerts/). [alerting.md](alerting.md) says how to load and route them, and [test-results.md](test-results.md) when each last fired on real servers. The comment above a rule gives the reason for its shape and its threshold.
+The ${rules.length} alerts of [alerts/](../../alerts/). [Alerting](../alerting.md) says how to load and route them, and [the test results](../development/test-results.md) when each last fired on real servers. The comment above a rule gives the reason for its shape and its threshold.
 
 ${sections.join("\n\n")}
 
@@ -49,7 +49,7 @@ prometheusRule:
     VaultKeyringOld: { enabled: false }
 \`\`\`
 
-Both refuse a name that they do not know. A change holds for every cluster, and for the alerts only: \`status\`, \`doctor\` and the runbooks judge as before. If you lower an alert's severity, check the inhibitions that name it, or a ticket may hide a page.
+Both refuse a name that they do not know. A change holds for every cluster, and for the alerts only: \`status\`, \`doctor\` and the runbooks follow [\`thresholds\`](../alerting.md#thresholds) in the configuration. If you lower an alert's severity, check the inhibitions that name it, or a ticket may hide a page.
 
 To see alerts fire on a test cluster, \`--speed 60\` divides every \`for\`, range and offset by 60. A \`for\` stays at least 1 s and a range 10 s, so scrape every second or two.
 `;

@@ -14,7 +14,7 @@ type Schema = {
   readonly required?: readonly string[];
 };
 
-/** Writes `docs/configuration.md` from the JSON Schema of the configuration: every key, its type, its default. */
+/** Writes `docs/reference/configuration.md` from the JSON Schema of the configuration: every key, its type, its default. */
 export function configurationPage(schema: Readonly<Record<string, unknown>>): string {
   return `${generatedNote("src/config/schema.ts")}
 
@@ -22,7 +22,7 @@ export function configurationPage(schema: Readonly<Record<string, unknown>>): st
 
 The configuration is one YAML file. \`sealwatch serve\` takes it from \`--config FILE\`, else from \`SEALWATCH_CONFIG\`, else
 \`sealwatch.yaml\`. It never holds a secret: write \`{ file: … }\` (read again when the file changes) or \`{ env: … }\`.
-For completion in an editor use [config.schema.json](config.schema.json), installed as \`sealwatch/config.schema.json\`.
+For completion in an editor use [config.schema.json](../config.schema.json), installed as \`sealwatch/config.schema.json\`.
 
 \`sealwatch config check FILE\` checks the file and the runbooks, web configuration and SQLite file that it names, with
 the server's own code. It reports each mistake with file, line, column and the nearest known key. It opens no
@@ -33,7 +33,7 @@ must be UTF-8, or UTF-16 with a byte-order mark. A byte of another encoding outs
 and column, and so is a no-break space where YAML needs a space.
 
 **Relative paths start at the folder of the configuration file.** A path that exists only from the current folder is
-taken from there, with a warning that says what to write. [Where runs are kept](operating.md#where-runs-are-kept) has
+taken from there, with a warning that says what to write. [Store](store.md#location) has
 the rules for the store. An address must not hold a user or a password, and only a probe's address may have a query.
 
 The server starts with the valid parts. It leaves out a cluster, backup, probe, program or optional section that is
@@ -47,8 +47,20 @@ wrong, and says so in the log, in \`sealwatch doctor\`, on the web page and in \
   does it start with a key at the top or in \`exporter\` that resembles no known key, which may be meant as a protection.
 - A reload takes the whole configuration or nothing.
 
-${markdownTable(["key", "type", "default", "what it is"], rowsOf(schema, ""))}
+${sectionsOf(rowsOf(schema, ""))}
 `;
+}
+
+/** Single keys come first, and each key with others below it gets a heading. */
+function sectionsOf(rows: readonly (readonly string[])[]): string {
+  // The descriptions link from docs/, where the schema is.
+  const linked = rows.map((row) => row.map((cell) => cell.replaceAll(/\]\((?=[\w/-]+\.md)/gu, "](../")));
+  const groups = [...Map.groupBy(linked, ([key = ""]) => /\w+/u.exec(key)?.[0])];
+  const table = (some: typeof rows): string => markdownTable(["key", "type", "default", "what it is"], some);
+  return [
+    table(groups.flatMap(([, group]) => (group.length === 1 ? group : []))),
+    ...groups.filter(([, group]) => group.length > 1).map(([key, group]) => `## ${key}\n\n${table(group)}`),
+  ].join("\n\n");
 }
 
 function rowsOf(schema: Schema, prefix: string): readonly (readonly string[])[] {

@@ -42,7 +42,7 @@ const CEL_METHODS: Readonly<Record<(typeof METHODS)[number], Example>> = {
   value: ["steps.?look.?voters.value()", "3", "A value that was read with `.?`. The expression fails if it is absent."],
 };
 
-/** The part of `docs/runbook-reference.md` that says what expressions may read and call. */
+/** The part of `docs/reference/runbook-reference.md` that says what expressions may read and call. */
 export function expressionSections(): string {
   const names = Object.entries(BUILT_IN_NAMES).map(([name, summary]) => [`\`${name}\``, summary]);
   const functions = Object.values(BUILT_IN_FUNCTIONS).map(({ usage, summary }) => [

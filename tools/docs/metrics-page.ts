@@ -2,7 +2,7 @@ import type { MetricsSection } from "../../src/app/metric-sections.ts";
 import type { Collector } from "../../src/exporter/collector.ts";
 import { generatedNote, inCode, markdownTable } from "./markdown.ts";
 
-/** Writes `docs/metrics.md`: every family of every collector, and every other. */
+/** Writes `docs/reference/metrics.md`: every family of every collector, and every other. */
 export function metricsPage(collectors: readonly Collector[], others: readonly MetricsSection[]): string {
   const sections: readonly MetricsSection[] = [
     ...collectors.map(({ name, help, policy, families }) => ({

@@ -2,7 +2,7 @@ import { REMEDY_WORDS, type Problem, type Remedy } from "../../src/diagnosis/pro
 import { formatDuration } from "../../src/lib/duration.ts";
 import { generatedNote } from "./markdown.ts";
 
-/** Writes `docs/problems.md`: everything that sealwatch can find wrong with a cluster. */
+/** Writes `docs/reference/problems.md`: everything that sealwatch can find wrong with a cluster. */
 export function problemsPage(problems: readonly Problem[]): string {
   const sorted = problems.toSorted((left, right) => (left.name < right.name ? -1 : 1));
   return `${generatedNote("src/diagnosis/problems")}

@@ -19,14 +19,13 @@ import { expressionSections } from "./expression-sections.ts";
 import { inMarkdown, keyTable, keyTableByType } from "./key-tables.ts";
 import { generatedNote, markdownTable } from "./markdown.ts";
 
-/** Writes `docs/runbook-reference.md`: every key, name, function, limit and rule of the runbook language. */
+/** Writes `docs/reference/runbook-reference.md`: every key, name, function, limit and rule of the runbook language. */
 export function referencePage(): string {
   return `${generatedNote("src/runbook")}
 
 # Runbook reference
 
-Every key, name, function, limit and lint rule of the runbook language. [writing-runbooks.md](writing-runbooks.md)
-teaches it, and [actions.md](actions.md) has the inputs and outputs of the checks and actions.
+Every key, name, function, limit and lint rule of the runbook language. [Write a runbook](../writing-runbooks.md) teaches it, [Steps and texts](runbook-steps.md) has its behaviour, and [actions.md](actions.md) has the inputs and outputs of the checks and actions.
 
 In the tables, a *string* is taken as it is, a *template* is a string with expressions in \`\${…}\`, and an *expression*
 stands without \`\${…}\`. A *duration* has units: \`30s\`, \`5m\`, \`1h30m\`, \`90d\`. A key without a default may be left out,

@@ -1,14 +1,18 @@
+import type { Rule } from "../../src/alerting/rule-files.ts";
 import type { Runbook } from "../../src/runbook/schema.ts";
 import { generatedNote, inCode, markdownTable } from "./markdown.ts";
 
-/** Writes `docs/runbooks.md`: every runbook that is shipped. */
-export function runbooksPage(runbooks: readonly Runbook[]): string {
-  const rows = runbooks.map(({ id, title, alerts }) => [`[\`${id}\`](#${id}): ${title}`, inCode(alerts) || "-"]);
+/** Writes `docs/reference/runbooks.md`: every runbook that is shipped. */
+export function runbooksPage(runbooks: readonly Runbook[], rules: readonly Rule[]): string {
+  const rows = runbooks.map(({ id, title, alerts }) => {
+    const opening = rules.filter(({ labels }) => labels.runbook === id).map(({ alert }) => alert);
+    return [`[\`${id}\`](#${id}): ${title}`, inCode([...new Set([...alerts, ...opening])]) || "-"];
+  });
   return `${generatedNote("runbooks/")}
 
 # Runbooks
 
-Each runbook's tests take every branch on a simulated cluster. [test-results.md](test-results.md) says when it last ran on real servers. To write your own, see [writing-runbooks.md](writing-runbooks.md).
+Each runbook's tests take every branch on a simulated cluster. [The test results](../development/test-results.md) say when it last ran on real servers. You can [adapt them](../adapting-runbooks.md), or [write your own](../writing-runbooks.md).
 
 ${markdownTable(["runbook", "answers"], rows)}
 

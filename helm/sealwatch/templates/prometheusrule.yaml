@@ -45,7 +45,7 @@
 {{- end }}
 {{- range $name := keys $changes }}
   {{- if not (has $name $knownAlerts) }}
-    {{- fail (printf "prometheusRule.alerts: there is no alert %q; `sealwatch alerts --list` and docs/alerts.md name them all" $name) }}
+    {{- fail (printf "prometheusRule.alerts: there is no alert %q; `sealwatch alerts --list` and docs/reference/alerts.md name them all" $name) }}
   {{- end }}
 {{- end }}
 apiVersion: monitoring.coreos.com/v1

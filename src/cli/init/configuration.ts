@@ -124,7 +124,7 @@ const COMMENTS: Comments = {
 };
 
 export function configurationText(plan: Plan): string {
-  const head = "Written by `sealwatch init`. docs/configuration.md has every key.";
+  const head = "Written by `sealwatch init`. docs/reference/configuration.md has every key.";
   return commentedYaml(head, configurationOf(plan), COMMENTS);
 }
 

@@ -104,7 +104,7 @@ async function askAction(session: Interview): Promise<ActionTask> {
   const choices = offered.map(({ name, summary, danger }) => [name, `${tidy(summary)} (${danger})`] as const);
   if (flags.action !== undefined && actions.has(flags.action) && !choices.some(([each]) => each === flags.action))
     throw new Unanswered(
-      `there is no draft for ${flags.action}; start with one of ${offered.map((each) => each.name).join(", ")}, and then change the step as docs/actions.md describes`,
+      `there is no draft for ${flags.action}; start with one of ${offered.map((each) => each.name).join(", ")}, and then change the step as docs/reference/actions.md describes`,
     );
   const name = await answer(session, { flag: "action", asks: "Which action?", choices });
   const [action, call] = [actions.get(name), callOf(name)];

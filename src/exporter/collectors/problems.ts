@@ -7,7 +7,7 @@ import { namespaceFamily, namespaceSealed } from "../namespace-family.ts";
 
 const problem = gauge(
   "sealwatch_problem",
-  "1 for each problem that the cluster has now; one that is only the consequence of another is left out. vault_node is empty when it is the whole cluster's. docs/problems.md says what each is.",
+  "1 for each problem that the cluster has now; one that is only the consequence of another is left out. vault_node is empty when it is the whole cluster's. docs/reference/problems.md says what each is.",
   ["problem", "vault_node", "severity"],
 );
 const judged = gauge(

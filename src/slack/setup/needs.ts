@@ -79,7 +79,7 @@ export type ScopeNeed = {
   readonly isNeeded: (needs: SlackNeeds) => boolean;
 };
 
-/** Every scope that sealwatch may need; docs/slack.md has the same table, and a test compares them. */
+/** Every scope that sealwatch may need; docs/reference/slack.md has the same table, and a test compares them. */
 export const SCOPES: readonly ScopeNeed[] = [
   {
     scope: "commands",

@@ -6,9 +6,9 @@ import { EVENTS, SCOPES, scopesFor } from "../../../src/slack/setup/needs.ts";
 
 const PLAIN = { mode: "socket", userGroups: false, channels: "public", deletion: false } as const;
 
-/** The cells of a table of docs/slack.md whose header begins with some words. */
+/** The cells of a table of docs/reference/slack.md whose header begins with some words. */
 async function tableOf(header: string): Promise<readonly (readonly string[])[]> {
-  const lines = (await readFile(join(packageRoot, "docs/slack.md"), "utf8")).split("\n");
+  const lines = (await readFile(join(packageRoot, "docs/reference/slack.md"), "utf8")).split("\n");
   const from = lines.findIndex((line) => line.startsWith(header));
   const rest = lines.slice(from + 2);
   const rows = rest.slice(

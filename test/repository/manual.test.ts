@@ -1,0 +1,73 @@
+import { dirname, join, normalize } from "node:path";
+import { describe, expect, it } from "@jest/globals";
+import { allFiles, readText } from "./files.ts";
+
+const files = await allFiles();
+
+async function linkedFrom(page: string): Promise<readonly string[]> {
+  const targets = ((await readText(page)) ?? "").match(/(?<=\]\()[^)#\s:]+\.md/gu) ?? [];
+  return targets.map((target) => normalize(join(dirname(page), target)));
+}
+
+const oneClick = await linkedFrom("README.md");
+const twoClicks = new Set([...oneClick, ...(await Promise.all(oneClick.map(linkedFrom))).flat()]);
+
+/** What each file says that has this form. */
+async function mentions(paths: readonly string[], form: RegExp): Promise<readonly (readonly [string, string])[]> {
+  const texts = await Promise.all(paths.map(async (path) => (await readText(path)) ?? ""));
+  return paths.flatMap((path, at) => (texts[at]?.match(form) ?? []).map((found) => [path, found] as const));
+}
+
+describe("the manual", () => {
+  it("has every page within two clicks of the README", () => {
+    const pages = files.filter((path) => /^docs\/.*\.md$/u.test(path));
+
+    expect(pages.length).toBeGreaterThan(30);
+    expect(pages.filter((page) => !twoClicks.has(page))).toEqual([]);
+  });
+
+  it.each([
+    ["Does it work on Consul?", "compatibility", /^\|.*Consul.*\| Real \|/mu],
+    ["What does it cost Vault?", "monitoring", /^## What it costs Vault$/mu],
+    ["How do I run two replicas?", "high-availability", /^## Run two replicas$/mu],
+    ["Why can no one approve?", "troubleshooting", /^## No one can approve$/mu],
+    ["Which policy does it need?", "connect-vault", /^## Credentials$/mu],
+    ["How do I get paged?", "alerting", /^## Connect Prometheus and Alertmanager$/mu],
+    ["How do I approve while Slack is down?", "slack", /^## When Slack is down$/mu],
+    ["Can my backups be restored?", "restore", /^## Test a restore$/mu],
+    ["What if it is compromised?", "security", /^## What an attacker gains$/mu],
+    ["How do I upgrade it?", "install", /^## Upgrade sealwatch$/mu],
+  ])("answers on a page that the README links: %s", async (_question, name, answer) => {
+    expect(oneClick).toContain(`docs/${name}.md`);
+    expect(await readText(`docs/${name}.md`)).toMatch(answer);
+  });
+});
+
+describe("the links in messages, rules, dashboards and the chart", () => {
+  const product = files.filter((path) => /^(?:src|tools|alerts|runbooks|helm|\.ci|\.github)\//u.test(path));
+  const isShipped = (id: string): boolean => files.includes(`runbooks/${id}.yaml`);
+
+  it("name pages that exist", async () => {
+    const named = await mentions(product, /(?<![\w/])(?:docs|helm)\/[\w./-]+\.(?:md|json|yaml|hcl|png)\b/gu);
+
+    expect(named.length).toBeGreaterThan(10);
+    expect(named.filter(([, page]) => !files.includes(page))).toEqual([]);
+  });
+
+  it("lead from dashboards to runbooks that exist", async () => {
+    const dashboards = product.filter((path) => path.startsWith("alerts/dashboards/"));
+    const named = await mentions(dashboards, /(?<=\/runbooks\/)[a-z-]+/gu);
+
+    expect(named.length).toBeGreaterThan(10);
+    expect(named.filter(([, id]) => !isShipped(id))).toEqual([]);
+  });
+
+  it("still lead to every runbook that the rules of a release link to", () => {
+    // People keep their loaded rules when they upgrade sealwatch.
+    const released = `audit-device-failure certificate-expiry diagnose disk-full exporter-token high-latency
+      irrevocable-leases kms-unavailable lease-explosion lost-member lost-peer no-leader replication-dr restore-drill
+      rotate-keyring sealed-node stale-backup upgrade`;
+
+    expect(released.split(/\s+/u).filter((id) => !isShipped(id))).toEqual([]);
+  });
+});

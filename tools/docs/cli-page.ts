@@ -1,0 +1,114 @@
+import type { Argument, Command, Option } from "commander";
+import { generatedNote, inCode, markdownTable } from "./markdown.ts";
+
+/** Most commands have these, so one table explains them. */
+const SHARED: ReadonlyMap<string, string> = new Map([
+  ["--config", "Configuration file. Default: `SEALWATCH_CONFIG`, else `sealwatch.yaml`."],
+  ["--json", "Prints one JSON document; `status --watch` prints a line for each change."],
+  ["--server", "Works through a running sealwatch instead of the store. Default: `SEALWATCH_SERVER`."],
+  ["--id-token-file", "File with your personal token or an ID token. Default: `SEALWATCH_ID_TOKEN_FILE`."],
+]);
+
+/** Writes `docs/reference/cli.md`: every command that the help shows, with its arguments and options. */
+export function cliPage(program: Command): string {
+  const commands = below(program);
+  const links = commands.map(wordsOf).map((words) => `[${words.slice(1).join(" ")}](#${words.join("-")})`);
+  return `${generatedNote("src/cli")}
+
+# Command line
+
+[On call](../on-call.md#in-a-terminal) shows the usual commands, and explains local and remote mode.
+
+${links.join(" ·\n")}
+
+## Exit codes
+
+| code | meaning |
+| --- | --- |
+| 0 | It did what was asked, and found no problem. A run ended as resolved or planned. |
+| 1 | It failed, or found a problem. A run ended otherwise, or is still open. |
+| 2 | The command line or a file is wrong, or the request was refused. In a script, a guessed runbook is refused. |
+
+\`status\` exits with 0 if every node is unsealed, one is active, and no problem is critical. Its JSON has, for each cluster, \`condition\`, \`serves\` (what the exit code says), \`problems\`, \`firing\`, \`unknown\`, \`unchecked\`, \`upgrade\` and \`nodes\`.
+
+## Shared options
+
+${markdownTable(
+  ["option", "what it does"],
+  [...SHARED].map(([flag, text]) => [inCode([flag]), text]),
+)}
+
+## Shell completion
+
+\`\`\`sh
+source <(sealwatch completion bash)     # in ~/.bashrc
+source <(sealwatch completion zsh)      # in ~/.zshrc, after compinit
+sealwatch completion fish | source      # in ~/.config/fish/config.fish
+\`\`\`
+
+${commands.map(section).join("\n\n")}
+`;
+}
+
+/** A command that only groups others has no section. */
+function below(parent: Command): readonly Command[] {
+  const visible = parent.createHelp().visibleCommands(parent);
+  return parent.commands
+    .filter((command) => visible.includes(command))
+    .toSorted((left, right) => (left.name() < right.name() ? -1 : 1))
+    .flatMap((command) =>
+      command.commands.length > 0 && command.registeredArguments.length === 0
+        ? below(command)
+        : [command, ...below(command)],
+    );
+}
+
+function wordsOf(command: Command): readonly string[] {
+  return [...(command.parent === null ? [] : wordsOf(command.parent)), command.name()];
+}
+
+function section(command: Command): string {
+  const options = command.options.filter(({ hidden }) => !hidden);
+  const shared = options.flatMap(({ long = "" }) => (SHARED.has(long) ? [long] : []));
+  const usage = command.registeredArguments.map((each) => (each.required ? nameOf(each) : `[${nameOf(each)}]`));
+  const rows = [
+    ...command.registeredArguments.filter(isExplained).map((each) => [inCode([nameOf(each)]), described(each)]),
+    ...options.filter(({ long = "" }) => !SHARED.has(long)).map((each) => [inCode([each.flags]), described(each)]),
+  ];
+  return [
+    `## ${wordsOf(command).join(" ")}`,
+    ...(usage.length === 0 ? [] : [`Arguments: ${inCode(usage)}`]),
+    sentence(command.description()) + (shared.length === 0 ? "" : ` Takes ${inCode(shared)}.`),
+    ...(rows.length === 0 ? [] : [markdownTable(["argument or option", "what it is"], rows)]),
+  ].join("\n\n");
+}
+
+function nameOf(argument: Argument): string {
+  return `${argument.name().toUpperCase()}${argument.variadic ? "…" : ""}`;
+}
+
+function isExplained({ description, argChoices }: Argument): boolean {
+  return description !== "" || argChoices !== undefined;
+}
+
+function described(item: Argument | Option): string {
+  const { description, argChoices } = item;
+  const defaultValue: unknown = item.defaultValue;
+  return [
+    sentence(description),
+    argChoices === undefined ? "" : `One of ${inCode(argChoices)}.`,
+    typeof defaultValue === "string" ? `Default: ${inCode([defaultValue])}.` : "",
+    "mandatory" in item && item.mandatory ? "Required." : "",
+  ]
+    .filter((part) => part !== "")
+    .join(" ");
+}
+
+/** A first word that is a value or a name, such as `name=value`, keeps its case. */
+function sentence(help: string): string {
+  return help === "" ? "" : `${asText(help).replace(/^[a-z](?=[a-z]*[ ,:])/u, (first) => first.toUpperCase())}.`;
+}
+
+function asText(help: string): string {
+  return help.replaceAll("<", "&lt;").replaceAll("*", "\\*");
+}
