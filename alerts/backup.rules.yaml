@@ -104,13 +104,13 @@ groups:
         annotations:
           summary: >-
             sealwatch cannot tell whether the newest backup of {{ $labels.vault_cluster }} at
-            {{ $labels.destination }} is a whole snapshot.
+            {{ $labels.destination }} is an intact snapshot.
           description: >-
             It counts as a backup without being verified.
             {{- $here := printf "vault_cluster=%q,destination=%q" $labels.vault_cluster $labels.destination }}
             {{- $inspect := printf "`sealwatch snapshot inspect --from %s`" $labels.destination }}
             {{- if printf "sealwatch_backup_last_object_unverified{%s,reason='unknown-format'} == 1" $here | query }}
-            It does not look like a snapshot: it is damaged, encrypted or packed again.
+            It does not look like a snapshot: it is corrupt, encrypted or packed again.
             Next: {{ $inspect }} says what it is. If this is intended, set `opaque: true` for the destination.
             {{- else if printf "sealwatch_backup_last_object_unverified{%s,reason='budget'} == 1" $here | query }}
             Reading it would exceed the budget for today
@@ -174,7 +174,7 @@ groups:
           description: >-
             Its last attempt failed, and no backup has landed there since. It tries again by itself.
             Next: read the cause in sealwatch's log. The usual ones are a token that may not read snapshots, a
-            destination that is full or refuses to be written, and a key service that is away.
+            destination that is full or refuses to be written, and an unavailable KMS.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultSnapshotFailing"
 
       - alert: VaultRestoreDrillFailed
@@ -197,7 +197,7 @@ groups:
             {{- with printf "time() - max(sealwatch_restore_drill_last_success_timestamp_seconds{vault_cluster=%q,destination=%q} > 0)" $labels.vault_cluster $labels.destination | query }}
             The last one that passed was {{ . | first | value | humanizeDuration }} ago.{{ end }}
             Next: `sealwatch doctor` and `/vault backup` say why it failed, and
-            `sealwatch snapshot inspect --from {{ $labels.destination }}` whether the snapshot is whole and which key
+            `sealwatch snapshot inspect --from {{ $labels.destination }}` whether the snapshot is intact and which key
             it needs. Remove the cause, then drill again.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/restore-drill?cluster={{ $labels.vault_cluster | urlquery }}&destination={{ $labels.destination | urlquery }}"
 

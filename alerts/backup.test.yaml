@@ -467,7 +467,7 @@ tests:
           - exp_labels: { severity: warning, runbook: restore-drill, vault_cluster: prod, destination: nfs }
             exp_annotations:
               summary: >-
-                sealwatch cannot tell whether the newest backup of prod at nfs is a whole snapshot.
+                sealwatch cannot tell whether the newest backup of prod at nfs is an intact snapshot.
               description: >-
                 It counts as a backup without being verified. sealwatch may not or could not read it, and tries again by
                 itself. Next: `sealwatch snapshot inspect --from nfs` names the cause; it may be archived, or reading
@@ -489,9 +489,9 @@ tests:
           - exp_labels: { severity: warning, runbook: restore-drill, vault_cluster: prod, destination: nfs }
             exp_annotations:
               summary: >-
-                sealwatch cannot tell whether the newest backup of prod at nfs is a whole snapshot.
+                sealwatch cannot tell whether the newest backup of prod at nfs is an intact snapshot.
               description: >-
-                It counts as a backup without being verified. It does not look like a snapshot: it is damaged, encrypted
+                It counts as a backup without being verified. It does not look like a snapshot: it is corrupt, encrypted
                 or packed again. Next: `sealwatch snapshot inspect --from nfs` says what it is. If this is intended, set
                 `opaque: true` for the destination.
               runbook_url: "https://sealwatch.example.org/runbooks/restore-drill?cluster=prod&destination=nfs"
@@ -509,7 +509,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: restore-drill, vault_cluster: prod, destination: nfs }
             exp_annotations:
-              summary: "sealwatch cannot tell whether the newest backup of prod at nfs is a whole snapshot."
+              summary: "sealwatch cannot tell whether the newest backup of prod at nfs is an intact snapshot."
               description: >-
                 It counts as a backup without being verified. Reading it would exceed the budget for today (10GB). Next:
                 verify it by hand with `sealwatch snapshot inspect --from nfs`. Then raise `verify.budget` of the
@@ -617,7 +617,7 @@ tests:
               description: >-
                 Its last attempt failed, and no backup has landed there since. It tries again by itself. Next: read the
                 cause in sealwatch's log. The usual ones are a token that may not read snapshots, a destination that is
-                full or refuses to be written, and a key service that is away.
+                full or refuses to be written, and an unavailable KMS.
               runbook_url: "/runbooks/diagnose?cluster=prod&alert=VaultSnapshotFailing"
 
   - name: "does not fire: one replica failed to take a snapshot, and another took it later"
@@ -679,7 +679,7 @@ tests:
               description: >-
                 Until a drill from there passes, do not count on restoring those backups. The last one that passed was
                 30m 0s ago. Next: `sealwatch doctor` and `/vault backup` say why it failed, and `sealwatch snapshot
-                inspect --from nfs` whether the snapshot is whole and which key it needs. Remove the cause, then drill
+                inspect --from nfs` whether the snapshot is intact and which key it needs. Remove the cause, then drill
                 again.
               runbook_url: "/runbooks/restore-drill?cluster=prod&destination=nfs"
 
@@ -702,7 +702,7 @@ tests:
               description: >-
                 Until a drill from there passes, do not count on restoring those backups. Next: `sealwatch doctor` and
                 `/vault backup` say why it failed, and `sealwatch snapshot inspect --from nfs` whether the snapshot is
-                whole and which key it needs. Remove the cause, then drill again.
+                intact and which key it needs. Remove the cause, then drill again.
               runbook_url: "/runbooks/restore-drill?cluster=prod&destination=nfs"
 
   - name: "does not fire: a destination that was never drilled has no failed drill"

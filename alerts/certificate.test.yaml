@@ -25,8 +25,8 @@ tests:
               summary: >-
                 The certificate that vault-0 of prod shows ends in 2d 0h 0m 0s.
               description: >-
-                From its end on, every client that checks it fails at vault-0. What ends may be the certificate of an
-                authority in its chain. Next: Renew it, unless a new one is on its disk. Then send SIGHUP to the process
+                From its end on, every client that checks it fails at vault-0. What ends may be the certificate of a
+                CA in its chain. Next: Renew it, unless a new one is on its disk. Then send SIGHUP to the process
                 of vault-0: it shows the new one. No restart is needed.
               runbook_url: "https://sealwatch.example.org/runbooks/certificate-expiry?cluster=prod"
 
@@ -49,8 +49,8 @@ tests:
               summary: >-
                 The certificate that vault-0 of prod shows has ended.
               description: >-
-                From its end on, every client that checks it fails at vault-0. What ends may be the certificate of an
-                authority in its chain. Next: renew it, and send SIGHUP to the process of vault-0. No restart is needed.
+                From its end on, every client that checks it fails at vault-0. What ends may be the certificate of a
+                CA in its chain. Next: renew it, and send SIGHUP to the process of vault-0. No restart is needed.
               runbook_url: "https://sealwatch.example.org/runbooks/certificate-expiry?cluster=prod"
 
   - name: "fires: a certificate of 90 days from seven days and from one day before its end"

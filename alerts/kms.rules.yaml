@@ -25,7 +25,7 @@ groups:
         annotations:
           summary: >-
             {{/* says */}}{{ with printf "sealwatch_problem{vault_cluster=%q,problem=~'key-service-away'}" $labels.vault_cluster | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "key-service-away" }}{{ $labels.vault_cluster }} cannot use its auto-unseal KMS: running nodes keep working, but one that restarts stays down.{{ end }}{{ else -}}
-            {{ $labels.vault_cluster }} cannot use the key service that unseals it{{ end }}
+            {{ $labels.vault_cluster }} cannot use its auto-unseal KMS{{ end }}
           description: >-
             The active node of {{ $labels.vault_cluster }} cannot use its KMS or HSM. Unsealed nodes go on; one that restarts now stays sealed or does not start.
             Unsealed: {{ with printf "sealwatch_cluster_unsealed_nodes{vault_cluster=%q}" $labels.vault_cluster | query }}{{ . | first | value }}{{ else }}unknown{{ end }} of {{ with printf "sealwatch_cluster_expected_nodes{vault_cluster=%q}" $labels.vault_cluster | query }}{{ . | first | value }}{{ else }}unknown{{ end }}.
@@ -50,8 +50,8 @@ groups:
             {{ with printf "sum(max by (backend) (sealwatch_kms_backend_healthy{vault_cluster=%q}))"
             $labels.vault_cluster | query }}Seals that work: {{ . | first | value }}. {{ end -}}
             What is seal-wrapped meanwhile can only be read with those.
-            Next: read the cause in the active node's log ("seal wrapper health check failed") and repair that key
-            service. Remove no seal until sys/seal-backend-status says fully_wrapped.
+            Next: read the cause in the active node's log ("seal wrapper health check failed") and repair that
+            KMS. Remove no seal until sys/seal-backend-status says fully_wrapped.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/kms-unavailable?cluster={{ $labels.vault_cluster | urlquery }}"
 
       - alert: VaultKmsKeyPendingDeletion

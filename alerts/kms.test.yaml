@@ -16,7 +16,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod }
             exp_annotations:
-              summary: "prod cannot use the key service that unseals it"
+              summary: "prod cannot use its auto-unseal KMS"
               description: >-
                 The active node of prod cannot use its KMS or HSM. Unsealed nodes go on; one that restarts now stays sealed or does not start.
                 Unsealed: 3 of 3.
@@ -162,7 +162,7 @@ tests:
                 prod cannot use its seal hsm, and depends on the others to unseal.
               description: >-
                 Seals that work: 1. What is seal-wrapped meanwhile can only be read with those. Next: read the cause in
-                the active node's log ("seal wrapper health check failed") and repair that key service. Remove no seal
+                the active node's log ("seal wrapper health check failed") and repair that KMS. Remove no seal
                 until sys/seal-backend-status says fully_wrapped.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 

@@ -22,5 +22,5 @@ groups:
           summary: "sealwatch cannot use {{ $labels.part }} as it is written"
           description: >-
             sealwatch does without {{ $labels.part }}, or uses it as it last was good. A cluster that is left out is not watched: no other alert fires for it.
-            Next: `sealwatch doctor` names file, line and column, and so do sealwatch's log and its web page. Correct that line of the configuration or of the file in runbooks.directory. A corrected runbook or cluster is taken with `POST /-/reload`, other parts at the next start.
+            Next: `sealwatch doctor` names file, line and column, and so do sealwatch's log and its web UI. Correct that line of the configuration or of the file in runbooks.directory. A corrected runbook or cluster is taken with `POST /-/reload`, other parts at the next start.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"

@@ -17,7 +17,7 @@ tests:
               summary: "sealwatch cannot use cluster prod as it is written"
               description: >-
                 sealwatch does without cluster prod, or uses it as it last was good. A cluster that is left out is not watched: no other alert fires for it.
-                Next: `sealwatch doctor` names file, line and column, and so do sealwatch's log and its web page. Correct that line of the configuration or of the file in runbooks.directory. A corrected runbook or cluster is taken with `POST /-/reload`, other parts at the next start.
+                Next: `sealwatch doctor` names file, line and column, and so do sealwatch's log and its web UI. Correct that line of the configuration or of the file in runbooks.directory. A corrected runbook or cluster is taken with `POST /-/reload`, other parts at the next start.
               runbook_url: "https://sealwatch.example.org/"
 
   - name: "fires: once for each part, and once for two replicas of sealwatch"

@@ -57,7 +57,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "The newest backup of {{ $labels.vault_cluster }} is corrupt or truncated: it cannot be restored."
-          description: "Next: Look at the job that makes it. An empty file comes from a standby, which only points to the leader, a text from a token that is refused, half a snapshot from a key service that is away or a full disk. `vault operator raft snapshot save` then fails; `curl` does not. A wrong checksum comes from the disk or the transfer. `sealwatch doctor` names the file and what is wrong with it."
+          description: "Next: Look at the job that makes it. An empty file comes from a standby, which only points to the leader, a text from a token that is refused, half a snapshot from an unavailable KMS or a full disk. `vault operator raft snapshot save` then fails; `curl` does not. A wrong checksum comes from the disk or the transfer. `sealwatch doctor` names the file and what is wrong with it."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCertificateEnded
         expr: |
@@ -127,7 +127,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "The certificate of {{ $labels.vault_node }} is signed by an unknown CA, so sealwatch cannot check the node."
-          description: "Next: Set `tls.caFile` of {{ $labels.vault_cluster }} to the certificate of that authority. Then see that the clients of {{ $labels.vault_cluster }} know it too."
+          description: "Next: Set `tls.caFile` of {{ $labels.vault_cluster }} to the certificate of that CA. Then see that the clients of {{ $labels.vault_cluster }} know it too."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultClusterChanged
         expr: |
@@ -155,7 +155,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_node }} closes each connection from sealwatch at once: it seems to reject the client certificate."
-          description: "Next: Set `tls.certFile` and `tls.keyFile` of {{ $labels.vault_cluster }} to a certificate of the authority in `tls_client_ca_file` of {{ $labels.vault_node }}. Was that file changed? {{ $labels.vault_node }} reads it only at its start."
+          description: "Next: Set `tls.certFile` and `tls.keyFile` of {{ $labels.vault_cluster }} to a certificate of the CA in `tls_client_ca_file` of {{ $labels.vault_node }}. Was that file changed? {{ $labels.vault_node }} reads it only at its start."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultClocksApart
         expr: |
@@ -327,7 +327,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} lacks the current encryption key: it cannot read new data or forward requests."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='missing-key'}` $labels.vault_cluster $labels.vault_node | query }}The usual cause is a rotation of the keyring that was cut off. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Restart {{ $labels.vault_node }} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when the quorum looks at risk: one node at a time, and never the leader. The usual cause is a rotation of the keyring that was cut off.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='missing-key'}` $labels.vault_cluster $labels.vault_node | query }}The usual cause is a rotation of the keyring that was interrupted. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Restart {{ $labels.vault_node }} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when the quorum looks at risk: one node at a time, and never the leader. The usual cause is a rotation of the keyring that was interrupted.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultVersionsDiffer
         expr: |
@@ -581,7 +581,7 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "A member of {{ $labels.vault_cluster }} does not answer its leader: it is sealed, stopped or cut off."
+          summary: "A member of {{ $labels.vault_cluster }} does not answer its leader: it is sealed, stopped or disconnected."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='unheard-member'}` $labels.vault_cluster $labels.vault_node | query }}Run `vault status` on its machine. sealwatch has only one address and cannot ask it. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Run `vault status` on its machine. Then start or unseal it. sealwatch has only one address and cannot ask it.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultKeySharesDiffer

@@ -24,7 +24,7 @@ groups:
           description: >-
             {{ with printf "sealwatch_cluster_lock_held_since_timestamp_seconds{vault_cluster=%q}" $labels.vault_cluster
             | query }}A run holds the cluster's lock, and other runs that need it must wait. {{ end -}}
-            Next: open the run from sealwatch's web page or from its card in Slack. Approve or answer it, retry a gate
+            Next: open the run from sealwatch's web UI or from its card in Slack. Approve or answer it, retry a gate
             that has expired, or abort the run if it is no longer needed.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"
 
@@ -44,7 +44,7 @@ groups:
             sealwatch began a change on {{ $labels.vault_cluster }} and cannot tell whether it took effect.
           description: >-
             The run waits for an approver, and keeps the cluster's lock if it has it.
-            Next: open the run from sealwatch's web page or from its card in Slack; it names the call and what is known.
+            Next: open the run from sealwatch's web UI or from its card in Slack; it names the call and what is known.
             Look at the cluster itself, and then mark the call as done or retry it. Do not repeat it by hand before
             that.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"

@@ -21,7 +21,7 @@ tests:
                 A run of lost-peer on prod waits for an approval or a decision that has not come.
               description: >-
                 A run holds the cluster's lock, and other runs that need it must wait. Next: open the run from
-                sealwatch's web page or from its card in Slack. Approve or answer it, retry a gate that has expired, or
+                sealwatch's web UI or from its card in Slack. Approve or answer it, retry a gate that has expired, or
                 abort the run if it is no longer needed.
               runbook_url: "https://sealwatch.example.org/"
 
@@ -40,7 +40,7 @@ tests:
               summary: >-
                 A run of lost-peer on prod waits for an approval or a decision that has not come.
               description: >-
-                Next: open the run from sealwatch's web page or from its card in Slack. Approve or answer it, retry a
+                Next: open the run from sealwatch's web UI or from its card in Slack. Approve or answer it, retry a
                 gate that has expired, or abort the run if it is no longer needed.
               runbook_url: "https://sealwatch.example.org/"
 
@@ -62,7 +62,7 @@ tests:
                 sealwatch began a change on prod and cannot tell whether it took effect.
               description: >-
                 The run waits for an approver, and keeps the cluster's lock if it has it. Next: open the run from
-                sealwatch's web page or from its card in Slack; it names the call and what is known. Look at the cluster
+                sealwatch's web UI or from its card in Slack; it names the call and what is known. Look at the cluster
                 itself, and then mark the call as done or retry it. Do not repeat it by hand before that.
               runbook_url: "https://sealwatch.example.org/"
 

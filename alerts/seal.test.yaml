@@ -23,10 +23,10 @@ tests:
             exp_annotations:
               summary: "vault-2 of prod is sealed"
               description: >-
-                vault-2 runs but serves nobody: it is sealed.
+                vault-2 runs but serves no requests: it is sealed.
                 Seal: shamir.
                 Key shares given: 1 of 3.
-                Next: open the runbook before you restart anything. With auto-unseal the cause is usually the key service, and a restart then seals a working node too; with shamir, holders of key shares are needed.
+                Next: open the runbook before you restart anything. With auto-unseal the cause is usually the KMS, and a restart then seals a working node too; with shamir, holders of key shares are needed.
               runbook_url: "https://sealwatch.example.org/runbooks/sealed-node?cluster=prod&node=vault-2"
 
   - name: "fires: once, when two replicas of sealwatch both see the sealed node"
@@ -241,7 +241,7 @@ tests:
             exp_annotations:
               summary: "prod was sealed on purpose at 1970-01-01 14:44 UTC (run-1). Do not unseal."
               description: >-
-                vault-2 runs but serves nobody: it is sealed.
+                vault-2 runs but serves no requests: it is sealed.
                 Seal: unknown, it does not answer now.
                 Key shares given: unknown of unknown.
                 Next: Do not unseal. Do not start or restart a node with auto-unseal. When the incident is over, lift the seal with reopen-after-seal.
@@ -261,10 +261,10 @@ tests:
             exp_annotations:
               summary: "vault-2 of prod is sealed"
               description: >-
-                vault-2 runs but serves nobody: it is sealed.
+                vault-2 runs but serves no requests: it is sealed.
                 Seal: unknown, it does not answer now.
                 Key shares given: unknown of unknown.
-                Next: open the runbook before you restart anything. With auto-unseal the cause is usually the key service, and a restart then seals a working node too; with shamir, holders of key shares are needed.
+                Next: open the runbook before you restart anything. With auto-unseal the cause is usually the KMS, and a restart then seals a working node too; with shamir, holders of key shares are needed.
               runbook_url: "/runbooks/sealed-node?cluster=prod&node=vault-2"
 
   - name: "fires: while it is being reopened"
@@ -281,7 +281,7 @@ tests:
             exp_annotations:
               summary: "vault-2 was sealed on purpose, and run-1 is reopening it."
               description: >-
-                vault-2 runs but serves nobody: it is sealed.
+                vault-2 runs but serves no requests: it is sealed.
                 Seal: unknown, it does not answer now.
                 Key shares given: unknown of unknown.
                 Next: Unseal only when run-1 asks for it.
@@ -301,8 +301,8 @@ tests:
             exp_annotations:
               summary: "Upgrade in progress (run-1). vault-2 of prod is sealed"
               description: >-
-                vault-2 runs but serves nobody: it is sealed.
+                vault-2 runs but serves no requests: it is sealed.
                 Seal: unknown, it does not answer now.
                 Key shares given: unknown of unknown.
-                Next: open the runbook before you restart anything. With auto-unseal the cause is usually the key service, and a restart then seals a working node too; with shamir, holders of key shares are needed.
+                Next: open the runbook before you restart anything. With auto-unseal the cause is usually the KMS, and a restart then seals a working node too; with shamir, holders of key shares are needed.
               runbook_url: "/runbooks/sealed-node?cluster=prod&node=vault-2"

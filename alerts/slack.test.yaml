@@ -16,7 +16,7 @@ tests:
             exp_annotations:
               summary: "sealwatch cannot bring its messages in Slack up to date"
               description: >-
-                Messages wait for Slack: alerts get no card, and approvers are not asked. Nothing is lost, and the terminal and the web pages work.
+                Messages wait for Slack: alerts get no card, and approvers are not asked. Nothing is lost, and the terminal and the web UI work.
                 Next: type /vault status, which names a channel or a token that Slack refuses, or run sealwatch slack check.
               runbook_url: "https://sealwatch.example.org/"
 
@@ -94,7 +94,7 @@ tests:
                 sealwatch has no connection to Slack: its buttons and commands do nothing there.
               description: >-
                 Gates cannot be approved in Slack, and cards may be missing. Runs go on, and the terminal and the web
-                pages work. Next: open /-/ready of sealwatch, which says why, or run sealwatch slack check. It connects
+                UI work. Next: open /-/ready of sealwatch, which says why, or run sealwatch slack check. It connects
                 again by itself, also with a token that was replaced in its file.
               runbook_url: "https://sealwatch.example.org/"
 

@@ -246,7 +246,7 @@ tests:
       outcome: stopped
       says: [The data is in file storage]
 
-  - name: a key service that is away is a warning, and does not block the way back
+  - name: an unavailable KMS is a warning, and does not block the way back
     cluster: { seal: awskms, faults: [{ kms: down }] }
     people: [{ at: loss, abort: the key service comes first }]
     expect:

@@ -104,7 +104,7 @@ function receive({ store, clock, onGroup, hasOwnAlerts, refuse, logger = silentL
       return;
     }
     const { truncatedAlerts } = parsed.data;
-    if (truncatedAlerts > 0) logger.warn("alert group was cut off by max_alerts", { truncated: truncatedAlerts });
+    if (truncatedAlerts > 0) logger.warn("alert group was truncated by max_alerts", { truncated: truncatedAlerts });
     const whole = toAlertGroup(parsed.data, receivedAt);
     const group = hasOwnAlerts === true ? await joinOwnAlerts(store, whole) : whole;
     if (group !== undefined) await store.put(group, (known, told) => nextGroup(known, told, truncatedAlerts));

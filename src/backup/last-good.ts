@@ -120,7 +120,7 @@ function chosenPlaces(places: readonly BackupPlace[], { destination }: LastGoodS
 const FLAWS: Readonly<Record<Flaw, string>> = {
   empty: "is empty",
   "too-small": "is too small for a snapshot",
-  "cut-off": "is cut off at its end",
+  "cut-off": "is truncated",
   "no-snapshot": "is not a snapshot",
   damaged: "is damaged",
 };

@@ -78,7 +78,7 @@ function addServerCommands(program: Command, cli: Cli): void {
   const { io, env, signal, done } = cli;
   program
     .command("serve")
-    .description("run the exporter, the Slack bot, the Alertmanager webhook and the web pages")
+    .description("run the exporter, the Slack bot, the Alertmanager webhook and the web UI")
     .addOption(configOption(env))
     .option(
       "--web-config-file <file>",
@@ -115,7 +115,7 @@ function addServerCommands(program: Command, cli: Cli): void {
     .option("--tour", "play two incidents automatically in the terminal, then exit", false)
     .option("--vault-bin <path>", "start a real cluster with this bao or vault binary instead of the simulated one")
     .option("--upgrade-bin <path>", "with --vault-bin: the newer binary, for playing the upgrade")
-    .option("--port <number>", "port for the metrics and web pages; 0 picks a free one", "9410")
+    .option("--port <number>", "port for the metrics and the web UI; 0 picks a free one", "9410")
     .action(async (options: { tour: boolean; vaultBin?: string; upgradeBin?: string; port: string }) => {
       const { demo } = await import("./subcommands/demo.ts");
       done(await demo(io, options, signal));

@@ -37,7 +37,7 @@ function addInspect(snapshot: Command, cli: Cli): void {
   snapshot
     .command("inspect [file-or-url]")
     .description(
-      "verify a snapshot from a file, - (stdin), or an https, s3, gs or azure URL, and say what a restore needs; exit code 1 if it is not whole, 2 if it cannot be read",
+      "verify a snapshot from a file, - (stdin), or an https, s3, gs or azure URL, and say what a restore needs; exit code 1 if it is not intact, 2 if it cannot be read",
     )
     .option("--from <destination>", "read the newest backup of this destination, or the named file in it")
     .option("--cluster <name>", "the destination's cluster; required if several have a destination of that name")
@@ -52,7 +52,7 @@ function addInspect(snapshot: Command, cli: Cli): void {
 function addFetch(snapshot: Command, cli: Cli): void {
   snapshot
     .command("fetch <file>")
-    .description("copy the newest snapshot that is whole into a new file; exit code 1 if there is none")
+    .description("copy the newest intact snapshot into a new file; exit code 1 if there is none")
     .option("--cluster <name>", "the cluster whose backups are searched; required if there are several")
     .option("--from <destination>", "search only this destination of clusters[].backups")
     .option("--snapshot <name>", "take this file name or key instead of the newest")

@@ -6,7 +6,7 @@ import { reportKindOf } from "./sections/backup/reports.ts";
 import type { RestoreDrill } from "./sections/backup/restore-drill.ts";
 import { drillCredentials, type ClusterConfig } from "./sections/cluster.ts";
 
-const OWN_NODE = "this is a node of the cluster itself, which its copy must never reach; list only the key service";
+const OWN_NODE = "this is a node of the cluster itself, which its copy must never reach; list only the KMS";
 
 const ONLY_REPORTS =
   "a drill needs a file, and this cluster's `backups` only report; add the directory or bucket where they land";

@@ -174,7 +174,7 @@ function refused({ SKIP_VERIFY, CAPATH }: Variables, { tls }: ClusterConfig): re
       ? []
       : [
           `${SKIP_VERIFY.variable} is refused: anyone impersonating the node would get the token; ` +
-            "unset it, and name the authority in VAULT_CACERT or the certificate's name in VAULT_TLS_SERVER_NAME",
+            "unset it, and name the CA in VAULT_CACERT or the certificate's name in VAULT_TLS_SERVER_NAME",
         ]),
     ...(CAPATH === undefined || tls.caFile !== undefined
       ? []

@@ -19,7 +19,7 @@ export const Config = z.strictObject({
     .string()
     .refine((text) => readBindAddress(text) !== undefined, NOT_HOST_AND_PORT)
     .default("127.0.0.1:9410")
-    .describe("Address and port for metrics, web pages and the webhook."),
+    .describe("Address and port for metrics, the web UI and the webhook."),
   externalUrl: LenientBaseUrl.optional().describe(
     "URL at which people reach sealwatch, used in links. Default: http://<listen>.",
   ),

@@ -158,7 +158,7 @@ function checkChoices(tls: TlsServerConfig): readonly Problem[] {
     [
       verifies && tls.client_ca_file === undefined,
       "client_auth_type",
-      "without client_ca_file, a certificate from any public authority would be accepted; name the authority",
+      "without client_ca_file, a certificate from any public CA would be accepted; name your CA",
     ],
     [
       auth === "none" && tls.client_ca_file !== undefined,

@@ -9,7 +9,7 @@ import { formatDuration } from "../lib/duration.ts";
 const FLAWS: Readonly<Record<Flaw, string>> = {
   empty: "is empty",
   "too-small": "is too small for a snapshot",
-  "cut-off": "is cut off at its end",
+  "cut-off": "is truncated",
   "no-snapshot": "is text, not a snapshot",
   damaged: "is damaged",
 };

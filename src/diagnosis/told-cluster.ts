@@ -208,7 +208,7 @@ function detailOf({ state, seal }: Word): string {
   if (seal === undefined) return "";
   if (state !== "sealed") return `seal ${seal.type}`;
   if (seal.migration) return `seal ${seal.type}: a seal migration is pending`;
-  if (seal.type !== "shamir") return `seal ${seal.type}: look at its key service first`;
+  if (seal.type !== "shamir") return `seal ${seal.type}: check its KMS first`;
   return `seal shamir: ${seal.progress} of ${seal.threshold} key shares entered`;
 }
 

@@ -199,7 +199,7 @@ export const LISTENER_READINGS: readonly Reading[] = [
   ),
   certificateReading(
     "sealwatch_node_certificate_chain_not_after_timestamp_seconds",
-    `When the first certificate expires in the chain from the listener's up to the authority, as a Unix time. ${ALSO_BAD}`,
+    `When the first certificate expires in the chain from the listener's up to the CA, as a Unix time. ${ALSO_BAD}`,
     ({ chainNotAfter }) => chainNotAfter / 1000,
   ),
   certificateReading(
@@ -209,7 +209,7 @@ export const LISTENER_READINGS: readonly Reading[] = [
   ),
   certificateReading(
     "sealwatch_node_certificate_trusted",
-    `1 if tls.caFile (else the system's authorities) vouches for the listener's certificate now, 0 if not: unknown authority, expired, not yet valid. ${ALSO_BAD}`,
+    `1 if tls.caFile (else the system's CAs) vouches for the listener's certificate now, 0 if not: unknown CA, expired, not yet valid. ${ALSO_BAD}`,
     ({ trusted }) => Number(trusted),
   ),
   {

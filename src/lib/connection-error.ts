@@ -119,7 +119,7 @@ function sentencesOf(code: string, address: string | undefined): Sentences {
     "not-tls": [`${it} does not speak TLS`, "check the port, and whether the address must begin with http://"],
     "client-certificate": [`${it} wants a valid client certificate`, "configure one that it trusts"],
     "certificate-name": [`${certificate} has another name`, "use a name that is in it"],
-    "certificate-authority": [`${certificate} is from an unknown authority`, "name its CA in NODE_EXTRA_CA_CERTS"],
+    "certificate-authority": [`${certificate} is from an unknown CA`, "name its CA in NODE_EXTRA_CA_CERTS"],
     "certificate-expired": [`${certificate} has expired`, "renew the certificate of the server"],
     "certificate-not-yet-valid": [`${certificate} is not valid yet`, "compare the clocks of both machines"],
     "certificate-refused": [

@@ -113,7 +113,7 @@ export const Change = z
     database: z.enum(DATABASE_FAULTS).optional().describe("What is wrong with the connection database/config/orders."),
     keyring: z.literal("rotated").optional().describe("The key that encrypts storage is rotated, but not by the run."),
     storage: z.enum(["up", "down"]).optional().describe("PostgreSQL or Consul, if the cluster keeps its data there."),
-    kms: z.enum(["up", "down"]).optional().describe("The key service, and with it auto-unseal."),
+    kms: z.enum(["up", "down"]).optional().describe("The KMS, and with it auto-unseal."),
     kmsKey: KeySetting.optional().describe("What `kms.keys` finds from now on; what is left out stays as it is."),
     audit: z
       .enum(["works", "slow", "blocks", "one blocks", "fails"])

@@ -26,7 +26,7 @@ export const KubernetesChange = z.strictObject({
     .union([z.int().min(0), z.literal("none")], "a number, or `none`")
     .optional()
     .describe("Of the PodDisruptionBudget; at first what raft can lose."),
-  stranded: Names.optional().describe("Nodes whose host is away: their pods, once deleted, stay terminating."),
+  stranded: Names.optional().describe("Nodes whose host is unavailable: their pods, once deleted, stay terminating."),
   broken: Names.optional().describe("Nodes whose next pod does not start."),
   recreate: Names.optional().describe("The pods of these nodes are deleted and made anew, but not by the run."),
   pressures: Names.optional().describe("Conditions of every host, such as `DiskPressure`."),

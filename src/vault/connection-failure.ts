@@ -9,13 +9,13 @@ import { callFailure, uncertain, type Call, type Explanation } from "./call.ts";
 export type Limits = { readonly connectMs: number; readonly timeoutMs: number; readonly maxBytes: number };
 
 const ADVICE = {
-  "certificate-authority": "set tls.caFile to the authority's certificate",
+  "certificate-authority": "set tls.caFile to the CA's certificate",
   "certificate-name": "set tls.serverName to a name that is in the certificate",
   "not-http": "check the port: 8201 is the cluster's own",
 };
 
 const ENDED_ADVICE =
-  "check whether the server restarted, or refuses our client certificate (tls.certFile): it reads the authority of these only at its start";
+  "check whether the server restarted, or refuses our client certificate (tls.certFile): it reads the CA of these only at its start";
 
 /** These are about our own machine, network, resolver or connection pool, and say nothing about the server. */
 const OWN_SIDE: readonly string[] = ["EAI_AGAIN", "ENETUNREACH", "ENETDOWN", "UND_ERR_CLOSED", "UND_ERR_DESTROYED"];

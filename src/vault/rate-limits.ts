@@ -138,7 +138,7 @@ function notAsked({ nodeName, address }: VaultTransport, asked: Asked, milliseco
   return callFailure(call, {
     reason: "rate-limited",
     retryable: true,
-    why: `a request limit refused sealwatch, which asks again in ${formatDuration(milliseconds)}`,
+    why: `a rate limit quota refused sealwatch, which asks again in ${formatDuration(milliseconds)}`,
     advice: "raise the limit, or exempt the path in sys/quotas/config",
   });
 }

@@ -89,7 +89,7 @@ const CASES: readonly { name: string; sent: readonly Written[]; inhibited: reado
     inhibited: ["VaultKmsUnavailable"],
   })),
   {
-    name: "a key service that is away hides no sealed node",
+    name: "an unavailable KMS hides no sealed node",
     sent: ["VaultKmsUnavailable", "VaultNodeSealed vault_node=vault-2"],
     inhibited: [],
   },

@@ -104,7 +104,7 @@ describe("the age of backups in a terminal, which has no watches", () => {
   it.each([
     { verify: true, at: 1_000_000, leftOut: [expect.stringMatching(/^nas: b.snap is damaged \(.+\)$/u)] },
     { verify: false, at: 2_000_000, leftOut: [] },
-  ])("does not count a damaged one if `verify` is true, here $verify", async ({ verify, at, leftOut }) => {
+  ])("does not count a corrupt one if `verify` is true, here $verify", async ({ verify, at, leftOut }) => {
     await using directory = await temporaryDirectory();
     const put = async (name: string, content: Buffer, seconds: number): Promise<void> => {
       await writeFile(join(directory.path, name), content);

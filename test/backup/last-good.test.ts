@@ -59,7 +59,7 @@ describe("the last good snapshot", () => {
       found: "near: 1.snap",
       passedOver: [
         "near: 4.snap is empty",
-        "near: 3.snap is cut off at its end",
+        "near: 3.snap is truncated",
         expect.stringMatching(/^near: 2.snap is damaged: /u),
       ],
       unread: [],

@@ -169,7 +169,7 @@ describeWith(["zstd"], "a packed snapshot", () => {
     await fetchSnapshot(place.storage, "fresh.tar.zst", { signal, keep: async (each) => void drilled.push(each) });
 
     expect(page).not.toMatch(/^sealwatch_backup_last_object_unverified.* 1$/mu);
-    expect(inspected).toContain("holds a whole snapshot, in tar in zstd.");
+    expect(inspected).toContain("holds an intact snapshot, in tar in zstd.");
     expect((await readFile(join(folder.path, "got.snap"))).equals(fresh)).toBe(true);
     // rebuild-from-snapshot has people compare this checksum with that of the fetched file.
     expect(found.read.sha256).toBe(createHash("sha256").update(fresh).digest("hex"));

@@ -51,8 +51,8 @@ describe("readSnapshot", () => {
   const whole = packSnapshot(snapshotParts());
   const spoiled: readonly { readonly name: string; readonly file: Buffer; readonly why: string }[] = [
     { name: "is empty", file: Buffer.alloc(0), why: "is empty" },
-    { name: "is cut off in its gzip", file: whole.subarray(0, -9), why: "cut off" },
-    { name: "lacks the last byte", file: whole.subarray(0, -1), why: "cut off" },
+    { name: "is cut off in its gzip", file: whole.subarray(0, -9), why: "gzip is truncated" },
+    { name: "lacks the last byte", file: whole.subarray(0, -1), why: "gzip is truncated" },
     { name: "has a byte behind it", file: Buffer.concat([whole, Buffer.from([7])]), why: "gzip" },
     { name: "has a zero behind it", file: Buffer.concat([whole, Buffer.from([0])]), why: "after the end of its gzip" },
     { name: "is a page of a proxy", file: Buffer.from("<html>502</html>"), why: "HTML" },

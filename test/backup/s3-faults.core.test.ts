@@ -325,7 +325,7 @@ describeWith(["openssl"], "a bucket whose server has a certificate", () => {
     expect(await listOutside(server.endpoint)).toMatchObject({
       reason: "unreachable",
       message: expect.stringContaining(
-        "its certificate is from an unknown authority; name its CA in s3.caFile or NODE_EXTRA_CA_CERTS",
+        "its certificate is from an unknown CA; name its CA in s3.caFile or NODE_EXTRA_CA_CERTS",
       ),
     });
   });

@@ -174,7 +174,7 @@ describeWith(["openssl"], "a server with a certificate of a private authority", 
     const list = async (more: object) =>
       await openPlace(backupAt(endpoint, { ...KEYS, roleArn: ROLE, ...more }), { env: ENV }).list(never);
 
-    await expect(list({})).rejects.toThrow(`the role ${ROLE} failed: its certificate is from an unknown authority`);
+    await expect(list({})).rejects.toThrow(`the role ${ROLE} failed: its certificate is from an unknown CA`);
     await list({ caFile: authority.caFile });
 
     expect(asked.map(({ Action }) => Action)).toEqual(["AssumeRole", "List"]);

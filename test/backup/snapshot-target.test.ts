@@ -38,7 +38,7 @@ describe("snapshots in a directory", () => {
     await using on = await world();
     await expect(on.save(inPieces(FILE.subarray(0, -30), 50))).rejects.toMatchObject({
       reason: "invalid-answer",
-      message: expect.stringMatching(/^cannot keep the snapshot night[.]snap: its gzip is cut off; /u),
+      message: expect.stringMatching(/^cannot keep the snapshot night[.]snap: its gzip is truncated; /u),
     });
     expect(await on.files()).toEqual([]);
   });

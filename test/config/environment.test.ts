@@ -79,7 +79,7 @@ describe("without a configuration file", () => {
       env: { VAULT_ADDR: ADDRESS, BAO_SKIP_VERIFY: "1" },
       said:
         "environment:1:1: BAO_SKIP_VERIFY is refused: anyone impersonating the node would get the token; unset it, and name the " +
-        "authority in VAULT_CACERT or the certificate's name in VAULT_TLS_SERVER_NAME (environment)",
+        "CA in VAULT_CACERT or the certificate's name in VAULT_TLS_SERVER_NAME (environment)",
     },
     {
       name: "a directory of authorities",

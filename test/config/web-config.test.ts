@@ -178,7 +178,7 @@ rate_limit:
     {
       name: "a verifying policy without an authority",
       text: `${TLS}  client_auth_type: RequireAndVerifyClientCert\n`,
-      says: "web.yaml:4:21: without client_ca_file, a certificate from any public authority would be accepted; name the authority (web-config)",
+      says: "web.yaml:4:21: without client_ca_file, a certificate from any public CA would be accepted; name your CA (web-config)",
     },
     {
       name: "an authority that nobody is asked about",

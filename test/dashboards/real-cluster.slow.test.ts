@@ -10,7 +10,7 @@ import { watchCluster, type WatchedCluster } from "./watched-cluster.ts";
 
 /** The panels for which this cluster has nothing, with what they say instead. */
 const EMPTY: Readonly<Record<string, string>> = {
-  "Key service": "Shamir, or not checked",
+  KMS: "Shamir, or not checked",
   "KMS key": "needs kmsKeys",
   "Link to the primary": "Enterprise secondary only",
   "Licence ends in": "Vault Enterprise only",

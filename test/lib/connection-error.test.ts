@@ -23,7 +23,7 @@ describe.each(CLIENTS)("the client of $client", ({ tell }) => {
     { code: "CERT_NOT_YET_VALID", says: /certificate is not valid yet.*; compare the clocks of both machines$/u },
     { code: "CERT_HAS_EXPIRED", says: /certificate has expired.*; renew the certificate of the server$/u },
     { code: "ERR_TLS_CERT_ALTNAME_INVALID", says: /certificate has another name/u },
-    { code: "UNABLE_TO_GET_ISSUER_CERT", says: /certificate is from an unknown authority/u },
+    { code: "UNABLE_TO_GET_ISSUER_CERT", says: /certificate is from an unknown CA/u },
     { code: "ECONNREFUSED", says: /nothing listens there/u },
     { code: "EAI_AGAIN", says: /name does not resolve/u },
     { code: "EHOSTUNREACH", says: /there is no route/u },

@@ -57,7 +57,7 @@ describeWith(["openssl"], "TLS", () => {
     await using server = await startTlsServer(certificate);
     const expected = {
       reason: "unreachable",
-      message: `cannot read sys/leader on vault-0: the certificate of ${server.address} is from an unknown authority; set tls.caFile to the authority's certificate`,
+      message: `cannot read sys/leader on vault-0: the certificate of ${server.address} is from an unknown CA; set tls.caFile to the CA's certificate`,
     };
 
     await expect(read(server.address, { caFile: stranger.caFile })).rejects.toMatchObject(expected);

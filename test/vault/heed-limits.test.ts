@@ -56,7 +56,7 @@ it("asks nothing while a limit refuses it, and says when it will", async () => {
   await time.advance(4000);
 
   expect(await ask("sys/audit")).toBe(
-    "cannot read sys/audit on vault-0: a request limit refused sealwatch, which asks again in 6s; raise the limit, or exempt the path in sys/quotas/config",
+    "cannot read sys/audit on vault-0: a rate limit quota refused sealwatch, which asks again in 6s; raise the limit, or exempt the path in sys/quotas/config",
   );
   expect(refused).toEqual([0]);
   await time.advance(6000);
@@ -99,7 +99,7 @@ it("refuses at once a read whose turn would come after its time limit", async ()
   await time.advance(10_000);
   await ask("sys/leader");
 
-  expect(await ask("sys/audit", { timeoutMs: 400 })).toContain("a request limit refused sealwatch");
+  expect(await ask("sys/audit", { timeoutMs: 400 })).toContain("a rate limit quota refused sealwatch");
 });
 
 it("reads everything again within three minutes after the limit was raised", async () => {

@@ -49,7 +49,7 @@ const unverified = highest("sealwatch_backup_last_object_unverified", "destinati
 const verified = stat({
   title: "Content of the newest backup",
   description:
-    "Verified: read to its end, and whole by its checksums. A damaged file does not count as a backup. Only a restore proves one.",
+    "Verified: read to its end, and intact by its checksums. A corrupt file does not count as a backup. Only a restore proves one.",
   query: {
     "{{destination}}": [
       `3 * ${found('result!~"verified|pending|budget|unreadable|foreign"')}`,
@@ -57,7 +57,7 @@ const verified = stat({
       `1 + ${unverified}`,
     ].join(" or "),
   },
-  words: { 0: ["verified", "green"], 1: ["not read", "text"], 2: ["unverified", "orange"], 3: ["damaged", "red"] },
+  words: { 0: ["verified", "green"], 1: ["not read", "text"], 2: ["unverified", "orange"], 3: ["corrupt", "red"] },
   empty: "no backup, or opaque",
   runbook: "stale-backup",
 });

@@ -93,7 +93,7 @@ const certificate = stat({
 });
 
 const keyService = stat({
-  title: "Key service",
+  title: "KMS",
   description:
     "Whether the active node could use the KMS or HSM that unseals it. Vault checks every 10 minutes, so a new leader may not say yet.",
   query: lowest("sealwatch_kms_healthy"),
@@ -106,8 +106,7 @@ const keyIn = (state: string): string => `sealwatch_kms_key_state{${CLUSTER}, st
 
 const kmsKey = stat({
   title: "KMS key",
-  description:
-    "The state of each key of `kmsKeys`, as the key service tells it to sealwatch. Only an enabled key unseals.",
+  description: "The state of each key of `kmsKeys`, as the KMS reports it to sealwatch. Only an enabled key unseals.",
   query: {
     "{{key}}": `2 * max by (key) (${keyIn("pending-deletion")} == 1) or min by (key) (${keyIn("enabled")}) or 0 * ${highest("sealwatch_kms_key_read_success", "key")} + 3`,
   },

@@ -37,7 +37,7 @@ taken from there, with a warning that says what to write. [Store](store.md#locat
 the rules for the store. An address must not hold a user or a password, and only a probe's address may have a query.
 
 The server starts with the valid parts. It leaves out a cluster, backup, probe, program or optional section that is
-wrong, and says so in the log, in \`sealwatch doctor\`, on the web page and in \`sealwatch_misconfigured\`.
+wrong, and says so in the log, in \`sealwatch doctor\`, in the web UI and in \`sealwatch_misconfigured\`.
 
 - A wrong \`access\` is left out as a whole, so it gives no person a role.
 - With a wrong \`alertmanager\` the webhook answers 503, so that Alertmanager keeps the alerts and tries again.

@@ -20,7 +20,7 @@ export const backupAge = defineCheck({
     left_out: z
       .string()
       .describe(
-        "What was ignored, as text: damaged files, files with another suffix, folders, destinations that cannot be listed, jobs that failed or are suspended.",
+        "What was ignored, as text: corrupt files, files with another suffix, folders, destinations that cannot be listed, jobs that failed or are suspended.",
       ),
   }),
   sentence: (result) =>

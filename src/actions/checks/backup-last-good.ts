@@ -15,7 +15,7 @@ const MOST = 5;
  */
 export const backupLastGood = defineCheck({
   name: "backup.last-good",
-  summary: "Find the newest snapshot that is whole",
+  summary: "Find the newest intact snapshot",
   input: z.strictObject({
     destination: z.string().optional().describe("Only this destination is searched; empty means all."),
     name: z.string().optional().describe("Only this file name or key is tried; empty means the newest eight of each."),
@@ -39,7 +39,7 @@ export const backupLastGood = defineCheck({
     cluster_id: z.string().describe("The id of the cluster that wrote it; known when `product` is."),
     served_time: z.string().describe("When sealwatch last saw a node of the cluster lead."),
     served_index: z.int().describe("The raft index that this leader had committed then."),
-    passed_over: z.array(z.string()).describe("Newer snapshots that are damaged or of another cluster, each with why."),
+    passed_over: z.array(z.string()).describe("Newer snapshots that are corrupt or of another cluster, each with why."),
     unread: z
       .array(z.string())
       .describe("Destinations and files that could not be read, each with why. They may hold a newer snapshot."),

@@ -21,9 +21,9 @@ const Shown = z.object({
     .enum(["good", "ends-soon", "ended", "not-begun", "other-name", "unknown-authority"])
     .describe("The worst that is wrong with its certificate. An incomplete chain is `unknown-authority`."),
   ends: z.string().describe("When the first certificate of its chain ends, in UTC: `2026-01-31 12:00`."),
-  chain_ends_first: z.boolean().describe("The certificate of an authority ends before the node's own."),
+  chain_ends_first: z.boolean().describe("The certificate of a CA expires before the node's own."),
   names: Names.describe("The host names and IP addresses that the certificate is for."),
-  issuer: z.string().describe("The name of the authority that signed it."),
+  issuer: z.string().describe("The name of the CA that signed it."),
   words: z.string().describe("The node, its verdict and the end, as a sentence."),
 });
 type Shown = z.infer<typeof Shown>;
@@ -50,7 +50,7 @@ export const certificates = defineCheck({
     ),
     sealed_names: Names.describe("Nodes that say that they are sealed."),
     plain_names: Names.describe("Nodes whose configured address begins with `http://`."),
-    unseen_names: Names.describe("Other nodes that showed no certificate: stopped, silent or out of reach."),
+    unseen_names: Names.describe("Other nodes that showed no certificate: stopped, timed out or unreachable."),
   }),
   sentence: (result) =>
     `Read ${counted(result.nodes.length, "TLS certificate")}.${naming("To renew", result.due_names)}${naming("No TLS", result.plain_names)}${naming("Not checked", result.unseen_names)}`,

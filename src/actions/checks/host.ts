@@ -45,7 +45,7 @@ export const host = defineCheck({
         }),
       )
       .describe("One entry for each node that reported its machine's load."),
-    untold_names: Names.describe("Nodes that reported nothing: sealed, silent or redirecting."),
+    untold_names: Names.describe("Nodes that reported nothing: sealed, unreachable or redirecting."),
     disk_unknown_names: Names.describe("Nodes in `nodes` that reported no file system."),
     memory_unknown_names: Names.describe("Nodes in `nodes` that did not report their memory."),
     cpu_unknown_names: Names.describe("Nodes in `nodes` whose `cpu_percent` and `iowait_percent` are unknown."),

@@ -8,7 +8,7 @@ import { ended } from "../sentence.ts";
 /** Asks the key services now. Does not call the cluster, so it also answers when every node is sealed or gone. */
 export const kmsKeys = defineCheck({
   name: "kms.keys",
-  summary: "Ask the key services about the keys that unseal",
+  summary: "Ask the KMS about the auto-unseal keys",
   input: z.strictObject({}),
   output: z.object({
     configured: z.boolean().describe("The cluster has `kmsKeys` in the configuration."),

@@ -11,7 +11,7 @@ import { askWhoLeads, isForeign, leadersOf, type SeenNode } from "../shared/node
  */
 export const leader = defineCheck({
   name: "vault.leader",
-  summary: "Ask every node who leads",
+  summary: "Ask every node for the leader",
   input: z.strictObject({}),
   output: z.object({
     known: z.boolean().describe("A node reports that it is active."),
@@ -26,7 +26,7 @@ export const leader = defineCheck({
         "The leader's address. If no leader is known, the address that other nodes still name: a leader that sealwatch cannot reach, or one that has just died.",
       ),
     active_nodes: z.int().describe("How many nodes report being active; two mean that an election is under way."),
-    answered: z.int().describe("How many nodes said who leads; sealed nodes cannot."),
+    answered: z.int().describe("How many nodes named a leader or none; sealed nodes cannot."),
     stranger_names: z.array(z.string()).describe("Nodes that report another cluster's id. Their answers are ignored."),
   }),
   sentence: (result) => {

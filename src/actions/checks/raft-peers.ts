@@ -32,7 +32,7 @@ export const raftPeers = defineCheck({
       "The members that have a vote, by configured name, or by raft id if they are not configured.",
     ),
     healthy_names: Names.describe(
-      "Voters that autopilot calls healthy, and that are not seen to be sealed, silent or stalled.",
+      "Voters that autopilot calls healthy, and that are not seen to be sealed, unreachable or stalled.",
     ),
     unhealthy_names: Names.describe("The other voters, also those whose health is in doubt."),
     missing_names: Names.describe("Configured nodes that are certainly not members."),

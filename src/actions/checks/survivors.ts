@@ -33,7 +33,7 @@ export const survivors = defineCheck({
   output: z.object({
     survivor_names: Names.describe("Nodes that answer and hold data, sealed or not."),
     lost_names: Names.describe(
-      "Nodes that are silent, empty or removed, or that answer with something other than their health.",
+      "Nodes that are unreachable, empty or removed, or that answer with something other than their health.",
     ),
     to_unseal: z
       .array(

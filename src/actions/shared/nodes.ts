@@ -161,9 +161,9 @@ const OBSTACLES: Record<Exclude<Obstacle, "own-side">, Words> = {
     todo: "set tls.serverName in sealwatch's configuration to a name that is in the certificate",
   },
   "certificate-authority": {
-    one: "its certificate is from an authority that sealwatch does not know",
-    many: "their certificates are from an authority that sealwatch does not know",
-    todo: "set tls.caFile in sealwatch's configuration to the authority's certificate",
+    one: "its certificate is from a CA that sealwatch does not know",
+    many: "their certificates are from a CA that sealwatch does not know",
+    todo: "set tls.caFile in sealwatch's configuration to the CA's certificate",
   },
   "certificate-refused": {
     one: "its certificate is not accepted",
@@ -183,8 +183,8 @@ const OBSTACLES: Record<Exclude<Obstacle, "own-side">, Words> = {
 };
 
 const LIMITED: Words = {
-  one: "a request limit refuses sealwatch",
-  many: "a request limit refuses sealwatch",
+  one: "a rate limit quota refuses sealwatch",
+  many: "a rate limit quota refuses sealwatch",
   todo: "raise the limit from another address",
 };
 

@@ -34,7 +34,7 @@ export async function fetchSnapshot(
   const { signal } = options;
   const snapshot = await readBackup(storage.read(key, { signal }), options).catch((error: unknown) => {
     if (!(error instanceof NotWhole)) throw error;
-    throw refusal(`${key} is not a whole snapshot (${error.finding}): ${error.message}; ${error.advice}`);
+    throw refusal(`${key} is not an intact snapshot (${error.finding}): ${error.message}; ${error.advice}`);
   });
   // Another program's file of that name, or a bucket that denies what is missing, says nothing about the snapshot.
   const metadata = await readMetadata(storage, key, { signal }).catch((error: unknown) => {

@@ -82,7 +82,10 @@ async function fetch({ place, snapshot: named, server, signal }: Drill, findings
   findings.snapshot = key;
   const snapshot = await fetchSnapshot(place.storage, key, { signal, keep: server.keep });
   const written = snapshot.writtenAt === undefined ? "" : `, written at ${formatIsoTime(snapshot.writtenAt)}`;
-  return { snapshot, text: `${key} is whole: ${formatBytes(snapshot.bytes)}, raft index ${snapshot.index}${written}.` };
+  return {
+    snapshot,
+    text: `${key} is intact: ${formatBytes(snapshot.bytes)}, raft index ${snapshot.index}${written}.`,
+  };
 }
 
 async function start(drill: Drill, bench: Bench, { metadata, seal }: FetchedSnapshot) {
@@ -110,7 +113,7 @@ async function start(drill: Drill, bench: Bench, { metadata, seal }: FetchedSnap
 async function unseal({ unsealWithinMs, progress, clock }: Drill, bench: Bench, findings: Findings) {
   if (bench.seal === "auto") {
     await untilUnsealed(bench);
-    return { text: "The key service unsealed the copy." };
+    return { text: "The KMS unsealed the copy." };
   }
   const began = clock.now();
   try {

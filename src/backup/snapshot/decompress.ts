@@ -26,7 +26,7 @@ export async function* gunzip(bytes: ByteReader): AsyncGenerator<Buffer> {
   try {
     yield* through(codec, packed(), meter);
   } catch (error) {
-    if (errorCode(error) === "Z_BUF_ERROR") throw new NotWhole("truncated", "its outer gzip is cut off");
+    if (errorCode(error) === "Z_BUF_ERROR") throw new NotWhole("truncated", "its outer gzip is truncated");
     if (errorCode(error) !== "Z_DATA_ERROR") throw error;
     const isAfterEnd = error instanceof Error && error.message === "incorrect header check";
     throw isAfterEnd ? trailingData("outer gzip") : new NotWhole("corrupt", "its outer gzip is broken");

@@ -60,7 +60,7 @@ function explain(error: unknown, tail: Buffer): unknown {
   const code = errorCode(error);
   // A gzip ends with its unpacked length, here whole blocks. zlib takes a line feed after it for a cut-off second gzip.
   const hasLineFeed = tail[4] === 0x0a && tail.readUInt32LE() % BLOCK === 0;
-  if (code === "Z_BUF_ERROR") return hasLineFeed ? trailingData() : new NotWhole("truncated", "its gzip is cut off");
+  if (code === "Z_BUF_ERROR") return hasLineFeed ? trailingData() : new NotWhole("truncated", "its gzip is truncated");
   if (code !== "Z_DATA_ERROR") return error;
   // The first header was checked before, so this is what follows the end. zlib has no code of its own for it.
   if (error instanceof Error && error.message === "incorrect header check") return trailingData();

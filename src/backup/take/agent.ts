@@ -129,7 +129,7 @@ export class SnapshotAgent {
     if (clock.now() < this.#storeDeadline) return false;
     this.#storeDeadline = undefined;
     const facts = { ...factsOf(this.#options), why: toFailure(error).message };
-    logger.warn("the store is away; a due snapshot is taken without the lock, and none is removed", facts);
+    logger.warn("the store is unavailable; a due snapshot is taken without the lock, and none is removed", facts);
     return true;
   }
 

@@ -140,7 +140,7 @@ function notStored({ storage }: Turn, key: string, why: string): FailureError {
 
 function unfinished(key: string, error: unknown): FailureError {
   const failure = toFailure(error);
-  return new FailureError({ ...failure, message: `${key} is whole and in place, but sealwatch ${failure.message}` });
+  return new FailureError({ ...failure, message: `${key} is intact and stored, but sealwatch ${failure.message}` });
 }
 
 /** Writes the metadata that a crash left out. The destination, the node and its version are no longer known. */
@@ -156,7 +156,7 @@ async function describeIfWhole(turn: Turn, { name: key, takenAt }: Held): Promis
     return true;
   } catch (error) {
     if (!(error instanceof NotWhole)) throw error;
-    logger.warn("a scheduled snapshot is not whole", { ...factsOf(turn), snapshot: key, why: error.message });
+    logger.warn("a scheduled snapshot is not intact", { ...factsOf(turn), snapshot: key, why: error.message });
     return false;
   }
 }

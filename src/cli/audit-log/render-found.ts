@@ -139,7 +139,8 @@ const FLAWS: Readonly<Record<FlawKind, string>> = {
   broken: "are damaged or incomplete records and were left out: requests may be missing",
   omitted: "were left out by journalctl: requests may be missing; export them with --all",
   foreign: "are not audit records and were left out",
-  partial: "are too long or cut off, and were read only up to the response: a token or value in the response is missed",
+  partial:
+    "are too long or truncated, and were read only up to the response: a token or value in the response is missed",
   "not-utf8":
     "hold bytes that are not UTF-8: they count, but a name or path with such a byte shows � and fits no filter; convert the file with iconv",
 };

@@ -91,7 +91,7 @@ const NO_LEADER = `
 
 const NO_LEADER_TEST = `
 
-  - name: no node leads, so the run stops
+  - name: there is no leader, so the run stops
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     expect:
       reaches: [no_leader]
@@ -119,7 +119,7 @@ const LOOK: Body = {
         say: The first look found \${count(problems.count, "problem")}.
       - else: No problem is known.`,
   tests: `
-  - name: the cluster is well
+  - name: the cluster is healthy
     expect:
       reaches: [report]
       outcome: resolved
@@ -162,9 +162,9 @@ function manualBody(work: string): Body {
       no: \${result.says}
     otherwise:
       finish: stopped
-      say: The cluster is not well. \${result.helps}`,
+      say: The cluster is not healthy. \${result.helps}`,
     tests: `
-  - name: a person does the work, and the cluster is well
+  - name: a person does the work, and the cluster is healthy
     people: [{ at: work, confirm: true }]
     expect:
       reaches: [after]
@@ -177,7 +177,7 @@ function manualBody(work: string): Body {
     expect:
       reaches: [after]
       outcome: stopped
-      says: [Take care, The cluster is not well.]
+      says: [Take care, The cluster is not healthy.]
 
   - name: a person aborts
     people: [{ at: work, abort: it was a mistake }]

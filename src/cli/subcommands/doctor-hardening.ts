@@ -111,7 +111,7 @@ function render(rows: readonly HardeningRow[]): readonly string[] {
     ...table(points.map(({ state, point, seen }) => [`  ${MARKS[state]}`, point, seen])),
     "",
     ...points.flatMap(({ point, mend }) =>
-      mend.length === 0 ? [] : [`To mend ${point} of ${cluster}:`, ...mend.flatMap(stepLines), ""],
+      mend.length === 0 ? [] : [`To fix ${point} of ${cluster}:`, ...mend.flatMap(stepLines), ""],
     ),
   ]);
   const totals = POINT_STATES.map((each) => `${rows.filter(({ state }) => state === each).length} ${each}`);

@@ -64,8 +64,8 @@ function copyTo(file: string, { io, signal }: Cli): NonNullable<LastGoodSearch["
 }
 
 function whyNone({ passedOver, unread }: LastGood, { snapshot }: FetchFlags): string {
-  if (unread.length > 0) return "no whole one is among what could be read; repair what could not, and try again";
-  if (snapshot === undefined) return "there is no whole one; look for a copy elsewhere";
+  if (unread.length > 0) return "no intact one is among what could be read; repair what could not, and try again";
+  if (snapshot === undefined) return "there is no intact one; look for a copy elsewhere";
   const why = passedOver.length > 0 ? `${snapshot} cannot be used` : `there is no ${snapshot}`;
   return `${why}; leave out --snapshot to get the last good one`;
 }

@@ -106,7 +106,7 @@ async function inspect({ io, signal }: Cli, source: SnapshotSource, json: boolea
     if (!(error instanceof NotWhole)) throw error;
     const { finding, message, advice } = error;
     if (json) io.out(JSON.stringify({ source: name, whole: false, finding, message, advice }, undefined, 2));
-    else io.out(`${name} is not a whole snapshot (${finding}): ${message}; ${advice}`);
+    else io.out(`${name} is not an intact snapshot (${finding}): ${message}; ${advice}`);
     return EXIT.failed;
   }
 }
@@ -133,8 +133,8 @@ function reportWhole(io: Io, name: string, snapshot: ReadBackup, json: boolean):
   ];
   const lines = [
     packedIn === undefined
-      ? `${name} is a whole snapshot.`
-      : `${name} holds a whole snapshot, in ${packedIn.toReversed().join(" in ")}.`,
+      ? `${name} is an intact snapshot.`
+      : `${name} holds an intact snapshot, in ${packedIn.toReversed().join(" in ")}.`,
     "",
     ...table(rows),
     "",

@@ -14,7 +14,9 @@ export const AlertmanagerApi = z
     urls: z
       .array(AlertmanagerUrl)
       .min(1)
-      .describe("The members of one Alertmanager cluster, each up to `/api`. The next is tried when one is away."),
+      .describe(
+        "The members of one Alertmanager cluster, each up to `/api`. The next is tried when one is unavailable.",
+      ),
     ...HTTP_CLIENT_KEYS,
     receiver: z
       .string()

@@ -158,7 +158,7 @@ export const Cluster = z.strictObject({
   restoreDrill: RestoreDrill.optional().describe(
     "How `sealwatch drill restore` restores a backup into a scratch server.",
   ),
-  kmsKeys: z.array(KmsKey).optional().describe("Keys of auto-unseal whose state sealwatch asks the key service for."),
+  kmsKeys: z.array(KmsKey).optional().describe("Auto-unseal keys whose state sealwatch reads from the KMS."),
 });
 export type ClusterConfig = z.infer<typeof Cluster>;
 

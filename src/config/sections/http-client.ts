@@ -30,7 +30,7 @@ const ProxyName = z
 /** The keys that say how a service is reached. `proxy` is the service's default, which its client applies. */
 export function connectionKeys(proxy: "none" | "environment") {
   return {
-    caFile: PemFile.describe("PEM file of the certificate authority; default: the system's."),
+    caFile: PemFile.describe("PEM file of the CA; default: the system's."),
     certFile: PemFile.describe("PEM file of a client certificate."),
     keyFile: PemFile.describe("PEM file of that certificate's key."),
     proxy: z

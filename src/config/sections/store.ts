@@ -18,9 +18,9 @@ const PostgresTls = z.strictObject({
     .enum(["disable", "require", "verify-ca", "verify-full"])
     .default("verify-full")
     .describe(
-      "`verify-full` checks authority and name, `verify-ca` only the authority, `require` encrypts without checking, `disable` is plain text.",
+      "`verify-full` checks the CA and the name, `verify-ca` only the CA, `require` encrypts without checking, `disable` is plain text.",
     ),
-  caFile: z.string().min(1).optional().describe("PEM file of the certificate authority; default: the system's."),
+  caFile: z.string().min(1).optional().describe("PEM file of the CA; default: the system's."),
   certFile: z.string().min(1).optional().describe("PEM file of sealwatch's client certificate."),
   keyFile: z.string().min(1).optional().describe("PEM file of the client certificate's key."),
   serverName: z.string().min(1).optional().describe("Name to expect in the server's certificate instead of its host."),

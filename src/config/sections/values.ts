@@ -58,7 +58,7 @@ export const KubernetesName = z
 
 /** How a node's certificate is verified, and the client certificate that sealwatch presents. */
 export const Tls = z.strictObject({
-  caFile: z.string().optional().describe("PEM file of the certificate authority; default: the system's."),
+  caFile: z.string().optional().describe("PEM file of the CA; default: the system's."),
   certFile: z.string().optional().describe("PEM file of sealwatch's client certificate."),
   keyFile: z.string().optional().describe("PEM file of the client certificate's key."),
   serverName: z

@@ -111,7 +111,7 @@ async function readGauge({ native, look }: FactReads, leader: string): Promise<U
     throw new FailureError({
       reason: "not-found",
       retryable: true,
-      message: `cannot see whether ${leader} reaches its key service: a leader first tests its key service 10 minutes after it begins to lead; wait`,
+      message: `cannot see whether ${leader} reaches its KMS: a leader first tests it 10 minutes after it begins to lead; wait`,
     });
   return { isUsable: milliseconds === 0, lastUsedAt: milliseconds === 0 ? undefined : look.at - milliseconds };
 }

@@ -16,7 +16,7 @@ export const missingKey = defineProblem({
       orders: "restart",
       text: "Restart {node} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when the quorum looks at risk: one node at a time, and never the leader.",
     },
-    "The usual cause is a rotation of the keyring that was cut off.",
+    "The usual cause is a rotation of the keyring that was interrupted.",
   ],
   forbids: { remove: "{node} runs and has its data" },
   explains: ["quorum-at-risk", "cut-off-standby", "stalled-standby"],

@@ -9,7 +9,7 @@ export const noAuditDeviceWrites = defineProblem({
     "Make room on its disk, or bring back what reads its pipe or socket: {node} then goes on by itself.",
     {
       orders: "stop",
-      text: "Is it the disk of {node} alone, and are two other nodes unsealed and well? Then end its process: another node leads within seconds.",
+      text: "Is it the disk of {node} alone, and are two other nodes unsealed and healthy? Then end its process: another node leads within seconds.",
     },
   ],
   forbids: {

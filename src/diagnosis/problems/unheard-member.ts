@@ -5,7 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const unheardMember = defineProblem({
   name: "unheard-member",
   severity: "warning",
-  says: "A member of {cluster} does not answer its leader: it is sealed, stopped or cut off.",
+  says: "A member of {cluster} does not answer its leader: it is sealed, stopped or disconnected.",
   helps: [
     "Run `vault status` on its machine.",
     { orders: "unseal", at: "closed-nodes", text: "Then start or unseal it." },

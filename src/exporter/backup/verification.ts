@@ -20,7 +20,7 @@ type Result = Exclude<Verification["result"], "damaged"> | Damage["finding"] | "
 
 /** A record, so that the compiler demands a line for each new finding. */
 const RESULTS: Readonly<Record<Result, string>> = {
-  verified: "whole by its checksums",
+  verified: "intact by its checksums",
   pending: "being read, or possibly still being written",
   budget: "not read, because of `verify.budget`",
   unreadable: "sealwatch may not or could not read it",
@@ -45,7 +45,7 @@ const result = gauge(
 );
 const judgedAt = gauge(
   "sealwatch_backup_verification_timestamp_seconds",
-  "When this replica last found an object whole, damaged or foreign by reading it, as a Unix time; 0 if never since its start.",
+  "When this replica last found an object intact, corrupt or foreign by reading it, as a Unix time; 0 if never since its start.",
   LABELS,
 );
 const readBytes = counter(

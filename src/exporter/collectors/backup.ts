@@ -114,7 +114,7 @@ const MEASURES: readonly Measure[] = [
   found(
     gauge(
       "sealwatch_backup_objects",
-      "Finished backups: files or objects of at least 1 KiB whose name ends in the configured suffix. Of the newest eight the first and last bytes are read, where that is permitted (`s3:GetObject`), and what they or verification show to be no whole snapshot is not counted; symbolic links and names whose last word is `latest` are not counted, unless `latest` is all there is.",
+      "Finished backups: files or objects of at least 1 KiB whose name ends in the configured suffix. Of the newest eight the first and last bytes are read, where that is permitted (`s3:GetObject`), and what they or verification show to be no intact snapshot is not counted; symbolic links and names whose last word is `latest` are not counted, unless `latest` is all there is.",
       LABELS,
     ),
     ({ objects }) => objects,
@@ -145,7 +145,7 @@ const IGNORED = gauge(
 
 const UNVERIFIED = gauge(
   "sealwatch_backup_last_object_unverified",
-  "1 if the newest finished backup cannot be verified, by reason: unreadable (it is archived, or sealwatch may not or could not read it), unknown-format (encrypted, packed by another program, or damaged), budget (larger than what `verify.budget` leaves today). All 0 if it is verified; also, if it begins and ends like a snapshot, while it is being read and with `verify: false`. No sample without a backup, nor for a destination that is `opaque`.",
+  "1 if the newest finished backup cannot be verified, by reason: unreadable (it is archived, or sealwatch may not or could not read it), unknown-format (encrypted, packed by another program, or corrupt), budget (larger than what `verify.budget` leaves today). All 0 if it is verified; also, if it begins and ends like a snapshot, while it is being read and with `verify: false`. No sample without a backup, nor for a destination that is `opaque`.",
   [...LABELS, "reason"],
 );
 

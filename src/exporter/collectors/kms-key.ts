@@ -18,7 +18,7 @@ const MEASURES: readonly (readonly [FamilyDeclaration, (reading: KeyReading, wat
     [
       gauge(
         "sealwatch_kms_key_read_success",
-        "1 if the key service told the key's state when sealwatch last asked; 0 if not, and after a start until the first answer. Always a sample for every configured key.",
+        "1 if the KMS told the key's state when sealwatch last asked; 0 if not, and after a start until the first answer. Always a sample for every configured key.",
         ["key"],
       ),
       ({ description }) => [{ value: Number(description !== undefined) }],
@@ -45,7 +45,7 @@ const MEASURES: readonly (readonly [FamilyDeclaration, (reading: KeyReading, wat
     [
       gauge(
         "sealwatch_kms_key_deletion_timestamp_seconds",
-        "When the key service will destroy the key, as a Unix time. No sample if it has set no time.",
+        "When the KMS will destroy the key, as a Unix time. No sample if it has set no time.",
         ["key"],
       ),
       ({ description }) => inSeconds(description?.deletionAt),
@@ -69,7 +69,7 @@ const MEASURES: readonly (readonly [FamilyDeclaration, (reading: KeyReading, wat
     [
       gauge(
         "sealwatch_kms_key_next_rotation_timestamp_seconds",
-        "When the key service will rotate the key, as a Unix time. No sample if it will not; AWS and Azure tell it only with `rotation: true`.",
+        "When the KMS will rotate the key, as a Unix time. No sample if it will not; AWS and Azure tell it only with `rotation: true`.",
         ["key"],
       ),
       ({ description }) => inSeconds(description?.rotatesAt),
@@ -100,7 +100,7 @@ function inSeconds(time: Timestamp | undefined): readonly Sample[] {
 export function createKmsKeyCollector(watches: readonly KeyWatch[]): Collector {
   return {
     name: "kms-key",
-    help: "The keys of `clusters[].kmsKeys`, as their key service describes them to sealwatch.",
+    help: "The keys of `clusters[].kmsKeys`, as their KMS describes them to sealwatch.",
     families: MEASURES.map(([declared]) => declared),
     policy: [],
     background: {

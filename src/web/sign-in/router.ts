@@ -41,7 +41,7 @@ export function createSignInRouter(parts: Parts): Router {
     "/terminal/:challenge",
     ...takeForm<{ challenge: string }>(signIn, async ({ actor, session }, { params: { challenge } }, response) => {
       if (!CHALLENGE.test(challenge))
-        return sendPage(response, refusedPage("The link is cut off. Copy all of it from the terminal."));
+        return sendPage(response, refusedPage("The link is incomplete. Copy all of it from the terminal."));
       logger.info("a person made a code for a terminal", { person: actor.id });
       sendPage(response, terminalCodePage(await sessions.offerCode(session, challenge)));
     }),

@@ -179,7 +179,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
     await world.whileLying({ method: "GET", path: /raft\/snapshot/u, answer: "cut" }, async () => {
       await expect(save.perform()).rejects.toMatchObject({
         reason: "invalid-answer",
-        message: expect.stringContaining("its gzip is cut off"),
+        message: expect.stringContaining("its gzip is truncated"),
       });
     });
     await world.whileLying({ method: "GET", path: /raft\/snapshot/u, answer: "204" }, async () => {

@@ -70,9 +70,9 @@ describe("vault.survivors", () => {
       says: "vault-2 is there: its certificate has expired; renew what has expired, and have each server read it (SIGHUP, no restart)",
     },
     {
-      name: "a request limit refuses us",
+      name: "a rate limit quota refuses us",
       states: ["limited", "limited", "standby"],
-      says: "vault-0 and vault-1 are there: a request limit refuses sealwatch; raise the limit from another address",
+      says: "vault-0 and vault-1 are there: a rate limit quota refuses sealwatch; raise the limit from another address",
     },
     {
       name: "something else answers",

@@ -35,7 +35,7 @@ const SCENES: readonly Scene[] = [
     provoke: async (stage) => {
       const { cluster, backups } = stage;
       await writeFile(join(backups, "torn.snap"), (await readFile(join(backups, FIRST_BACKUP))).subarray(0, -2000));
-      expect(await drill(stage)).toContain("torn.snap is not a whole snapshot");
+      expect(await drill(stage)).toContain("torn.snap is not an intact snapshot");
       return async () => {
         await saveSnapshot(cluster, join(backups, "whole.snap"));
         expect(await drill(stage)).toMatch(/^Passed/u);

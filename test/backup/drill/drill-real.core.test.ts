@@ -134,7 +134,7 @@ describeOnBoth(["vault", "openbao", "bwrap", "postgresql", "openssl"], "a restor
     const { source } = shamir;
     const whole = await readFile(join(source.backups, "nightly.snap"));
     const result = await withFile(source, "torn.snap", whole.subarray(0, -2000), source.drill);
-    expect(failure(result)).toMatch(/^fetch: torn\.snap is not a whole snapshot \(truncated\)/u);
+    expect(failure(result)).toMatch(/^fetch: torn\.snap is not an intact snapshot \(truncated\)/u);
     expect(result.snapshot).toBe("torn.snap");
   });
 

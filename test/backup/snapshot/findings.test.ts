@@ -16,8 +16,8 @@ describe("a file that is not a whole snapshot", () => {
   const files: readonly (readonly [string, Buffer, SnapshotFinding, string])[] = [
     ["no bytes", Buffer.alloc(0), "empty", "it is empty"],
     ["a gzip of a command that printed nothing", gzipSync(""), "empty", "its gzip is empty"],
-    ["the ten bytes that a server sends without its seal", whole.subarray(0, 10), "truncated", "cut off"],
-    ["all but the last byte", whole.subarray(0, -1), "truncated", "cut off"],
+    ["the ten bytes that a server sends without its seal", whole.subarray(0, 10), "truncated", "gzip is truncated"],
+    ["all but the last byte", whole.subarray(0, -1), "truncated", "gzip is truncated"],
     ["half a tar, packed again", gzipSync(gunzipSync(whole).subarray(0, 9000)), "truncated", "ends too early"],
     ["no sealed checksums", packSnapshot(snapshotParts().slice(0, 3)), "unsealed", "SHA256SUMS.sealed is missing"],
     ["two snapshots", joined(whole, whole), "trailing-data", "two files"],

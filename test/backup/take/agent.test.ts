@@ -182,7 +182,7 @@ describe("the snapshot agent", () => {
     await on.time.advance(1);
     await on.untilTurns(1);
     expect(on.changes.map((change) => change.split(" ")[0])).toEqual(["write", "write", "point"]);
-    expect(on.lines).toEqual([expect.stringMatching(/^the store is away; .*: no database$/u)]);
+    expect(on.lines).toEqual([expect.stringMatching(/^the store is unavailable; .*: no database$/u)]);
   });
 
   it("stops in mid-stream without a trace, a failure or a timer", async () => {

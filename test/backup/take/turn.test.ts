@@ -78,7 +78,7 @@ describe("a turn of the snapshot agent", () => {
     faults.before = (...asked) => {
       if (asked.join() === `${operation},${key}`) throw failure("server-error", "cannot write it");
     };
-    await expect(turnAt(0)).rejects.toThrow(`${FIRST} is whole and in place, but sealwatch cannot write it`);
+    await expect(turnAt(0)).rejects.toThrow(`${FIRST} is intact and stored, but sealwatch cannot write it`);
     faults.before = undefined;
 
     await turnAt(HOUR);

@@ -33,7 +33,7 @@ describe("doctor on the verification of a backup", () => {
 
   it("names a file that may still be being written, without a warning", () => {
     expect(said({ brokenSince: [{ name: "b.snap", modifiedMs: NOW - 60_000, flaw: "cut-off" }] })).toEqual([
-      `ok: ${FRESH}; b.snap does not count: it is cut off at its end, or is still being written`,
+      `ok: ${FRESH}; b.snap does not count: it is truncated, or is still being written`,
     ]);
   });
 });

@@ -71,7 +71,7 @@ Inputs
 
 Steps
   1  Who leads?
-     Check: Ask every node who leads.
+     Check: Ask every node for the leader.
      → If \`known\` is false, the run ends here as stopped.
   2  Step down
      Action: Make the active node step down.

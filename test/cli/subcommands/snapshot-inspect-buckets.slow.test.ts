@@ -37,7 +37,7 @@ async function inspect(places: readonly object[], env: Record<string, string>, s
   return await call(["snapshot", "inspect", "--config", config, source, ...args], env);
 }
 
-const wholeAt = (url: string) => ({ code: 0, out: expect.stringContaining(`${url} is a whole snapshot`) });
+const wholeAt = (url: string) => ({ code: 0, out: expect.stringContaining(`${url} is an intact snapshot`) });
 
 describeWith(["moto"], "snapshot inspect of an object in S3", () => {
   it("uses the destination whose prefix fits, or without a configuration the SDK's own settings", async () => {
@@ -64,7 +64,7 @@ describeWith(["moto"], "snapshot inspect of an object in S3", () => {
       cwd: empty.path,
       env: { ...env, HOME: empty.path, AWS_ENDPOINT_URL: moto.endpoint, AWS_EC2_METADATA_DISABLED: "true" },
     });
-    expect(stdout).toContain(`${url} is a whole snapshot`);
+    expect(stdout).toContain(`${url} is an intact snapshot`);
   });
 });
 

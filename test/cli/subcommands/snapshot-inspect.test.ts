@@ -41,7 +41,7 @@ describe("snapshot inspect of a file", () => {
     const { code, out } = await inspect(file);
     expect(code).toBe(0);
     expect(out.split("\n")).toEqual([
-      `${file} is a whole snapshot.`,
+      `${file} is an intact snapshot.`,
       "",
       expect.stringMatching(/^written {3}2020-01-02T03:04:05Z, \d+d.* ago$/u),
       expect.stringMatching(/^size {6}1\d\.\d KiB, with 16\.5 KiB of state$/u),
@@ -104,7 +104,9 @@ describe("snapshot inspect of a file", () => {
     const file = await fileWith("half.snap", whole.subarray(0, 9000));
     expect(await inspect(file)).toMatchObject({
       code: 1,
-      out: expect.stringContaining("is not a whole snapshot (truncated): its gzip is cut off; check for a full disk"),
+      out: expect.stringContaining(
+        "is not an intact snapshot (truncated): its gzip is truncated; check for a full disk",
+      ),
     });
     expect(JSON.parse((await inspect(file, "--json")).out)).toMatchObject({ whole: false, finding: "truncated" });
   });
@@ -142,7 +144,7 @@ describe("snapshot inspect of a URL", () => {
     using server = await serve((_request, response) => response.end(whole));
     await using proxy = await startTunnelProxy();
     const told = await call(["snapshot", "inspect", server.url], { HTTP_PROXY: proxy.host });
-    expect(told).toMatchObject({ code: 0, out: expect.stringContaining(`${server.host}/a.snap is a whole`) });
+    expect(told).toMatchObject({ code: 0, out: expect.stringContaining(`${server.host}/a.snap is an intact`) });
     expect([server.asked, proxy.tunnels]).toEqual([[PATH], [server.host]]);
   });
 
@@ -200,7 +202,7 @@ describe("snapshot inspect --from", () => {
   it("reads the newest backup, or the named one, and needs no token", async () => {
     expect(await from("nightly", "--cluster=prod")).toEqual({
       code: 0,
-      out: expect.stringMatching(/prod\/2\.snap is a whole[^]*index 2,/u),
+      out: expect.stringMatching(/prod\/2\.snap is an intact[^]*index 2,/u),
       err: "",
     });
     expect((await from("nightly", "--cluster=prod", "1.snap")).out).toContain("index 1,");
@@ -209,7 +211,7 @@ describe("snapshot inspect --from", () => {
   it("does not pass over a broken newest file, and names the one before", async () => {
     expect(await from("nightly", "--cluster=stage")).toEqual({
       code: 1,
-      out: expect.stringContaining("stage/2.snap is not a whole snapshot (truncated)"),
+      out: expect.stringContaining("stage/2.snap is not an intact snapshot (truncated)"),
       err: expect.stringMatching(/the newest that looks whole is .*stage\/1\.snap$/u),
     });
   });

@@ -112,7 +112,7 @@ describeWith(["openssl"], "every outside service", () => {
         await wordsOf(async () => await ask(server.address, keys, { PROXY: `http://ops:${password}@${proxy.host}` }));
       const whole = { caFile, certFile: ours.certFile, keyFile: ours.keyFile, proxy: { env: "PROXY" } };
 
-      expect(await words({})).toContain(section === "probes[]" ? "unknown authority" : `set ${section}.caFile`);
+      expect(await words({})).toContain(section === "probes[]" ? "unknown CA" : `set ${section}.caFile`);
       expect(await words({ caFile })).toContain("wants a valid client certificate");
       expect(await words(whole, "canary")).toMatch(/^(?!.*canary).*\(407\); check the proxy, and \S+\.proxy/u);
       expect(server.received).toHaveLength(0);

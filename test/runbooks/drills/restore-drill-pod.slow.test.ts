@@ -95,7 +95,7 @@ describeOnBoth(
         const passed = await carryOut(world, COMMAND, { drill: approvedBy("alice") });
 
         expect(passed.ended.run).toMatchObject({ result: "resolved" });
-        expect(await saidIn(world, passed)).toContain("The key service unsealed the copy.");
+        expect(await saidIn(world, passed)).toContain("The KMS unsealed the copy.");
         expect(await site.objects()).toEqual([]);
       });
     });

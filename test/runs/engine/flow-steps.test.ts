@@ -4,7 +4,7 @@ import { isFolded, type FlowStep } from "../../../src/runs/engine/flow.ts";
 import { flow } from "./flow-specification.ts";
 
 const told = (step: string) => flow(`steps: [{ id: it, ${step} }]`).steps[0] as FlowStep;
-const LEADER = "Ask every node who leads.";
+const LEADER = "Ask every node for the leader.";
 
 describe("a step of a flow", () => {
   it.each([

@@ -146,7 +146,7 @@ onCancel:
 
   it("tells what a wait reads, until when, and what its failure does", () => {
     expect(whole().steps[1]?.steps[0]?.does).toEqual([
-      "Check every 5s: Ask every node who leads.",
+      "Check every 5s: Ask every node for the leader.",
       "Waits until `known` is true. Fails after 1m.",
       "If the step fails, the run ends as failed.",
     ]);

@@ -133,6 +133,6 @@ describeWith(["openssl"], "an HTTP probe with TLS", () => {
     const known = await probesOf(server.address, { caFile: authority.caFile }).probe("website", { signal: NEVER });
     expect(known).toMatchObject({ reached: true, status: 200 });
     const unknown = await probesOf(server.address).probe("website", { signal: NEVER });
-    expect(unknown).toMatchObject({ reached: false, failure: "its certificate is from an unknown authority" });
+    expect(unknown).toMatchObject({ reached: false, failure: "its certificate is from an unknown CA" });
   });
 });

@@ -118,7 +118,7 @@ async function locate(entry: string, lookup: Options["lookup"]): Promise<readonl
           throw refusal(`cannot look up ${host} (${errorCode(error) ?? "no code"}); correct restoreDrill.allow`);
         });
   if (ips.some((ip) => ip.startsWith("127.") || ip === "::1"))
-    throw refusal(`in a Pod, ${host} is the Pod itself; name the key service's own address in restoreDrill.allow`);
+    throw refusal(`in a Pod, ${host} is the Pod itself; name the KMS's own address in restoreDrill.allow`);
   return ips.map((ip) => ({ name, ip, port }));
 }
 

@@ -54,7 +54,7 @@ function adviceOnDoubt(doubt: Doubt, inspect: string): string {
     unreadable: `Let sealwatch read the backups (s3:GetObject, storage.objects.get, Storage Blob Data Reader). ${intended}`,
     archived:
       "Restoring it from the archive takes hours. Keep the newest backups in a storage class that can be read at once.",
-    "unknown-format": `It is damaged, encrypted or packed again: ${inspect} says which. ${intended}`,
+    "unknown-format": `It is corrupt, encrypted or packed again: ${inspect} says which. ${intended}`,
     budget: `Raise clusters[].backups[].verify.budget, or verify it by hand with ${inspect}.`,
   };
   return advice[doubt];

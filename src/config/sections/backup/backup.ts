@@ -45,7 +45,7 @@ const WrittenBackup = z.strictObject({
   take: Take.optional().describe("Makes sealwatch take the snapshots of this destination itself."),
   refresh: Interval.prefault("5m").describe("How often the destination is listed, independently of scrapes."),
   verify: Verify.optional().describe(
-    "Reads the newest backup to its end, once, and does not count a damaged one. On by default; `false` turns it off.",
+    "Reads the newest backup to its end, once, and does not count a corrupt one. On by default; `false` turns it off.",
   ),
   opaque: z
     .boolean()

@@ -49,7 +49,7 @@ export const RestoreDrill = z.strictObject({
   allow: z
     .array(KeyServiceAddress)
     .default([])
-    .describe("The key service, as `host:port`. The scratch server reaches nothing else; NEVER list a database."),
+    .describe("The KMS, as `host:port`. The scratch server reaches nothing else; NEVER list a database."),
   canary: Canary.optional().describe("A secret that every backup must hold. Only its metadata is read."),
   token: SecretSource.optional().describe(
     "Token for reading the copy (`sealwatch policy drill`); it must be in the snapshot. Default: the cluster's own.",

@@ -33,7 +33,7 @@ export const S3 = z.strictObject({
     .string()
     .min(1)
     .optional()
-    .describe("PEM file of the authority of `endpoint` and `stsEndpoint`; default: the system's."),
+    .describe("PEM file of the CA of `endpoint` and `stsEndpoint`; default: the system's."),
   encryption: z
     .enum(["sse-s3", "sse-kms"])
     .optional()

@@ -27,7 +27,7 @@ const SecretFiles = z.strictObject({
 });
 
 const KeyServicePods = z.strictObject({
-  namespace: KubernetesName.describe("Namespace of the key service's pods."),
+  namespace: KubernetesName.describe("Namespace of the KMS's pods."),
   labels: Labels.refine((labels) => Object.keys(labels).length > 0, "at least one label").describe(
     "Labels that only those pods have.",
   ),
@@ -59,7 +59,7 @@ export const ScratchPod = z.strictObject({
   allowPods: z
     .array(KeyServicePods)
     .default([])
-    .describe("A key service inside of Kubernetes. List its Service in `allow` too, so that the copy knows the name."),
+    .describe("A KMS inside Kubernetes. List its Service in `allow` too, so that the copy knows the name."),
   serviceAccount: KubernetesName.optional().describe(
     "Service account for a cloud's workload identity. The Pod never gets a token for the Kubernetes API.",
   ),

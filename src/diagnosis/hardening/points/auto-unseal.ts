@@ -30,7 +30,7 @@ function mend(evidence: Evidence): readonly Step[] {
       text: "Follow the runbook seal-migration, which takes a snapshot first and watches each node. Afterwards the cluster and its new snapshots are lost if the key is.",
     },
     {
-      text: "One node at a time, standbys first, add your key service's seal, such as this one, and restart:",
+      text: "One node at a time, standbys first, add your KMS's seal, such as this one, and restart:",
       config: TRANSIT,
     },
     {

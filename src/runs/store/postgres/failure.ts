@@ -106,7 +106,7 @@ export function codeOf(error: unknown): string | undefined {
 const ADVICE = {
   refused: "check that the server runs, and store.postgres.host and port",
   "no-name": "check store.postgres.host and the DNS",
-  "certificate-authority": "set store.postgres.tls.caFile to the authority's certificate",
+  "certificate-authority": "set store.postgres.tls.caFile to the CA's certificate",
   "certificate-name": "set store.postgres.tls.serverName to a name that is in it",
   "not-tls": "check the port and store.postgres.tls",
 };

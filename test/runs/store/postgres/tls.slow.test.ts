@@ -51,7 +51,7 @@ describeWith(["postgresql", "openssl"], "TLS to PostgreSQL", () => {
     const database = openDatabase({ ...optionsFor(server(), await emptyDatabase()), tls });
     const ask = async () => await database.ask({ what: "ask", again: "once" }, IS_ENCRYPTED);
     try {
-      await expect(ask()).rejects.toThrow("unknown authority");
+      await expect(ask()).rejects.toThrow("unknown CA");
       await copyFile(server().caFile ?? "", caFile);
       expect(await ask()).toEqual([{ ssl: true }]);
     } finally {
@@ -68,13 +68,13 @@ describeWith(["postgresql", "openssl"], "TLS to PostgreSQL", () => {
       name: "a certificate of an unknown authority",
       tls: () => ({ mode: "verify-full" }),
       reason: "denied",
-      says: "the server's certificate is from an unknown authority",
+      says: "the server's certificate is from an unknown CA",
     },
     {
       name: "a certificate of an unknown authority, also where the name is not looked at",
       tls: () => ({ mode: "verify-ca" }),
       reason: "denied",
-      says: "the server's certificate is from an unknown authority",
+      says: "the server's certificate is from an unknown CA",
     },
     {
       name: "a certificate with another name",
