@@ -137,6 +137,12 @@ describeWith(["prometheus", "alertmanager"], "doctor beside a real Prometheus an
     expect([await alertmanager.alerts(), pager.received]).toEqual([[], []]);
   });
 
+  it("only warns of an Alertmanager that is used for nothing but silences", async () => {
+    const silent = { route: { receiver: "none" }, receivers: [{ name: "none" }] };
+    await using alertmanager = await startAlertmanagerWith(await folder(), silent);
+    expect((await doctor({ alertmanager })).findings).toEqual([expect.stringMatching(/^warning .*no receiver posts/u)]);
+  });
+
   it.each([
     {
       fault: "a wrong target",

@@ -109,8 +109,9 @@ function judgeNoReceiver({ receivers }: Routing, configured: string | undefined)
   if (configured !== undefined)
     return problem(`it has no webhook receiver called ${configured}`, "correct alertmanager.api.receiver");
   const unclear = hooks.filter(({ webhooks }) => webhooks.some(mayHaveOurPath)).map(({ name }) => name);
+  // No problem: a team may use this Alertmanager only for silences, and get its alerts from Grafana or not at all.
   if (unclear.length === 0)
-    return problem("no receiver posts to sealwatch", `add the receiver and the routes of ${EXAMPLE}`);
+    return warning("no receiver posts to sealwatch", `add the receiver and the routes of ${EXAMPLE}`);
   return warning(
     `it does not show whether ${someOf(unclear)} posts to sealwatch`,
     `name that receiver in alertmanager.api.receiver, or add the one of ${EXAMPLE}`,
