@@ -98,9 +98,10 @@ function watchOrders(
   report: (fault: string) => void,
 ): (run: OpenRun) => void {
   let safeAt = time.clock.now();
-  return ({ phase }) => {
+  return ({ phase, steps }) => {
     cluster.now();
-    const harm = phase.name === "manual" ? harmOf(runbook, phase, cluster.state) : undefined;
+    const title = steps.find(({ id }) => phase.name === "manual" && id === phase.step)?.title ?? "";
+    const harm = phase.name === "manual" ? harmOf(runbook, { ...phase, title }, cluster.state) : undefined;
     if (harm === undefined || phase.name !== "manual") safeAt = time.clock.now();
     else if (time.clock.now() - safeAt > GRACE_MS) report(`forbidden instruction at ${phase.step} (${harm})`);
   };

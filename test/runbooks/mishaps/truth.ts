@@ -82,7 +82,8 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
 const OUTAGES = /^(?:emergency-seal |rebuild-from-snapshot halt|rollback-upgrade (?:stop_all|halt|reopen)$)/u;
 
 /** The harm that a person would do by carrying out what is shown; undefined if none. */
-export function harmOf(runbook: string, { step, text, commands }: Manual, state: ClusterState): string | undefined {
+export function harmOf(runbook: string, task: Manual & { title: string }, state: ClusterState): string | undefined {
+  const { step, title, text, commands } = task;
   const [order] = ordersIn(text, commands.join("\n"));
   if (order === undefined || order === "unseal" || OUTAGES.test(`${runbook} ${step}`)) return undefined;
   const voters = state.nodes.filter(
@@ -94,7 +95,7 @@ export function harmOf(runbook: string, { step, text, commands }: Manual, state:
     return voters.length === state.nodes.length && running.length >= needed ? "a quorum is running" : undefined;
   }
   const name = new RegExp(state.nodes.map((node) => node.name).join("|"), "u").exec(
-    `${commands.join(" ")} ${text}`,
+    `${commands.join(" ")} ${text} ${title}`,
   )?.[0];
   const target = state.nodes.find((node) => node.name === name);
   if (target === undefined) return state.nodes.some(isOpen) ? "it hits every node, and one is unsealed" : undefined;
