@@ -7,10 +7,19 @@ import { inline, prose } from "./text.ts";
 /** The sections of a runbook's page that tell its flow. Each step's texts are folded away. */
 export function flowSections({ summary, steps, names, ends, onAbort }: Flow): Html {
   const meanings = names.map(({ name, means }) => html`<dt><code>${name}</code></dt><dd>${inline(means)}</dd>`);
-  return html`<section><h2>Steps</h2><p>${summary.join(" ")}</p>${stepList(steps)}
+  return html`<section><h2>Steps</h2><p>${summary.join(" ")}</p>${stepList(explainedOnce(steps, new Set()))}
       ${names.length > 0 && html`<h3>Names in the conditions</h3><dl>${meanings}</dl>`}</section>
     <section><h2>How it ends</h2>${ends.map((end) => html`<p>${inline(end)}</p>`)}
       <h3>If a person aborts</h3><p>${onAbort.says}</p>${stepList(onAbort.steps)}</section>`;
+}
+
+/** Each output is explained at the first step that uses it. A long runbook's page would be too large for a phone. */
+function explainedOnce(steps: readonly FlowStep[], said: Set<string>): readonly FlowStep[] {
+  return steps.map((step) => {
+    const meanings = step.meanings.filter((meaning) => !said.has(meaning));
+    for (const meaning of meanings) said.add(meaning);
+    return { ...step, meanings, steps: step.includes === undefined ? explainedOnce(step.steps, said) : step.steps };
+  });
 }
 
 function stepList(steps: readonly FlowStep[]): Html | undefined {
