@@ -26,6 +26,16 @@ export async function startApplication(cluster: OpenBaoCluster): Promise<Applica
   });
 }
 
+/** Each of these clients asks again as soon as it has its answer, so they make a queue of a fixed length. */
+export function keepAsking(clients: number, ask: () => Promise<unknown>): Application {
+  const stopped = new AbortController();
+  const askOn = async (): Promise<void> => {
+    while (!stopped.signal.aborted) await ask();
+  };
+  for (let client = 0; client < clients; client++) askOn().catch(() => undefined);
+  return { [Symbol.dispose]: () => stopped.abort() };
+}
+
 /** Asks at a steady pace, without waiting for the answers. */
 export function every(milliseconds: number, ask: (turn: number) => Promise<unknown>): Application {
   let turn = 0;
