@@ -157,6 +157,20 @@ groups:
           summary: "{{ $labels.vault_node }} closes each connection from sealwatch at once: it seems to reject the client certificate."
           description: "Next: Set `tls.certFile` and `tls.keyFile` of {{ $labels.vault_cluster }} to a certificate of the CA in `tls_client_ca_file` of {{ $labels.vault_node }}. Was that file changed? {{ $labels.vault_node }} reads it only at its start."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultClientsRefused
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="clients-refused"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultClientsRefused", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="clients-refused"}) == 0
+        for: 1m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_cluster }} refuses far more requests than usual, before they reach a mount."
+          description: "Next: Look for `permission denied` in the leader's audit log: it has the path and the client's address. Check that client for an expired token, a changed policy or a locked-out user."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultClocksApart
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="clocks-apart"}) == 1
@@ -343,6 +357,49 @@ groups:
           summary: "The nodes of {{ $labels.vault_cluster }} run different versions: that is right during an upgrade, and not for days."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='mixed-versions'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Finish the upgrade: the standbys first, one at a time, and the leader last.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/upgrade?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultMountDegraded
+        expr: |
+          max by (vault_cluster, mount) (sealwatch_problem{problem="mount-degraded"}) == 1
+          or
+          max by (vault_cluster, mount) (ALERTS{alertname="VaultMountDegraded", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="mount-degraded"}) == 0
+        for: 1m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "Far more requests than usual fail at {{ $labels.mount }} of {{ $labels.vault_cluster }}."
+          description: "Next: Look for `error` at {{ $labels.mount }} in the leader's audit log: it shows which role or client fails."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultMountFailing
+        expr: |
+          max by (vault_cluster, mount) (sealwatch_problem{problem="mount-failing"}) == 1
+          or
+          max by (vault_cluster, mount) (ALERTS{alertname="VaultMountFailing", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="mount-failing"}) == 0
+            and on (vault_cluster, mount) max_over_time(sealwatch_problem{problem="mount-failing"}[1h])
+        for: 30s
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "Clients of {{ $labels.vault_cluster }} fail at {{ $labels.mount }}: they keep trying, and nearly none succeeds."
+          description: "Next: Read the error that a client of {{ $labels.mount }} gets. Then check what the mount depends on: its credentials, its backend, or its issuer. Do not restart a node for this."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultMountSlow
+        expr: |
+          max by (vault_cluster, mount) (sealwatch_problem{problem="mount-slow"}) == 1
+          or
+          max by (vault_cluster, mount) (ALERTS{alertname="VaultMountSlow", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="mount-slow"}) == 0
+        for: 1m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "Requests to {{ $labels.mount }} of {{ $labels.vault_cluster }} hang, or take far longer than usual."
+          description: "Next: Check that the leader reaches the backend of {{ $labels.mount }}, such as its database or directory, and that it answers. No step-down now: every request would hang until those to {{ $labels.mount }} have ended."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultNoStandby
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="no-standby"}) == 1

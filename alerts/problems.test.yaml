@@ -1,4 +1,4 @@
-# All rules of problems.rules.yaml have one form, so two stand for all: one of a node, and what keeps a firing alert.
+# All rules of problems.rules.yaml have one form, so a few stand for all: of a node, of a mount, and what keeps a firing alert.
 rule_files: [problems.rules.yaml]
 evaluation_interval: 30s
 tests:
@@ -140,3 +140,32 @@ tests:
       - expr: count(ALERTS{alertname="VaultVoteWithoutNode",alertstate="firing"})
         eval_time: 100m
         exp_samples: [{ labels: "{}", value: 1 }]
+
+  - name: "fires: once for each failing mount, which keeps its alert while it cannot be judged"
+    interval: 30s
+    input_series:
+      - series: 'sealwatch_problem{vault_cluster="prod",mount="auth/kubernetes/",problem="mount-failing",instance="a"}'
+        values: "1x9 stale"
+      - series: 'sealwatch_problem{vault_cluster="prod",mount="auth/kubernetes/",problem="mount-failing",instance="b"}'
+        values: "1x9 stale"
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",mount="database/",problem="mount-failing"}',
+          values: "1x4 stale",
+        }
+      - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="mount-failing"}', values: "1x9 0x9 1x9" }
+    promql_expr_test:
+      - expr: count by (mount) (ALERTS{alertname="VaultMountFailing",alertstate="firing"})
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{mount="auth/kubernetes/"}', value: 1 }
+          - { labels: '{mount="database/"}', value: 1 }
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: VaultMountFailing
+        exp_alerts:
+          - exp_labels: { vault_cluster: prod, mount: auth/kubernetes/, severity: critical, runbook: diagnose }
+            exp_annotations:
+              summary: "Clients of prod fail at auth/kubernetes/: they keep trying, and nearly none succeeds."
+              description: "Next: Read the error that a client of auth/kubernetes/ gets. Then check what the mount depends on: its credentials, its backend, or its issuer. Do not restart a node for this."
+              runbook_url: "/runbooks/diagnose?cluster=prod"
+      - { eval_time: 11m, alertname: VaultMountFailing }

@@ -4,6 +4,7 @@ path "sys/auth" { capabilities = ["read"] }
 path "sys/generate-root-token/attempt" { capabilities = ["read"] }
 path "sys/generate-root/attempt" { capabilities = ["read"] }
 path "sys/ha-status" { capabilities = ["read"] }
+path "sys/in-flight-req" { capabilities = ["read"] }
 path "sys/key-status" { capabilities = ["read"] }
 path "sys/leases/count" { capabilities = ["read"] }
 path "sys/license/status" { capabilities = ["read"] }

@@ -56,11 +56,11 @@ function hasCard(alert: AlertFact, groups: readonly AlertGroup[]): boolean {
 }
 
 function toAlert(found: FoundProblem, judgement: Judgement): AlertFact {
-  const { name, node, severity, runbook = "diagnose", says, helps, since } = found;
+  const { name, node, mount, severity, runbook = "diagnose", says, helps, since } = found;
   const place = { vault_cluster: judgement.cluster, ...(node !== undefined && { vault_node: node }) };
-  const labels = { alertname: alertOf(found, judgement), severity, runbook, ...place };
+  const labels = { alertname: alertOf(found, judgement), severity, runbook, ...place, ...(mount && { mount }) };
   return {
-    fingerprint: `${keyOf({ labels })}/${node ?? ""}`,
+    fingerprint: `${keyOf({ labels })}/${node ?? mount ?? ""}`,
     status: "firing",
     labels,
     annotations: { summary: redact(says), description: redact(`Next: ${helps}`) },
@@ -96,7 +96,7 @@ function followAlert(alert: AlertFact, judgement: Judgement): AlertFact {
       annotations: { ...annotations, ...now.annotations },
       own: { ...own, ...now.own },
     };
-  const hasEnded = isOver({ name: own.problem, node: labels["vault_node"] }, judgement);
+  const hasEnded = isOver({ name: own.problem, node: labels["vault_node"], mount: labels["mount"] }, judgement);
   return hasEnded ? { ...alert, status: "resolved", endsAt: judgement.at } : alert;
 }
 
@@ -141,7 +141,8 @@ function withJoined(group: AlertGroup, told: readonly AlertFact[]): AlertGroup {
 
 function isSameTrouble(left: AlertFact, right: AlertFact): boolean {
   const [one, other] = [left, right].map(({ labels }) => labels["vault_node"] ?? "");
-  return keyOf(left) === keyOf(right) && (one === other || one === "" || other === "");
+  const isSameMount = left.labels["mount"] === right.labels["mount"];
+  return keyOf(left) === keyOf(right) && isSameMount && (one === other || one === "" || other === "");
 }
 
 /** An outage keeps its card when it turns from unreachable to sealed. */

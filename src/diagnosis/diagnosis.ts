@@ -162,6 +162,8 @@ async function tell(fact: Fact<unknown>, reads: FactReads, last: Dated<unknown> 
     fact.read(reads, last),
     fact.comparesCounters && reads.nativeReusedFrom().catch(() => undefined),
   ]);
+  const never = fact.whyNever?.(value);
+  if (never !== undefined) return { untold: notRead(never), isNever: true };
   if (fact.ages === true && last !== undefined && last.value === value) return last;
   const told = last !== undefined && last.at >= reusedFrom ? last : { value, at: reads.look.at };
   return fact.isFirst?.(told.value) === true ? { untold: ONE_LOOK, first: told } : told;

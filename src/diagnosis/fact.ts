@@ -54,6 +54,8 @@ export type Fact<T> = {
   readonly ages?: true;
   /** True if the value is only a baseline for the next look. Default: one look is enough. */
   readonly isFirst?: (value: T) => boolean;
+  /** Why the value shows that this setup does not report the fact; undefined if it does. */
+  readonly whyNever?: (value: T) => string | undefined;
   /** True if nothing shows that the cluster uses the feature. A denied read is then not judged, and not reported. */
   readonly isOptional?: (before: T | undefined) => boolean;
 };

@@ -15,7 +15,7 @@ export type Memory = {
   /** Undefined if there was no leader, or none was known. */
   readonly leader?: string | undefined;
   readonly last: Seen["last"];
-  /** When each problem was first seen, by its name and node. */
+  /** When each problem was first seen, by its name and its node or mount. */
   readonly since: Readonly<Record<string, Timestamp>>;
 };
 
@@ -53,13 +53,14 @@ export function judge(
       unknown: unknown.filter(({ isOff }) => isOff !== true),
       unchecked: unknown.filter(({ isOff }) => isOff === true),
       namespaces: seen.facts.namespaces,
+      outcomes: seen.facts.outcomes,
       operations: seen.last.operations?.value,
     }),
     memory: {
       at: seen.at,
       leader: leaderOf(seen.lead),
       last: seen.last,
-      since: Object.fromEntries([...kept, ...found.map((each) => [keyOf(each.name, each.node), each.since] as const)]),
+      since: Object.fromEntries([...kept, ...found.map((each) => [keyOf(each.name, each), each.since] as const)]),
     },
   };
 }
@@ -92,16 +93,17 @@ function toFound(
 ): FoundProblem {
   const { name, severity, alert, forbidsAt, settlesMs } = problem;
   const { says, helps, forbids = {} } = { ...problem, ...finding };
-  const { node, detail, runbook = problem.runbook } = finding;
+  const { node, mount, detail, runbook = problem.runbook } = finding;
   const isReworded = says !== problem.says || helps !== problem.helps;
-  const names = { cluster: seen.cluster, node };
-  const since = Math.min(seen.at, finding.since ?? known[keyOf(name, node)] ?? seen.at);
+  const names = { cluster: seen.cluster, node, mount };
+  const since = Math.min(seen.at, finding.since ?? known[keyOf(name, finding)] ?? seen.at);
   return {
     name,
     severity,
     ...(alert === undefined ? {} : { alert }),
     ...(runbook === undefined ? {} : { runbook }),
     node,
+    ...(mount !== undefined && { mount }),
     since,
     isSettled: seen.at - since >= settlesMs,
     says: fill(says, names),
@@ -113,8 +115,11 @@ function toFound(
   };
 }
 
-function keyOf(name: string, node: string | undefined): string {
-  return `${name} ${node ?? ""}`;
+function keyOf(
+  name: string,
+  { node, mount }: Pick<FoundProblem, "mount"> & { readonly node?: string | undefined },
+): string {
+  return `${name} ${node ?? mount ?? ""}`;
 }
 
 /** The worst first, then the oldest. */

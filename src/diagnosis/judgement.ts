@@ -10,6 +10,7 @@ import type { Topology } from "./topology.ts";
 export type FoundProblem = Pick<Problem, "name" | "severity" | "alert" | "runbook"> & {
   /** Undefined if it concerns the whole cluster. */
   readonly node: string | undefined;
+  readonly mount?: string;
   readonly since: Timestamp;
   /** It has lasted longer than a healthy cluster can look like this. */
   readonly isSettled: boolean;
@@ -51,6 +52,7 @@ export type Judgement = {
   /** Only in looks that show the cluster's status to people. */
   readonly alerts?: FiringAlerts;
   readonly namespaces?: Seen["facts"]["namespaces"];
+  readonly outcomes?: Seen["facts"]["outcomes"];
 };
 
 export type UnknownProblem = {

@@ -50,6 +50,8 @@ export function thresholdsOf({ thresholds }: Pick<Seen, "thresholds">): AlertThr
 export type Finding = Partial<Pick<Problem, "says" | "helps" | "forbids">> & {
   /** Undefined if it concerns the whole cluster. */
   readonly node?: string;
+  /** The path of the secrets engine or auth method that it concerns: `auth/kubernetes/`. */
+  readonly mount?: string;
   /** Numbers and names from this look, shown after the sentence. */
   readonly detail?: string;
   /** Replaces the problem's runbook if that cannot be started for this occurrence. */
@@ -68,7 +70,7 @@ export type Problem = {
   /** `critical` wakes the person on call. */
   readonly severity: "critical" | "warning";
   /**
-   * One sentence for a tired person. Alerts use it too, so it may contain only `{node}` and `{cluster}` as variables.
+   * One sentence for a tired person. Alerts use it too, so its only variables are `{node}`, `{mount}` and `{cluster}`.
    */
   readonly says: string;
   /** What to do, in one to three sentences. */
@@ -119,9 +121,11 @@ export function followsFrom(other: Occurrence, { explains = [] }: Problem, node:
   return explains.includes(other.name) && (node === undefined || other.node === undefined || node === other.node);
 }
 
-export function fill(
-  text: string,
-  { cluster, node }: { readonly cluster: string; readonly node?: string | undefined },
-): string {
-  return text.replaceAll("{cluster}", cluster).replaceAll("{node}", node ?? cluster);
+type Names = { readonly cluster: string; readonly node?: string | undefined; readonly mount?: string | undefined };
+
+export function fill(text: string, { cluster, node, mount = "a mount" }: Names): string {
+  return text
+    .replaceAll("{cluster}", cluster)
+    .replaceAll("{node}", node ?? cluster)
+    .replaceAll("{mount}", () => mount);
 }

@@ -100,12 +100,15 @@ function isPartOfUpgrade({ name, since }: FoundProblem, { at, operations, nodes,
 }
 
 /** True only if this look shows that a problem has ended. A sealed node that stops answering has not recovered. */
-export function isOver({ name, node }: Pick<FoundProblem, "name" | "node">, judgement: Judgement): boolean {
+export function isOver(
+  { name, node, mount }: Pick<FoundProblem, "name" | "node"> & { readonly mount?: string | undefined },
+  judgement: Judgement,
+): boolean {
   const { problems, consequences, unknown, unchecked = [], lead, nodes, topology } = judgement;
   const found = [...problems, ...consequences];
   if ([...unknown, ...unchecked].some((each) => each.name === name)) return false;
   if (OUTAGES.has(name)) return isLed(lead) && !found.some((each) => OUTAGES.has(each.name));
-  if (found.some((each) => each.name === name && each.node === node)) return false;
+  if (found.some((each) => each.name === name && each.node === node && each.mount === mount)) return false;
   const view = node === undefined ? undefined : viewOf(nodes, node);
   if (view === undefined) return isLed(lead);
   // A member that matches no configured node could be this one.

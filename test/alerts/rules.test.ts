@@ -77,7 +77,7 @@ describe("the alerts", () => {
   it("say each problem in its own words", () => {
     const unsaid = PROBLEMS.filter(({ alert, says, helps, hasOwnRule }) => {
       const text = Object.values(rules.find((rule) => rule.alert === alert)?.annotations ?? {}).join(" ");
-      const plain = text.replaceAll(/\{\{ \S+vault_(cluster|node) \}\}/gu, "{$1}");
+      const plain = text.replaceAll(/\{\{ \S+[._](cluster|node|mount) \}\}/gu, "{$1}");
       return alert !== undefined && hasOwnRule !== true && !(plain.includes(says) && plain.includes(helps));
     });
 

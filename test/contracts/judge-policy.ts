@@ -1,3 +1,5 @@
+import { DIAGNOSIS_POLICY } from "../../src/diagnosis/diagnosis.ts";
+import { outcomes } from "../../src/diagnosis/facts/outcomes.ts";
 import { mergePolicy, type PolicyRule } from "../../src/lib/vault-policy.ts";
 
 /** What is wrong with a policy for these calls: calls that it does not permit, and rules that no call needs, whole or in part. */
@@ -63,7 +65,13 @@ export function judgeWithoutNamespaces(
   needed: readonly PolicyRule[],
 ): PolicyJudgement {
   const { uncovered, unused } = judgePolicy(declared, needed);
-  return { uncovered, unused: unused.filter(isUsedByFakes) };
+  const diagnoses = DIAGNOSIS_POLICY.every(({ path }) => declared.some((rule) => rule.path === path));
+  return { uncovered, unused: unused.filter((rule) => isUsedByFakes(rule) && !(diagnoses && isOnSuspicion(rule))) };
+}
+
+/** The diagnosis reads these only for a mount that fails or hangs: test/diagnosis/outcomes. */
+export function isOnSuspicion({ path }: PolicyRule): boolean {
+  return outcomes.policy.some((rule) => rule.path === path && rule.isOptional === true);
 }
 
 export function isUsedByFakes({ path }: PolicyRule): boolean {

@@ -31,10 +31,10 @@ describe("the problems", () => {
 });
 
 describe.each(PROBLEMS)("$name", ({ says, helps, forbids = {} }) => {
-  it("speaks in whole sentences that hold no names but the node's and the cluster's", () => {
+  it("speaks in whole sentences that hold no names but the node's, the mount's and the cluster's", () => {
     const texts = [says, helps, ...Object.values(forbids)];
 
-    expect(texts.filter((text) => /\{(?!node\}|cluster\})/u.test(text))).toEqual([]);
+    expect(texts.filter((text) => /\{(?!node\}|mount\}|cluster\})/u.test(text))).toEqual([]);
     expect([says, helps]).toEqual([expect.stringMatching(/[.]$/u), expect.stringMatching(/[.]$/u)]);
   });
 });

@@ -86,7 +86,7 @@ describe("a critical problem", () => {
     const [all, , steady] = [await pathsOf(), await pathsOf(), await pathsOf()];
     const needed = PROBLEMS.filter(({ severity }) => severity === "critical")
       .flatMap(({ needs }) => needs)
-      .flatMap((fact) => FACTS[fact].policy.map(({ path }) => path));
+      .flatMap((fact) => FACTS[fact].policy.filter(({ isOptional }) => isOptional !== true).map(({ path }) => path));
 
     expect([...all.difference(steady).intersection(new Set(needed))]).toEqual(["sys/storage/raft/configuration"]);
   });

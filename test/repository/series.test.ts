@@ -48,6 +48,9 @@ describe("the series of the exporter", () => {
       /^sealwatch_(?:slack_|part_|run_|runs_|runbook_|schedule_|snapshot_|approvals_|break_glass_|cluster_lock_)/u;
     expect(elsewhere.filter((name) => !ofOthers.test(name)).toSorted()).toEqual([
       "sealwatch_misconfigured",
+      // Only with clients: test/diagnosis/outcomes.
+      "sealwatch_mount_failures_total",
+      "sealwatch_mount_successes_total",
       // Only with two problems at once: test/diagnosis/safe-advice.test.ts.
       "sealwatch_problem_advice_withheld",
       "sealwatch_web_config_last_reload_success_timestamp_seconds",

@@ -47,13 +47,14 @@ function ruleOf(problem: Problem, takesNode: (runbook: string) => boolean): stri
   const { name, alert, severity, says, runbook = ANY_PROBLEM, settlesMs, needs } = problem;
   const link = `{{ $externalLabels.sealwatch_url }}/runbooks/${runbook}?cluster={{ $labels.vault_cluster | urlquery }}`;
   const node = `{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}`;
+  const labels = `vault_cluster, ${says.includes("{mount}") ? "mount" : "vault_node"}`;
   const isRecent = `
-            and on (vault_cluster, vault_node) max_over_time(sealwatch_problem{problem="${name}"}[1h])`;
+            and on (${labels}) max_over_time(sealwatch_problem{problem="${name}"}[1h])`;
   return `      - alert: ${alert}
         expr: |
-          max by (vault_cluster, vault_node) (sealwatch_problem{problem="${name}"}) == 1
+          max by (${labels}) (sealwatch_problem{problem="${name}"}) == 1
           or
-          max by (vault_cluster, vault_node) (ALERTS{alertname="${alert}", alertstate="firing"})
+          max by (${labels}) (ALERTS{alertname="${alert}", alertstate="firing"})
             and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="${name}"}) == 0${severity === "critical" && needs.length > 0 ? isRecent : ""}
         for: ${formatDuration(Math.max(SHORTEST_MS, settlesMs)).replace(" ", "")}
         labels:
@@ -126,7 +127,7 @@ function onPurpose(part: string): string {
 }
 
 function inTemplate(text: string, node = "{{ $labels.vault_node }}"): string {
-  return fill(text, { cluster: "{{ $labels.vault_cluster }}", node });
+  return fill(text, { cluster: "{{ $labels.vault_cluster }}", node, mount: "{{ $labels.mount }}" });
 }
 
 /** JSON's strings are YAML's, too. */

@@ -88,6 +88,34 @@ const limited = graph({
   empty: "None was refused, or Vault has no telemetry stanza.",
 });
 
+const NO_MOUNTS = "No mount has given out a token, a lease or a certificate, or Vault has no telemetry stanza.";
+
+const mountSuccesses = graph({
+  title: "Successes by mount",
+  description: "Logins, leases and certificates that each mount gave out. KV and transit count none.",
+  query: { "{{mount}}": perSecond("sealwatch_mount_successes_total", "mount") },
+  unit: "reqps",
+  empty: NO_MOUNTS,
+});
+
+const mountFailures = graph({
+  title: "Failures by mount",
+  description: "Attempts that gave nothing. A mount is down if these rise as its successes fall.",
+  query: { "{{mount}}": perSecond("sealwatch_mount_failures_total", "mount") },
+  unit: "reqps",
+  empty: NO_MOUNTS,
+  runbook: "diagnose",
+});
+
+const refused = graph({
+  title: "Requests refused before a mount",
+  description: "An expired token, a missing permission, or a user who is locked out.",
+  query: { refused: perSecond("sealwatch_requests_refused_total") },
+  unit: "reqps",
+  empty: NEEDS_TELEMETRY,
+  runbook: "diagnose",
+});
+
 const ofNodes = (metric: string): string => `${metric}{${NODES}}`;
 
 const memory = graph({
@@ -122,6 +150,7 @@ export const latency: Dashboard = {
   rows: [
     [auditState, deviceCount],
     [requests, requestDuration, fromOutside],
+    [mountSuccesses, mountFailures, refused],
     [commitDuration, auditDuration, limited],
     [memory, disk],
   ],

@@ -20,7 +20,7 @@ ${sorted.map(section).join("\n\n")}
 
 function section(problem: Problem): string {
   const { name, severity, says, helps, forbids = {}, explains = [], runbook, alert, settlesMs } = problem;
-  const plain = (text: string): string => text.replaceAll("{node}", "*node*").replaceAll("{cluster}", "*cluster*");
+  const plain = (text: string): string => text.replaceAll(/\{(node|mount|cluster)\}/gu, "*$1*");
   const not = Object.entries(forbids).map(
     ([remedy, why]) => `${REMEDY_WORDS[remedy as Remedy]}, because ${plain(why)}`,
   );

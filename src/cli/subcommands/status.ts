@@ -93,6 +93,7 @@ async function watch(
       "nodes",
       "problem",
       "node",
+      "mount",
       "state",
       "contact",
     ]);
@@ -149,6 +150,8 @@ type ProblemReport = {
   readonly severity: FoundProblem["severity"];
   /** Null: the whole cluster. */
   readonly node: string | null;
+  /** Only in a mount's problem. */
+  readonly mount?: string;
   readonly says: string;
   readonly detail: string | null;
   readonly since: number;
@@ -174,10 +177,11 @@ export function toReport(judgement: Judgement, told: ToldCluster): StatusReport 
     cluster,
     condition: told.condition,
     serves: told.serves,
-    problems: problems.map(({ name, severity, node, says, detail, since, helps, forbids, runbook }) => ({
+    problems: problems.map(({ name, severity, node, mount, says, detail, since, helps, forbids, runbook }) => ({
       problem: name,
       severity,
       node: node ?? null,
+      ...(mount !== undefined && { mount }),
       says,
       detail: detail ?? null,
       since,

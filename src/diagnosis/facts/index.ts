@@ -9,6 +9,7 @@ import { balancers, layout } from "./layout.ts";
 import { addresses, members } from "./members.ts";
 import { namespaces } from "./namespaces.ts";
 import { operations } from "./operations.ts";
+import { outcomes } from "./outcomes.ts";
 import { leaderless, progress } from "./progress.ts";
 import { answers, limits, revocations } from "./requests.ts";
 import { keyService, shares } from "./seal.ts";
@@ -43,6 +44,7 @@ export const FACTS = {
   members,
   namespaces,
   operations,
+  outcomes,
   product,
   progress,
   replication,

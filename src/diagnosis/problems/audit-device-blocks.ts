@@ -23,7 +23,7 @@ export const auditDeviceBlocks = defineProblem({
       "{node} lets go only when all requests that wait have ended, and the next leader may wait for the same device",
     restart: "if the nodes share the device, the next leader blocks too",
   },
-  explains: ["audit-device-fails", "audit-device-left-out"],
+  explains: ["mount-slow", "audit-device-fails", "audit-device-left-out"],
   runbook: "audit-device-failure",
   alert: "VaultAuditBlocked",
   settlesMs: 60_000,

@@ -11,6 +11,7 @@ import { certificateOtherName } from "./certificate-other-name.ts";
 import { certificateUnknownAuthority } from "./certificate-unknown-authority.ts";
 import { changedCluster } from "./changed-cluster.ts";
 import { clientCertificateRefused } from "./client-certificate-refused.ts";
+import { clientsRefused } from "./clients-refused.ts";
 import { clocksApart } from "./clocks-apart.ts";
 import { cutOffStandby } from "./cut-off-standby.ts";
 import { diskFull } from "./disk-full.ts";
@@ -40,6 +41,9 @@ import { memoryLow } from "./memory-low.ts";
 import { misplacedMember } from "./misplaced-member.ts";
 import { missingKey } from "./missing-key.ts";
 import { mixedVersions } from "./mixed-versions.ts";
+import { mountDegraded } from "./mount-degraded.ts";
+import { mountFailing } from "./mount-failing.ts";
+import { mountSlow } from "./mount-slow.ts";
 import { noAuditDeviceWrites } from "./no-audit-device-writes.ts";
 import { noLeader } from "./no-leader.ts";
 import { noStandby } from "./no-standby.ts";
@@ -93,6 +97,7 @@ export const PROBLEMS: readonly Problem[] = [
   certificateUnknownAuthority,
   changedCluster,
   clientCertificateRefused,
+  clientsRefused,
   clocksApart,
   cutOffStandby,
   diskFull,
@@ -122,6 +127,9 @@ export const PROBLEMS: readonly Problem[] = [
   misplacedMember,
   missingKey,
   mixedVersions,
+  mountDegraded,
+  mountFailing,
+  mountSlow,
   noAuditDeviceWrites,
   noLeader,
   noStandby,

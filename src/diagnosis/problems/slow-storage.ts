@@ -8,6 +8,7 @@ export const slowStorage = defineProblem({
   says: "The storage of {cluster} is slow, and requests wait for it.",
   helps: "Check the storage's load, locks and disks, and the network to it. Another leader would wait just as long.",
   runbook: "high-latency",
+  explains: ["mount-slow"],
   alert: "VaultStorageSlow",
   settlesMs: 300_000,
   needs: ["storageSpeed"],

@@ -4,11 +4,12 @@ import { sealsInForce } from "../../diagnosis/on-purpose.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { gauge, withSamples, type Collector, type Sample } from "../collector.ts";
 import { namespaceFamily, namespaceSealed } from "../namespace-family.ts";
+import { OUTCOME_FAMILIES, outcomeFamilies } from "../outcome-families.ts";
 
 const problem = gauge(
   "sealwatch_problem",
-  "1 for each problem that the cluster has now; one that is only the consequence of another is left out. vault_node is empty when it is the whole cluster's. docs/reference/problems.md says what each is.",
-  ["problem", "vault_node", "severity"],
+  "1 for each problem that the cluster has now; one that is only the consequence of another is left out. vault_node is empty when it is the whole cluster's, and only a mount's problem has mount. docs/reference/problems.md says what each is.",
+  ["problem", "vault_node", "severity", "mount"],
 );
 const judged = gauge(
   "sealwatch_problem_judged",
@@ -31,7 +32,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
   return {
     name: "problems",
     help: "What is wrong with the cluster, in the same words as everywhere in sealwatch.",
-    families: [problem, judged, withheld, operation, namespaceSealed],
+    families: [problem, judged, withheld, operation, namespaceSealed, ...OUTCOME_FAMILIES],
     policy: DIAGNOSIS_POLICY,
     native: DIAGNOSIS_NATIVE,
     async collect(context) {
@@ -42,8 +43,8 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
       return [
         withSamples(
           problem,
-          problems.map(({ name, node, severity }) => ({
-            labels: { problem: name, vault_node: node ?? "", severity },
+          problems.map(({ name, node, mount, severity }) => ({
+            labels: { problem: name, vault_node: node ?? "", severity, ...(mount && { mount }) },
             value: 1,
           })),
         ),
@@ -62,6 +63,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
         ),
         withSamples(operation, operationSamples(judgement.operations)),
         namespaceFamily(judgement.namespaces),
+        ...outcomeFamilies(judgement.outcomes),
       ];
     },
   };

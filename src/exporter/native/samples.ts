@@ -6,10 +6,12 @@ import { sysMetrics } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { fitsAny, wantedFamilies } from "./family-rules.ts";
 import { readBlocks, type Block } from "./page-reader.ts";
-import { parseSample } from "./text-format.ts";
+import { NAME, parseSample, type PageFamily } from "./text-format.ts";
 
 /** The share of the deadline that is still left after waiting for a frozen node. */
 const SHARE = 0.4;
+
+const SAMPLE_NAME = new RegExp(`^${NAME}`, "u");
 
 /** Reads the samples with these names (without the prefix) from a node's own metrics, one chunk at a time. */
 export async function nativeSamples(
@@ -51,18 +53,20 @@ export function createNativeCapture(names: readonly string[]): NativeCapture {
    * the host name after it. The parts of a summary never have a host, so their whole name must match:
    * `vault_core_check_token_count` is how often a token was checked, not `token_count` on a host `core_check`.
    */
-  const knownAs = (name: string, family: string): Pick<NativeSample, "name" | "host"> | undefined => {
+  const knownAs = (name: string, family: PageFamily): Pick<NativeSample, "name" | "host"> | undefined => {
     const rest = name.slice(name.indexOf("_") + 1);
     if (isWanted(rest)) return { name: rest };
-    const wanted = name === family ? names.find((each) => rest.endsWith(`_${each}`)) : undefined;
+    const mayHaveHost = name === family.name && family.type !== "summary";
+    const wanted = mayHaveHost ? names.find((each) => rest.endsWith(`_${each}`)) : undefined;
     return wanted === undefined ? undefined : { name: wanted, host: rest.slice(0, -wanted.length - 1) };
   };
   return {
     samples,
     add: ({ family, lines }) => {
       for (const line of lines.split("\n")) {
-        const sample = parseSample(line);
-        const known = sample && knownAs(sample.name, family.name);
+        // Each mount has five lines for each kind of request, so only the wanted ones are parsed.
+        const known = knownAs(SAMPLE_NAME.exec(line)?.[0] ?? "", family);
+        const sample = known && parseSample(line);
         if (sample !== undefined && known !== undefined) samples.push({ ...sample, ...known });
       }
     },

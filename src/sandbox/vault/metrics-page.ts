@@ -63,6 +63,7 @@ function writes({ appliedIndex }: NodeState, busy: readonly Summary[]): string[]
 const IDLE: readonly Summary[] = [
   { name: "vault_core_handle_request", count: 19, sum: 34.51797518879175 },
   { name: "vault_barrier_get", count: 90, sum: 9 },
+  { name: "vault_route_read_sys_", count: 19, sum: 20 },
 ];
 
 function requestSummaries(busy: readonly Summary[]): string[][] {

@@ -5,10 +5,11 @@ import type { Example } from "../example.ts";
 const generated = (await shippedRuleFiles()).filter(({ name }) => name === "problems.rules.yaml").flatMap(rulesOf);
 
 export const examples: readonly Example[] = generated.map(({ alert }) => {
-  const problem = PROBLEMS.find((each) => each.alert === alert)?.name;
+  const { name: problem, says = "" } = PROBLEMS.find((each) => each.alert === alert) ?? {};
+  const place = says.includes("{mount}") ? 'mount="database/"' : 'vault_node="vault-0"';
   return {
     alert,
     well: { [`sealwatch_problem_judged{vault_cluster="prod",problem="${problem}"}`]: 1 },
-    ill: { [`sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="${problem}"}`]: 1 },
+    ill: { [`sealwatch_problem{vault_cluster="prod",${place},problem="${problem}"}`]: 1 },
   };
 });

@@ -1,0 +1,175 @@
+import type { Timestamp } from "../../lib/clock.ts";
+import { toFailure } from "../../lib/failure.ts";
+import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
+import { sysInFlightReq } from "../../vault/endpoints/server.ts";
+import { callBudget } from "../call-budget.ts";
+import { defineFact, type FactReads } from "../fact.ts";
+import { viewOf } from "../lead.ts";
+import { keyOf, OUTCOME_METRICS, readGrowth, type Totals } from "../outcomes/counters.ts";
+import { followClients, type ClientOutcomes, type Period } from "../outcomes/follow.ts";
+import {
+  explainedInFlight,
+  FEWEST_WAITING,
+  findHanging,
+  followTimes,
+  type Hanging,
+  type MountTime,
+} from "../outcomes/waits.ts";
+import type { NativeSample } from "../reads.ts";
+
+/** How the leader's clients fare. Mounts are named by `keyOf`. */
+export type Outcomes = ClientOutcomes & {
+  /** The leader, and since when it leads. */
+  readonly tenure: string;
+  readonly totals: Totals;
+  readonly readAt: Timestamp;
+  /** Since when the counters have been read without a long gap. */
+  readonly watchedSince: Timestamp;
+  readonly times: Readonly<Record<string, MountTime>>;
+  readonly waits: Waits;
+  /** The paths that had to be looked up. */
+  readonly paths: Readonly<Record<string, string>>;
+  readonly hasRoutes: boolean;
+};
+
+type Waits = {
+  readonly hanging: Readonly<Record<string, Hanging>>;
+  /** So many requests in flight were found harmless, such as subscriptions to events. */
+  readonly harmless: number;
+  readonly askedAt?: Timestamp | undefined;
+  /** The last reading had more requests in flight than their times explain. */
+  readonly isCrowded?: boolean;
+};
+
+const IN_FLIGHT = "core_in_flight_requests";
+const SHARE = 0.25;
+
+/** A runbook looks every few seconds, and a share of so few requests is chance. */
+const SHORTEST_STEP_MS = 9000;
+
+/** What has grown over a longer gap may have grown at any time. */
+const LONGEST_STEP_MS = 300_000;
+
+/** Limits the audited reads on a cluster whose requests in flight often look suspicious. */
+const ASK_AGAIN_MS = 300_000;
+
+const NO_WAITS: Waits = { hanging: {}, harmless: 0 };
+
+/** Reads the leader's metrics. Anything else is read only on suspicion, or once for a mount whose name is needed. */
+export const outcomes = defineFact<Outcomes>({
+  policy: [
+    { path: "sys/metrics", capabilities: ["read"] },
+    ...["sys/auth", "sys/in-flight-req", "sys/mounts"].map(
+      (path) => ({ path, capabilities: ["read"], isOptional: true }) as const,
+    ),
+  ],
+  native: [...OUTCOME_METRICS, IN_FLIGHT],
+  read: async (reads, before) => {
+    const last = before?.value;
+    const [{ name }, samples, reusedFrom] = await Promise.all([
+      reads.active(),
+      reads.native(),
+      reads.nativeReusedFrom(),
+    ]);
+    const tenure = `${name} ${viewOf(reads.look.nodes, name)?.word?.leader?.activeTime ?? ""}`;
+    const readAt = reusedFrom ?? reads.look.at;
+    if (last?.tenure === tenure && isTooSoon(last, readAt)) return last;
+    const now = await followOutcomes(reads, last, { tenure, samples, readAt });
+    return { ...now, paths: await lookUpPaths(reads, now) };
+  },
+  whyNever: ({ hasRoutes }) => (hasRoutes ? undefined : "the metrics have no vault_route_*"),
+  isFirst: ({ watchedSince, readAt, mounts, refusals }) =>
+    watchedSince === readAt &&
+    [refusals, ...Object.values(mounts).map(({ outage }) => outage)].some(({ usual }) => usual.failed >= 10),
+});
+
+type Reading = Pick<Outcomes, "tenure" | "readAt"> & { readonly samples: readonly NativeSample[] };
+
+async function followOutcomes(reads: FactReads, last: Outcomes | undefined, reading: Reading): Promise<Outcomes> {
+  const { tenure, samples, readAt } = reading;
+  const recent = ifRecent(last, readAt);
+  const base = recent?.tenure === tenure ? recent : undefined;
+  const { totals, growth } = readGrowth(samples, base?.totals);
+  const span = base === undefined ? { from: ledSince(reads), isPast: true } : { from: base.readAt, isPast: false };
+  const period = { ...span, to: readAt, growth, refusingNodes: countRefusingNodes(reads) };
+  const { times = {}, paths = {} } = last ?? {};
+  return {
+    ...followClients(last, period),
+    tenure,
+    totals,
+    readAt,
+    watchedSince: recent?.watchedSince ?? readAt,
+    times: followTimes(times, period),
+    waits: await followWaits(reads, base?.waits ?? NO_WAITS, { period, samples }),
+    paths,
+    hasRoutes: growth.mounts.size > 0 || growth.handled <= 1,
+  };
+}
+
+function ifRecent(last: Outcomes | undefined, at: Timestamp): Outcomes | undefined {
+  return last !== undefined && Math.abs(at - last.readAt) < LONGEST_STEP_MS ? last : undefined;
+}
+
+function countRefusingNodes({ look: { nodes } }: FactReads): number {
+  return 1 + nodes.filter(({ word }) => word?.state === "standby" && word.health?.hasVaultOnlyKeys === false).length;
+}
+
+/** The page may also be older than the last one, because looks share it. A terminal's second look is not too soon. */
+function isTooSoon({ readAt, watchedSince }: Outcomes, at: Timestamp): boolean {
+  return at - readAt > -LONGEST_STEP_MS && at - readAt < (watchedSince === readAt ? 1000 : SHORTEST_STEP_MS);
+}
+
+/** Without high availability no node says so, and an hour is assumed. */
+function ledSince({ look: { lead, at } }: FactReads): Timestamp {
+  return (lead.by === "itself" ? lead.since : undefined) ?? at - 3_600_000;
+}
+
+/** A request is counted and timed only when it ends, so those that hang show only among the requests in flight. */
+async function followWaits(
+  reads: FactReads,
+  before: Waits,
+  { period, samples }: { readonly period: Period } & Pick<Reading, "samples">,
+): Promise<Waits> {
+  const inFlight = samples.find(({ name }) => name === IN_FLIGHT)?.value ?? 0;
+  const harmless = Math.min(before.harmless, inFlight);
+  const isCrowded = inFlight >= harmless + FEWEST_WAITING + 2 * explainedInFlight(period);
+  const isDue = isCrowded && before.isCrowded === true && period.to - (before.askedAt ?? 0) >= ASK_AGAIN_MS;
+  if (!isDue && Object.keys(before.hanging).length === 0) return { ...before, harmless, isCrowded };
+  try {
+    const requests = await (await reads.active()).read(sysInFlightReq, callBudget(reads, SHARE));
+    const hanging = findHanging(requests, new Set(period.growth.mounts.keys()));
+    if (Object.keys(hanging).length > 0) return { hanging, harmless };
+    // The last of a hang is not held against the next one.
+    return isDue ? { hanging, harmless: Math.min(inFlight, requests.length), askedAt: period.to } : NO_WAITS;
+  } catch (error) {
+    // An older policy lacks the path. The mount is then found slow when its requests end.
+    return toFailure(error).reason === "denied" ? { ...NO_WAITS, harmless, askedAt: period.to } : before;
+  }
+}
+
+/** A metric's name has `_` for each of `-`, `/` and `.`, so only the mount table has the path. */
+async function lookUpPaths(reads: FactReads, now: Outcomes): Promise<Outcomes["paths"]> {
+  const { mounts, times, waits, paths } = now;
+  const slow = Object.entries(times).flatMap(([key, time]) => (time.slow === undefined ? [] : [key]));
+  const needed = new Set([...Object.keys(mounts), ...slow, ...Object.keys(waits.hanging)]);
+  const unnamed = [...needed].filter((key) => key.includes("_") && (mounts[key]?.path ?? paths[key]) === undefined);
+  if (unnamed.length === 0) return paths;
+  const tables = [sysMounts, ...(unnamed.some((key) => key.startsWith("auth_")) ? [sysAuthMethods] : [])];
+  try {
+    const active = await reads.active();
+    const listed = await Promise.all(tables.map(async (table) => await active.read(table, callBudget(reads, SHARE))));
+    const found = new Map(listed.flat().map(({ path }) => [keyOf(path), path]));
+    return { ...paths, ...Object.fromEntries(unnamed.map((key) => [key, found.get(key) ?? guessPath(key)])) };
+  } catch (error) {
+    if (toFailure(error).reason !== "denied") return paths;
+    return { ...paths, ...Object.fromEntries(unnamed.map((key) => [key, guessPath(key)])) };
+  }
+}
+
+function guessPath(key: string): string {
+  return `${key.replace(/^auth_/u, "auth/")}/`;
+}
+
+export function pathOf({ mounts, paths }: Pick<Outcomes, "mounts" | "paths">, key: string): string {
+  return mounts[key]?.path ?? (Object.hasOwn(paths, key) ? paths[key] : undefined) ?? guessPath(key);
+}

@@ -1,0 +1,167 @@
+/* Compares successes and failures with their own recent past. */
+import type { Timestamp } from "../../lib/clock.ts";
+
+/** What happened between two readings of the leader's counters. */
+export type Step = { readonly ok: number; readonly failed: number; readonly from: Timestamp; readonly to: Timestamp };
+
+/** `busySeconds` leaves out the steps without a success, or in a streak those without a failure. */
+type Tally = { readonly ok: number; readonly failed: number; readonly seconds: number; readonly busySeconds: number };
+
+/** Consecutive steps in which too few attempts succeeded. Steps without an attempt do not interrupt it. */
+export type Streak = Tally & {
+  readonly since: Timestamp;
+  readonly failedAt: Timestamp;
+  /** Successes came as usual until it began. If they had stopped before, their clients had simply finished. */
+  readonly followsSuccess: boolean;
+  /** It is no longer chance. From then on it is never learned as usual. */
+  readonly isConfirmed: boolean;
+};
+
+export type Baseline = {
+  /** Older steps weigh less. It stands still during a streak. */
+  readonly usual: Tally;
+  readonly succeededAt?: Timestamp | undefined;
+  /** The longest recent time between two successes. */
+  readonly pauseSeconds: number;
+  readonly streak?: Streak | undefined;
+};
+
+export type Rule = {
+  /** The part of the usual share of successes that a step must lose to belong to a streak. */
+  readonly drop: number;
+  /** `excess`: the failures beyond those that are usual for so long a time. */
+  readonly confirms: (streak: Streak & { readonly excess: number }, usual: Tally) => boolean;
+};
+
+/** After this time a step weighs 1/e. */
+const MEMORY_SECONDS = 1800;
+
+/** Outlasts an election, and the failover of a database. */
+const SHORTEST_STREAK_SECONDS = 45;
+
+/** Failures that have not been confirmed by then are usual. */
+const UNCONFIRMED_SECONDS = 900;
+
+/** Longer than the five minutes for which Kubernetes holds back a crashing pod. Then the clients have given up. */
+const GIVEN_UP_MS = 600_000;
+
+/** What the leader counted before the first look weighs no more than this, because it may be weeks old. */
+const PAST_SECONDS = 300;
+
+const NOTHING: Tally = { ok: 0, failed: 0, seconds: 0, busySeconds: 0 };
+
+export const NO_BASELINE: Baseline = { usual: NOTHING, pauseSeconds: 0 };
+
+/**
+ * The clients that used to succeed now fail: nearly nothing succeeds, `leastMissed` successes were due meanwhile, and
+ * the attempts go on at `leastPace` of the usual rate or more.
+ */
+export function outage({ leastMissed, leastPace }: Readonly<Record<"leastMissed" | "leastPace", number>>): Rule {
+  return {
+    drop: 0.9,
+    confirms: ({ excess, seconds, busySeconds, followsSuccess }, usual) =>
+      followsSuccess &&
+      excess >= 8 &&
+      perSecond(usual.ok, usual.seconds) * seconds >= leastMissed &&
+      perSecond(excess, busySeconds) >= perSecond(usual.ok, usual.busySeconds) * leastPace,
+  };
+}
+
+/** Many more attempts fail than usual, faster than people make mistakes. */
+export function surge(drop: number): Rule {
+  return { drop, confirms: ({ excess, seconds }) => excess >= 30 && perSecond(excess, seconds) >= 0.5 };
+}
+
+/** Starts from all that the leader has counted since it became active. */
+export function baselineOf({ ok, failed, from, to }: Step): Baseline {
+  const seconds = Math.max(1, (to - from) / 1000);
+  const weight = Math.min(1, PAST_SECONDS / seconds);
+  const usual = { ok: ok * weight, failed: failed * weight, seconds: seconds * weight, busySeconds: seconds * weight };
+  return { usual, pauseSeconds: 0, succeededAt: ok > 0 ? to : undefined };
+}
+
+export function follow(before: Baseline, step: Step, rule: Rule): Baseline {
+  const { streak } = before;
+  const isIdle = step.ok + step.failed === 0;
+  const goesOn = isIdle ? streak !== undefined && step.to - streak.failedAt < GIVEN_UP_MS : isBad(before, step, rule);
+  if (!goesOn) return learn(endStreak(before), step);
+  const longer = lengthen(before, step, rule);
+  const next = { ...before, streak: longer, succeededAt: step.ok > 0 ? step.to : before.succeededAt };
+  return longer.isConfirmed || longer.seconds < UNCONFIRMED_SECONDS ? next : endStreak(next);
+}
+
+/** The streak, if it is a problem. */
+export function confirmed({ streak }: Baseline): Streak | undefined {
+  return streak?.isConfirmed === true ? streak : undefined;
+}
+
+/** From 0 to 1. Without any attempt, none has failed. */
+export function failedShare({ ok, failed }: Pick<Tally, "ok" | "failed">): number {
+  return failed === 0 ? 0 : failed / (ok + failed);
+}
+
+export function perSecond(count: number, seconds: number): number {
+  return seconds === 0 ? 0 : count / seconds;
+}
+
+/** A confirmed streak needs only half of the drop, so that it does not flap at the threshold. */
+function isBad({ usual, streak }: Baseline, step: Step, { drop }: Rule): boolean {
+  const needed = streak?.isConfirmed === true ? drop / 2 : drop;
+  return step.failed > 0 && 1 - failedShare(step) <= (1 - failedShare(usual)) * (1 - needed);
+}
+
+function lengthen(before: Baseline, step: Step, rule: Rule): Streak {
+  const { usual, streak = beginStreak(before, step) } = before;
+  const tally = add(streak, tallyOf(step, step.failed), 1);
+  const longer = { ...streak, ...tally, failedAt: step.failed > 0 ? step.to : streak.failedAt };
+  const expected = perSecond(usual.failed, usual.seconds) * longer.seconds;
+  const excess = longer.failed - expected;
+  // One burst and the silence after it are no streak.
+  const hasLasted = longer.failedAt - longer.since >= SHORTEST_STREAK_SECONDS * 1000 - JITTER_MS;
+  const isConfirmed = hasLasted && excess >= expected / 2 && rule.confirms({ ...longer, excess }, usual);
+  return { ...longer, isConfirmed: streak.isConfirmed || isConfirmed };
+}
+
+/** Three scrapes, 15 s apart, may span a little less than 45 s. */
+const JITTER_MS = 2000;
+
+function beginStreak({ succeededAt = 0, pauseSeconds }: Baseline, { from, to }: Step): Streak {
+  const followsSuccess = from - succeededAt <= 2000 * pauseSeconds + (to - from);
+  return { ...NOTHING, since: from, failedAt: to, followsSuccess, isConfirmed: false };
+}
+
+function endStreak({ streak, ...rest }: Baseline): Baseline {
+  if (streak === undefined) return rest;
+  // The time of an outage is no usual pause.
+  if (streak.isConfirmed) return { ...rest, succeededAt: undefined };
+  return { ...rest, usual: add(rest.usual, { ...streak, busySeconds: 0 }, weightAfter(streak.seconds)) };
+}
+
+function learn({ usual, succeededAt, pauseSeconds }: Baseline, step: Step): Baseline {
+  const tally = tallyOf(step, step.ok);
+  const weight = weightAfter(tally.seconds);
+  const pause = step.ok > 0 ? (step.from - (succeededAt ?? step.from)) / 1000 : 0;
+  return {
+    usual: add(usual, tally, weight),
+    succeededAt: step.ok > 0 ? step.to : succeededAt,
+    pauseSeconds: Math.max(pauseSeconds * weight, pause),
+  };
+}
+
+function tallyOf({ ok, failed, from, to }: Step, busyWith: number): Tally {
+  const seconds = (to - from) / 1000;
+  return { ok, failed, seconds, busySeconds: busyWith > 0 ? seconds : 0 };
+}
+
+function add(older: Tally, newer: Tally, weight: number): Tally {
+  return {
+    ok: older.ok * weight + newer.ok,
+    failed: older.failed * weight + newer.failed,
+    seconds: older.seconds * weight + newer.seconds,
+    busySeconds: older.busySeconds * weight + newer.busySeconds,
+  };
+}
+
+function weightAfter(seconds: number): number {
+  return Math.exp(-seconds / MEMORY_SECONDS);
+}

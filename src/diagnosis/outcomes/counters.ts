@@ -1,0 +1,140 @@
+/*
+ * Neither product counts a mount's failures. They follow from the requests that were routed to it, less the tokens or
+ * leases that it gave out. Only PKI has a counter of its own.
+ */
+import type { NativeSample } from "../reads.ts";
+
+export const OUTCOME_METRICS: readonly string[] = [
+  ...["create", "delete", "list", "patch", "read", "update"].flatMap((verb) => [
+    `route_${verb}_*__count`,
+    `route_${verb}_*__sum`,
+  ]),
+  "core_handle_request_count",
+  "core_handle_login_request_count",
+  "core_response_status_code",
+  "token_creation",
+  "secret_lease_creation",
+  "database_*_error",
+  ...["issue", "sign"].flatMap((call) => [`*_${call}_count`, `*_${call}_failure`]),
+];
+
+/** The value of each series, by its name and labels. */
+export type Totals = Readonly<Record<string, number>>;
+
+/** What a mount's successes are. */
+export type Product = "logins" | "credentials" | "certificates";
+
+/** What the metrics say about a mount, apart from numbers. PKI's do not have its path. */
+export type MountKind = { readonly gives: Product; readonly type: string; readonly path?: string | undefined };
+
+/** `ms` is the time of all `requests`. `tries` are the reads and updates. */
+export type MountGrowth = { requests: number; ms: number; updates: number; tries: number; ok: number; errors: number };
+
+/** What the leader has counted between two readings. Mounts are named by `keyOf`. */
+export type Growth = {
+  readonly mounts: ReadonlyMap<string, MountGrowth>;
+  readonly kinds: ReadonlyMap<string, MountKind>;
+  /** Requests and logins that have ended. */
+  readonly handled: number;
+  readonly logins: number;
+  readonly databaseErrors: number;
+  /** Responses by status code; undefined if the product does not count them. */
+  readonly codes: ReadonlyMap<string, number> | undefined;
+};
+
+const ROUTE = /^route_(?<verb>create|delete|list|patch|read|update)_(?<key>.+)__(?<part>count|sum)$/u;
+const PKI = /^(?<key>.+)_(?:issue|sign)_(?<part>count|failure)$/u;
+const OTHER = /^(?:core_handle_(?:login_)?request_count|core_response_status_code|database_.+_error)$/u;
+const GIVEN: Readonly<Record<string, Product>> = { token_creation: "logins", secret_lease_creation: "credentials" };
+
+/** How a mount's path appears in the name of a metric: `auth/k8s-eu/` is `auth_k8s_eu`. */
+export function keyOf(path: string): string {
+  return path.replace(/\/$/u, "").replaceAll(/[ ./=-]/gu, "_");
+}
+
+/**
+ * Compares series by series, because Vault forgets one that was not used for `prometheus_retention_time`, and starts
+ * it again at 0. Without `before`, the growth is all that the leader has counted.
+ */
+export function readGrowth(samples: readonly NativeSample[], before: Totals = {}): { totals: Totals; growth: Growth } {
+  const totals: Record<string, number> = {};
+  const grown = samples.filter(isCounted).map((sample) => {
+    const series = [sample.name, ...Object.values(sample.labels)].join(" ");
+    const last = before[series] ?? 0;
+    totals[series] = sample.value;
+    return { ...sample, value: sample.value < last ? sample.value : sample.value - last };
+  });
+  return { totals, growth: sortGrowth(grown) };
+}
+
+function isCounted({ name, host }: NativeSample): boolean {
+  return host === undefined && (ROUTE.test(name) || PKI.test(name) || OTHER.test(name) || Object.hasOwn(GIVEN, name));
+}
+
+function sortGrowth(grown: readonly NativeSample[]): Growth {
+  const mounts = new Map<string, MountGrowth>();
+  const mountOf = (key: string): MountGrowth => {
+    const mount = mounts.get(key) ?? { requests: 0, ms: 0, updates: 0, tries: 0, ok: 0, errors: 0 };
+    mounts.set(key, mount);
+    return mount;
+  };
+  const rest = grown.filter(({ name, value }) => {
+    const { verb, key, part } = ROUTE.exec(name)?.groups ?? {};
+    if (key !== undefined) addRoute(mountOf(key), { verb, part, value });
+    return key === undefined;
+  });
+  const kinds = new Map<string, MountKind>();
+  for (const sample of rest) {
+    const result = givenBy(sample) ?? issuedBy(sample);
+    if (result === undefined || !mounts.has(result.key)) continue;
+    kinds.set(result.key, result.kind);
+    mountOf(result.key).ok += result.ok;
+    mountOf(result.key).errors += result.errors;
+  }
+  return { mounts, kinds, ...ofCluster(rest) };
+}
+
+type Routed = { readonly verb: string | undefined; readonly part: string | undefined; readonly value: number };
+
+function addRoute(mount: MountGrowth, { verb, part, value }: Routed): void {
+  if (part === "sum") mount.ms += value;
+  else {
+    mount.requests += value;
+    if (verb === "update") mount.updates += value;
+    if (verb === "update" || verb === "read") mount.tries += value;
+  }
+}
+
+type Result = { readonly key: string; readonly kind: MountKind; readonly ok: number; readonly errors: number };
+
+/** The token store also looks up and renews, so its requests are no attempts to get a token. */
+function givenBy({ name, labels, value }: NativeSample): Result | undefined {
+  const { mount_point: mount = "", namespace = "root", auth_method: method, secret_engine: engine } = labels;
+  const [gives, type = ""] = [GIVEN[name], method ?? engine];
+  if (gives === undefined || mount === "" || ["token", "ns_token", "pki"].includes(type)) return undefined;
+  const path = namespace === "root" || namespace === "" ? mount : `${namespace}/${mount}`;
+  return { key: keyOf(path), kind: { gives, type, path }, ok: value, errors: 0 };
+}
+
+/** PKI times every call, and counts the failed ones too. */
+function issuedBy({ name, value }: NativeSample): Result | undefined {
+  const { key, part } = PKI.exec(name)?.groups ?? {};
+  if (key === undefined) return undefined;
+  const kind = { gives: "certificates", type: "pki" } as const;
+  return part === "count" ? { key, kind, ok: value, errors: 0 } : { key, kind, ok: -value, errors: value };
+}
+
+function ofCluster(grown: readonly NativeSample[]): Omit<Growth, "mounts" | "kinds"> {
+  const sum = (pattern: RegExp): number =>
+    grown.reduce((total, { name, value }) => (pattern.test(name) ? total + value : total), 0);
+  const codes = grown.flatMap(({ name, labels, value }) =>
+    name === "core_response_status_code" ? [[labels["code"] ?? "", value] as const] : [],
+  );
+  return {
+    handled: sum(/^core_handle_(?:login_)?request_count$/u),
+    logins: sum(/^core_handle_login_request_count$/u),
+    // Each is counted once more, with the plugin's name after `database_`.
+    databaseErrors: sum(/^database_[A-Za-z]+_error$/u),
+    codes: codes.length === 0 ? undefined : new Map(codes),
+  };
+}

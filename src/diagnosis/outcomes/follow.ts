@@ -1,0 +1,146 @@
+import type { Timestamp } from "../../lib/clock.ts";
+import { baselineOf, follow, NO_BASELINE, outage, surge, type Baseline, type Rule, type Step } from "./baseline.ts";
+import type { Growth, MountGrowth, MountKind } from "./counters.ts";
+
+/** Since sealwatch began to watch, across changes of the leader. */
+type Counts = { readonly ok: number; readonly failed: number };
+
+export type MountOutcomes = MountKind & {
+  readonly counts: Counts;
+  readonly usedAt: Timestamp;
+  /** When a request that reached the mount last gave nothing. */
+  readonly failedAt?: Timestamp | undefined;
+  /** Follows every request that gave nothing. */
+  readonly outage: Baseline;
+  /** Follows only those that are known to be errors, and are no person's wrong password. */
+  readonly errors: Baseline;
+};
+
+/** The mounts that give out tokens, leases or certificates, and the requests that never reached a mount. */
+export type ClientOutcomes = {
+  readonly mounts: Readonly<Record<string, MountOutcomes>>;
+  readonly refusals: Baseline;
+  readonly refused: number;
+};
+
+export type Period = Pick<Step, "from" | "to"> & {
+  readonly growth: Growth;
+  /** The growth is all that the leader has counted. It only serves what has no baseline yet. */
+  readonly isPast: boolean;
+  /** How many nodes refuse a login themselves. OpenBao's standbys do, and forward only those that succeed. */
+  readonly refusingNodes: number;
+};
+
+const DEGRADED = surge(0.4);
+const REFUSED = surge(0.1);
+
+const FORGOTTEN_MS = 86_400_000;
+
+const PASSWORD_METHODS: ReadonlySet<string> = new Set(["github", "ldap", "oidc", "okta", "radius", "userpass"]);
+
+/** After five failed logins, these refuse a user for 15 minutes, before the request is routed. */
+const LOCKING_METHODS: ReadonlySet<string> = new Set(["approle", "ldap", "userpass"]);
+const LOCKOUT_MS = 1_200_000;
+
+const UNUSED: MountGrowth = { requests: 0, ms: 0, updates: 0, tries: 0, ok: 0, errors: 0 };
+
+export function followClients(before: ClientOutcomes | undefined, period: Period): ClientOutcomes {
+  const { growth, from, to, isPast } = period;
+  const all = countAllFailures(growth);
+  const known = new Map(Object.entries(before?.mounts ?? {}));
+  const mounts = [...new Map<string, MountKind>([...known, ...growth.kinds])].flatMap(([key, kind]) => {
+    const last = known.get(key);
+    if (last !== undefined && to - last.usedAt > FORGOTTEN_MS && !growth.kinds.has(key)) return [];
+    const counted = { kind, grown: growth.mounts.get(key) ?? UNUSED, all };
+    return [[key, isPast && last !== undefined ? last : followMount(last, counted, period)] as const];
+  });
+  const step = { ok: growth.handled - all.refused, failed: all.refused, from, to };
+  return {
+    mounts: Object.fromEntries(mounts),
+    refusals: isPast ? (before?.refusals ?? baselineOf(step)) : follow(before?.refusals ?? NO_BASELINE, step, REFUSED),
+    refused: (before?.refused ?? 0) + (isPast ? 0 : all.refused),
+  };
+}
+
+/** What has failed in the whole cluster. `errors` is undefined without status codes. */
+type Failures = {
+  readonly refused: number;
+  readonly lockedOut: number;
+  readonly logins: number;
+  readonly errors: number | undefined;
+  readonly database: number;
+};
+
+/** A refused request ends without reaching a mount. Only status codes tell it from one to a path that has no mount. */
+function countAllFailures(growth: Growth): Failures {
+  const { mounts, kinds, handled, logins, codes } = growth;
+  let [routed, routedLogins, tokens] = [0, 0, 0];
+  for (const [key, { requests, updates, ok }] of mounts) {
+    routed += requests;
+    if (kinds.get(key)?.gives !== "logins") continue;
+    routedLogins += updates;
+    tokens += ok;
+  }
+  const refused = Math.max(0, Math.min(handled - routed, codes === undefined ? Infinity : (codes.get("403") ?? 0)));
+  const lockedOut = Math.max(0, Math.min(refused, logins - routedLogins));
+  return {
+    refused,
+    lockedOut,
+    logins: logins - tokens,
+    errors: errorResponses(growth),
+    database: growth.databaseErrors,
+  };
+}
+
+type Counted = { readonly kind: MountKind; readonly grown: MountGrowth; readonly all: Failures };
+
+function followMount(before: MountOutcomes | undefined, counted: Counted, period: Period): MountOutcomes {
+  const { kind, grown, all } = counted;
+  const { from, to, isPast, refusingNodes } = period;
+  const last = before ?? { counts: { ok: 0, failed: 0 }, usedAt: to, outage: NO_BASELINE, errors: NO_BASELINE };
+  const ok = Math.max(0, grown.ok);
+  const { inVain, errors } = countFailures(counted);
+  const failedAt = inVain > 0 && !isPast ? to : before?.failedAt;
+  const locked = mayLockOut(kind, to - (failedAt ?? 0)) ? all.lockedOut : 0;
+  const next = (baseline: Baseline, failed: number, rule: Rule): Baseline =>
+    isPast ? baselineOf({ ok, failed, from, to }) : follow(baseline, { ok, failed, from, to }, rule);
+  return {
+    gives: kind.gives,
+    type: kind.type,
+    path: kind.path,
+    counts: isPast ? last.counts : { ok: last.counts.ok + ok, failed: last.counts.failed + inVain + locked },
+    usedAt: grown.requests + locked > 0 ? to : last.usedAt,
+    failedAt,
+    outage: next(last.outage, inVain + locked, outageRule(kind, refusingNodes)),
+    errors: next(last.errors, PASSWORD_METHODS.has(kind.type) ? 0 : errors + locked, DEGRADED),
+  };
+}
+
+/** Failing clients may back off to a quarter of their pace. People stop logging in more suddenly than programs do. */
+function outageRule({ gives, type }: MountKind, refusingNodes: number): Rule {
+  return outage({
+    leastMissed: PASSWORD_METHODS.has(type) ? 25 : 8,
+    leastPace: gives === "logins" ? Math.min(0.25, 0.5 / refusingNodes) : 0.25,
+  });
+}
+
+function mayLockOut({ type }: MountKind, sinceFailureMs: number): boolean {
+  return LOCKING_METHODS.has(type) && sinceFailureMs < LOCKOUT_MS;
+}
+
+/**
+ * A request may give nothing and still succeed, such as the read of a role. So the failures of a mount are no more
+ * than those that the whole cluster has counted.
+ */
+function countFailures({ kind: { gives, type }, grown, all }: Counted): { inVain: number; errors: number } {
+  if (gives === "certificates") return { inVain: grown.errors, errors: grown.errors };
+  const most = gives === "logins" ? Math.min(grown.updates - grown.ok, all.logins) : grown.tries - grown.ok;
+  const inVain = Math.max(0, Math.min(most, all.errors ?? Infinity));
+  if (gives === "logins" || all.errors !== undefined) return { inVain, errors: inVain };
+  return { inVain, errors: type === "database" ? Math.min(inVain, all.database) : 0 };
+}
+
+/** A 404 is an answer, and a 429 or 47x is a health check's. */
+function errorResponses({ codes }: Growth): number | undefined {
+  return codes && [...codes].reduce((sum, [code, count]) => (/^(?:40[0-3]|5\d\d)$/u.test(code) ? sum + count : sum), 0);
+}

@@ -1,0 +1,35 @@
+import type { Outcomes } from "../facts/outcomes.ts";
+import type { Finding } from "../problem.ts";
+import { failedShare, perSecond, type Baseline, type Streak } from "./baseline.ts";
+
+/** Limits alerts and series. A fault that hits more mounts than this is not theirs. */
+const MOST_MOUNTS = 20;
+
+/** A streak is confirmed after 45 s at the earliest. */
+const WATCHED_ENOUGH_MS = 60_000;
+
+/** Those that began first. */
+export function fewest(findings: readonly Finding[]): readonly Finding[] {
+  return findings.toSorted((left, right) => (left.since ?? 0) - (right.since ?? 0)).slice(0, MOST_MOUNTS);
+}
+
+/** Failures that began before sealwatch did cannot be told from chance yet. */
+export function tooEarly(outcomes: Outcomes | undefined, baselines: readonly Baseline[]): string | undefined {
+  if (outcomes === undefined || outcomes.readAt - outcomes.watchedSince >= WATCHED_ENOUGH_MS) return undefined;
+  const isFailing = baselines.some(({ streak }) => streak?.since === outcomes.watchedSince && streak.failed >= 3);
+  return isFailing ? "requests fail right now, and it takes a minute of watching to tell that from chance" : undefined;
+}
+
+/** "52 % of 480 requests, usually 1 %" */
+export function shares(streak: Streak, { usual }: Baseline, what: string): string {
+  const percent = (share: number): string => `${Math.round(share * 100)} %`;
+  const all = Math.round(streak.ok + streak.failed);
+  return `${percent(failedShare(streak))} of ${all} ${what}, usually ${percent(failedShare(usual))}`;
+}
+
+/** "2/s", or "6/min" for less than one a second. */
+export function usualRate({ usual }: Baseline): string {
+  const rate = perSecond(usual.ok, usual.seconds);
+  if (rate >= 0.95) return `${Math.round(rate)}/s`;
+  return rate * 60 >= 0.95 ? `${Math.round(rate * 60)}/min` : `${Math.round(rate * 3600)}/h`;
+}

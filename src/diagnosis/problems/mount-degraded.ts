@@ -1,0 +1,24 @@
+import { pathOf } from "../facts/outcomes.ts";
+import { confirmed } from "../outcomes/baseline.ts";
+import { fewest, shares } from "../outcomes/words.ts";
+import { defineProblem } from "../problem.ts";
+
+/** One role of several fails, or clients that rarely ask keep retrying. */
+export const mountDegraded = defineProblem({
+  name: "mount-degraded",
+  severity: "warning",
+  says: "Far more requests than usual fail at {mount} of {cluster}.",
+  helps: "Look for `error` at {mount} in the leader's audit log: it shows which role or client fails.",
+  runbook: "diagnose",
+  alert: "VaultMountDegraded",
+  settlesMs: 60_000,
+  needs: ["outcomes"],
+  find: ({ outcomes }) =>
+    fewest(
+      Object.entries(outcomes.mounts).flatMap(([key, { outage, errors }]) => {
+        const streak = confirmed(errors);
+        if (streak === undefined || confirmed(outage) !== undefined) return [];
+        return [{ mount: pathOf(outcomes, key), since: streak.since, detail: shares(streak, errors, "requests") }];
+      }),
+    ),
+});

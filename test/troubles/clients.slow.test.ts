@@ -1,0 +1,92 @@
+/* Outages in which every node is healthy. They share a cluster and its traffic, so each also follows another's cure. */
+import { expect } from "@jest/globals";
+import { playScenes } from "../alerts/scenes/play-scenes.ts";
+import type { Scene, Stage } from "../alerts/scenes/scene.ts";
+import { describeOnBoth } from "../support/real.ts";
+import { every } from "./application.ts";
+import { startClients, type Clients, type Fault } from "./clients.ts";
+import { waitForSeries } from "./places.ts";
+import { expectTold } from "./told.ts";
+
+const SCRAPE_MS = 5000;
+
+/** The pause between two requests of each kind. */
+const TRAFFIC = {
+  read: 250,
+  write: 1000,
+  readWithOwnToken: 200,
+  podLogin: 500,
+  jobLogin: 1000,
+  credentials: 1000,
+  certificate: 1000,
+  otherCertificate: 1000,
+} as const;
+
+const started = new WeakMap<object, Clients>();
+
+/** Starts the traffic for the first scene on a cluster, and waits until sealwatch knows what is usual. */
+async function clientsOf({ cluster, hold, prometheus }: Stage): Promise<Clients> {
+  const known = started.get(cluster);
+  if (known !== undefined) return known;
+  const clients = hold(await startClients(cluster));
+  started.set(cluster, clients);
+  for (const [name, pauseMs] of Object.entries(TRAFFIC))
+    hold(every(pauseMs, async (turn) => await clients.requests[name](cluster.node(`vault-${turn % 3}`))));
+  await waitForSeries(prometheus, "count(sealwatch_mount_successes_total >= 20) == 4");
+  return clients;
+}
+
+async function cause(...faults: readonly Fault[]): Promise<() => Promise<unknown>> {
+  const cures = await Promise.all(faults.map(async (fault) => await fault()));
+  return async () => await Promise.all(cures.map(async (cure) => await cure()));
+}
+
+const SCENES: readonly Scene[] = [
+  {
+    alert: "VaultMountFailing",
+    how: "A stand-in for Kubernetes refuses Vault's reviewer token, the database its password, a secret ID is gone, and an issuer is too near its end",
+    provoke: async (stage) => {
+      const { faults } = await clientsOf(stage);
+      const { reviewerRefused, databasePasswordChanged, secretIdExpires, issuerNearItsEnd } = faults;
+      const heal = await cause(reviewerRefused, databasePasswordChanged, secretIdExpires, issuerNearItsEnd);
+      const failing = ["auth/approle/", "auth/kubernetes/", "database/", "pki-int/"];
+      // Only Vault counts server errors.
+      const beside =
+        stage.cluster.product === "vault" ? [`requests-fail ${(await stage.cluster.activeNode()).name}`] : [];
+      await expectTold(stage, [...failing.map((mount) => `mount-failing ${mount}`), ...beside]);
+      return heal;
+    },
+  },
+  {
+    alert: "VaultClientsRefused",
+    how: "An application's token expires",
+    provoke: async (stage) => {
+      const heal = await cause((await clientsOf(stage)).faults.tokenExpires);
+      await expectTold(stage, ["clients-refused"], 180_000);
+      return heal;
+    },
+  },
+  {
+    alert: "VaultMountDegraded",
+    how: "One of two PKI roles no longer allows the name that its client asks for",
+    provoke: async (stage) => {
+      const heal = await cause((await clientsOf(stage)).faults.roleNarrowed);
+      await expectTold(stage, ["mount-degraded pki-int/"]);
+      return heal;
+    },
+  },
+  {
+    alert: "VaultMountSlow",
+    how: "A firewall holds back all that Vault sends to the database",
+    provoke: async (stage) => {
+      const heal = await cause((await clientsOf(stage)).faults.databaseHangs);
+      const [slow] = await expectTold(stage, ["mount-slow database/"]);
+      expect(slow.forbids).toMatchObject([{ remedy: "step-down" }]);
+      return heal;
+    },
+  },
+];
+
+describeOnBoth(["vault", "openbao", "postgresql", "prometheus", "alertmanager"], "troubles of clients:", (product) => {
+  playScenes(product, SCENES, { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms`, cluster: { multiplier: 5 } });
+});

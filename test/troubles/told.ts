@@ -1,0 +1,44 @@
+import { expect } from "@jest/globals";
+import type { StatusReport } from "../../src/cli/subcommands/status.ts";
+import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
+import type { TroubledWorld } from "./troubled-world.ts";
+
+/** From the fault until its problem is on the page of metrics. */
+const NOTICED_MS = 120_000;
+
+/**
+ * Waits until Prometheus has exactly these problems, each as `name` or `name place`, and `sealwatch status` has too.
+ * Returns what that says.
+ */
+export async function expectTold(world: TroubledWorld, wanted: readonly string[], timeoutMs = NOTICED_MS) {
+  const begun = performance.now();
+  const isTold = async (): Promise<true> => {
+    const told = (await world.prometheus.query("sealwatch_problem")).flatMap(({ metric }) =>
+      hasAlert(metric["problem"])
+        ? [`${metric["problem"]} ${metric["mount"] ?? metric["vault_node"] ?? ""}`.trim()]
+        : [],
+    );
+    if (told.toSorted().join() !== wanted.toSorted().join()) throw new Error(`told is [${told.join(", ")}]`);
+    return true;
+  };
+  await waitFor(`only [${wanted.join(", ")}]`, isTold, { timeoutMs, everyMs: 500 });
+  const seconds = Math.round((performance.now() - begun) / 1000);
+  const names = wanted.map((each) => each.replace(/ .*/u, "")).toSorted();
+  // The terminal continues from the store, which is written a second after a scrape.
+  const problems = await waitFor("the same in sealwatch status", async () => {
+    const [report] = JSON.parse(await world.terminal("status", "--json")) as readonly StatusReport[];
+    const shown = (report?.problems ?? []).filter(({ problem }) => hasAlert(problem));
+    expect(shown.map(({ problem }) => problem).toSorted()).toEqual(names);
+    return shown;
+  });
+  process.stderr.write(
+    `${world.cluster.product}, after ${seconds} s: ${problems.map(({ says, detail }) => `${says} (${detail})`).join(" ")}\n`,
+  );
+  return problems;
+}
+
+/** What has no alert is true for months, such as a version without fixes. */
+function hasAlert(name: string | undefined): boolean {
+  return PROBLEMS.some((problem) => problem.name === name && problem.alert !== undefined);
+}
