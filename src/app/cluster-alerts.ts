@@ -3,7 +3,7 @@ import { cleaned, readFiringAlerts } from "../alerting/firing-alerts.ts";
 import { alertText } from "../alerting/records/read-alerts.ts";
 import type { Config } from "../config/schema.ts";
 import type { FiringAlerts } from "../diagnosis/firing.ts";
-import { abortable } from "../lib/abortable.ts";
+import { abortable } from "../lib/deadline.ts";
 import { FailureError } from "../lib/failure.ts";
 import { silentLogger } from "../lib/logger.ts";
 import type { OpenStoreOptions } from "./postgres-options.ts";

@@ -1,4 +1,5 @@
 import type { ClusterConfig } from "../config/sections/cluster.ts";
+import { endsInTime } from "../lib/deadline.ts";
 import { readSecret } from "../lib/files/read-secret.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -97,9 +98,8 @@ type Opened = { readonly cluster: VaultCluster; readonly discovery: Pick<NodeDis
 
 async function startDiscovery(clusters: readonly Opened[], surveyMs = FIRST_DISCOVERY_MS): Promise<void> {
   const lookups = clusters.map(async ({ cluster, discovery }) => {
-    const { promise: late, resolve } = Promise.withResolvers<void>();
-    const cancel = systemTimers.after(cluster.oneAddress === undefined ? FIRST_DISCOVERY_MS : surveyMs, resolve);
-    await Promise.race([discovery?.start(), late]).finally(cancel);
+    const timeoutMs = cluster.oneAddress === undefined ? FIRST_DISCOVERY_MS : surveyMs;
+    if (discovery !== undefined) await endsInTime(discovery.start(), { timers: systemTimers, timeoutMs });
   });
   await Promise.all(lookups);
 }

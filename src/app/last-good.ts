@@ -2,7 +2,7 @@ import type { FindLastGood } from "../actions/services.ts";
 import { findLastGood } from "../backup/last-good.ts";
 import type { BackupPlace } from "../backup/place.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
-import { untilAborted } from "../exporter/until-aborted.ts";
+import { untilAborted } from "../lib/deadline.ts";
 import { FailureError } from "../lib/failure.ts";
 import type { SecretEnvironment } from "../lib/files/read-secret.ts";
 import { openPlace } from "./backups.ts";

@@ -1,6 +1,6 @@
+import { onceItWorks } from "../lib/cache.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
-import { onceItWorks } from "../lib/once-it-works.ts";
 import type { AlertStore, RunService } from "../runs/runner/ports.ts";
 import type { RunningService } from "../runs/runner/run-service.ts";
 import type { Watching } from "./watching.ts";

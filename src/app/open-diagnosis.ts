@@ -7,7 +7,7 @@ import type { Reads, Sources } from "../diagnosis/reads.ts";
 import { createStoredMemory, type DiagnosisStore, type StoredMemory } from "../diagnosis/stored-memory.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import type { KeyWatch } from "../kms/watch.ts";
-import { abortable } from "../lib/abortable.ts";
+import { abortable } from "../lib/deadline.ts";
 import type { Logger } from "../lib/logger.ts";
 import { buildName } from "../lib/package/files.ts";
 import { createRecordedRuns } from "../runs/runner/recorded-runs.ts";

@@ -1,8 +1,8 @@
 import type { Config } from "../config/schema.ts";
 import type { Oidc } from "../config/sections/access.ts";
+import { onceItWorks } from "../lib/cache.ts";
 import { readSecret } from "../lib/files/read-secret.ts";
 import type { Logger } from "../lib/logger.ts";
-import { onceItWorks } from "../lib/once-it-works.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { Actor, Person } from "../people/access/person.ts";
 import type { SlackDirectory } from "../people/access/sources.ts";

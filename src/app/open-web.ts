@@ -4,7 +4,7 @@ import { readFiringAlerts } from "../alerting/firing-alerts.ts";
 import { channelOf } from "../config/sections/slack.ts";
 import { tellCluster } from "../diagnosis/told-cluster.ts";
 import { usedCollectors } from "../exporter/modules.ts";
-import { onceItWorks } from "../lib/once-it-works.ts";
+import { onceItWorks } from "../lib/cache.ts";
 import { siteOf, type Site } from "../lib/site.ts";
 import { createClusterReader } from "../web/cluster-reader.ts";
 import { createMeasure } from "../web/measure.ts";

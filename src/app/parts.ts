@@ -1,4 +1,5 @@
 import { wait, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
+import { endsInTime } from "../lib/deadline.ts";
 import { toFailure } from "../lib/failure.ts";
 import { formatMinute } from "../lib/iso-time.ts";
 import type { Logger } from "../lib/logger.ts";
@@ -61,11 +62,9 @@ export function createParts(options: PartsOptions): Parts {
     },
     stop: async (name) => {
       const ending = name === undefined ? [...all.values()].reverse() : [all.get(name)];
-      const timeout = new AbortController();
       // Halt all first, so that no part checks something that another is stopping.
       const halting = Promise.all(ending.map(async (part) => await part?.halt()));
-      await Promise.race([halting, wait(STOP_MS, options.timers, timeout.signal)]);
-      timeout.abort();
+      await endsInTime(halting, { timers: options.timers, timeoutMs: STOP_MS });
       for (const part of ending) await part?.stop();
     },
   };
@@ -131,7 +130,7 @@ class LivePart {
 
   async #live(): Promise<void> {
     const { signal } = this.#stopping;
-    if (this.#needed !== undefined) await orAborted(this.#needed.up, signal);
+    if (this.#needed !== undefined) await endsInTime(this.#needed.up, { signal });
     for (let failures = 0; !signal.aborted;) {
       const why = await this.#try(signal);
       failures = why === undefined ? 0 : failures + 1;
@@ -167,12 +166,6 @@ class LivePart {
     if (state === "failed") logger.error("a part does not work; it is tried again", { part: name, why });
     else logger.info("a part is ready", { part: name });
   }
-}
-
-async function orAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
-  signal.addEventListener("abort", () => resolve(), { once: true });
-  if (!signal.aborted) await Promise.race([work, promise]);
 }
 
 export const PART_FAMILY = {

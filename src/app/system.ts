@@ -1,25 +1,16 @@
 import { createHash, randomBytes } from "node:crypto";
 import { hostname, userInfo } from "node:os";
-import type { Clock, Ids, Timers } from "../lib/clock.ts";
+import type { Clock, Ids } from "../lib/clock.ts";
+
+export { realTimers as systemTimers } from "../lib/wire/real-timers.ts";
 
 /** Letters and digits that cannot be mistaken for one another when read aloud. */
 const ALPHABET = "23456789abcdefghjkmnpqrstuvwxyz";
-
-/** Node fires a longer timer (over 24.8 days) at once. It is capped, so callers wake early and must wait again. */
-const LONGEST_MS = 2 ** 31 - 1;
 
 export const systemClock: Clock = { now: () => Date.now() };
 
 /** For durations alone: its times are no dates, and setting the machine's clock does not move it. */
 export const steadyClock: Clock = { now: () => Math.round(performance.now()) };
-
-/** These keep the process alive: the caller must cancel its timers when it stops. */
-export const systemTimers: Timers = {
-  after: (milliseconds, callback) => {
-    const timer = setTimeout(callback, Math.min(milliseconds, LONGEST_MS));
-    return () => clearTimeout(timer);
-  },
-};
 
 /** A random number from 0 to 1, for jitter. */
 export const systemChance = (): number => Math.random();

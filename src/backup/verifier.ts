@@ -1,7 +1,7 @@
-import { abortable } from "../lib/abortable.ts";
 import { mayBeUnfinished } from "../lib/backups.ts";
 import { formatBytes } from "../lib/bytes.ts";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
+import { abortable } from "../lib/deadline.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
 import type { BackupListing, BackupObject } from "./listing.ts";
 import type { BackupStorage } from "./place.ts";

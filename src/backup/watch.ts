@@ -1,4 +1,5 @@
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
+import { withDeadline } from "../lib/deadline.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { FailureError, toFailure, type Failure } from "../lib/failure.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
@@ -129,21 +130,16 @@ function listWithTimeout({ name, list }: BackupDestination, timers: Timers) {
   return async (stop: AbortSignal): Promise<BackupListing> => {
     if (unfinished) throw tooSlow(name, "an earlier listing still hangs");
     const ends = new AbortController();
-    const { promise: ended, reject } = Promise.withResolvers<never>();
-    const end = (why: string) => () => {
-      reject(tooSlow(name, why));
-      ends.abort();
-    };
-    const cancel = timers.after(LISTING_TIMEOUT_MS, end(`it took longer than ${formatDuration(LISTING_TIMEOUT_MS)}`));
-    stop.addEventListener("abort", end("sealwatch stops"), { once: true, signal: ends.signal });
     unfinished = true;
     const listing = list(ends.signal).finally(() => {
       unfinished = false;
     });
     try {
-      return await Promise.race([listing, ended]);
+      return await withDeadline(listing, { timers, timeoutMs: LISTING_TIMEOUT_MS, signal: stop }, (cause) => {
+        const took = `it took longer than ${formatDuration(LISTING_TIMEOUT_MS)}`;
+        throw tooSlow(name, cause === "timeout" ? took : "sealwatch stops");
+      });
     } finally {
-      cancel();
       ends.abort();
     }
   };

@@ -1,7 +1,7 @@
 import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import { abortable } from "../lib/abortable.ts";
 import { createBodyLimit } from "../lib/body-limit.ts";
+import { abortable } from "../lib/deadline.ts";
 import type { Dispatcher } from "../lib/wire/dispatcher.ts";
 import type { ProxyVariables } from "../lib/wire/proxy.ts";
 import { Judged, mayPass, Refusal, WRONG_SERVER } from "./cloud-failure.ts";

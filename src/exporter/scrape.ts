@@ -1,5 +1,6 @@
 import type { Deadline } from "../diagnosis/call-budget.ts";
 import type { Clock, Timestamp } from "../lib/clock.ts";
+import { untilAborted } from "../lib/deadline.ts";
 import { toFailure, type Failure, type FailureReason } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -13,7 +14,6 @@ import { createRulesCache, type RulesCache } from "./native/rules-cache.ts";
 import type { CallRecorder, ProbeHistory, ProbeRecord } from "./probe-history.ts";
 import type { ProbeRequest } from "./probe-request.ts";
 import { nodeFamilies, scrapeFamilies } from "./scrape-families.ts";
-import { untilAborted } from "./until-aborted.ts";
 
 /** What lasts from one scrape to the next. */
 export type ScrapeState = {

@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import type { Timers } from "../lib/clock.ts";
+import { withDeadline } from "../lib/deadline.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { FailureError, toFailure, type Failure } from "../lib/failure.ts";
 import type { Key, KeyDescription } from "./key.ts";
@@ -27,7 +28,7 @@ type ReadOptions = {
 /** Describes the key and, if it is enabled and the configuration asks, tries it. Never throws. */
 export async function readKey(key: Key, options: ReadOptions): Promise<KeyReading> {
   try {
-    const description = await inTime(`read the state of key ${key.name}`, key.describe, options);
+    const description = await askService(`read the state of key ${key.name}`, key.describe, options);
     const { roundTrip } = key;
     if (roundTrip === undefined || description.state !== "enabled") return { description };
     return { description, roundTrip: await tryKey(key.name, roundTrip, options) };
@@ -40,7 +41,8 @@ async function tryKey(name: string, roundTrip: NonNullable<Key["roundTrip"]>, op
   const what = `encrypt and decrypt with key ${name}`;
   const plain = randomBytes(32);
   try {
-    if (plain.equals(await inTime(what, async (signal) => await roundTrip(plain, signal), options))) return "worked";
+    if (plain.equals(await askService(what, async (signal) => await roundTrip(plain, signal), options)))
+      return "worked";
     const message = `cannot ${what}: other bytes came back; check what stands between sealwatch and the key service`;
     return { reason: "invalid-answer", retryable: false, message } as const;
   } catch (error) {
@@ -49,21 +51,18 @@ async function tryKey(name: string, roundTrip: NonNullable<Key["roundTrip"]>, op
 }
 
 /** Does not wait for a call that ignores its signal, as one does while it fetches credentials. */
-async function inTime<T>(what: string, call: (signal: AbortSignal) => Promise<T>, options: ReadOptions): Promise<T> {
-  const { timers, signal, timeoutMs } = options;
+async function askService<T>(
+  what: string,
+  call: (signal: AbortSignal) => Promise<T>,
+  options: ReadOptions,
+): Promise<T> {
   const ends = new AbortController();
-  const { promise: ended, reject } = Promise.withResolvers<never>();
-  const giveUp = (): void => {
-    const message = `cannot ${what}: no answer within ${formatDuration(timeoutMs)}; check that its key service can be reached from here`;
-    reject(new FailureError({ reason: "timeout", retryable: true, message }));
-  };
-  const cancel = timers.after(timeoutMs, giveUp);
-  if (signal.aborted) giveUp();
-  signal.addEventListener("abort", giveUp, { once: true, signal: ends.signal });
   try {
-    return await Promise.race([call(ends.signal), ended]);
+    return await withDeadline(call(ends.signal), options, () => {
+      const message = `cannot ${what}: no answer within ${formatDuration(options.timeoutMs)}; check that its key service can be reached from here`;
+      throw new FailureError({ reason: "timeout", retryable: true, message });
+    });
   } finally {
-    cancel();
     ends.abort();
   }
 }

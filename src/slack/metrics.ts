@@ -1,5 +1,6 @@
 import type { Counter, Histogram, Registry } from "prom-client";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
+import { withDeadline } from "../lib/deadline.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import { inSeconds, withValue, type ExposedFamily, type OwnFamily } from "../lib/metrics/family.ts";
@@ -187,12 +188,14 @@ async function readSending(
   { timers, logger }: SlackMetricsOptions,
 ): Promise<readonly ExposedFamily[]> {
   if (bot === undefined) return [];
-  let cancel = (): void => {};
-  const late = new Promise<never>((_resolve, reject) => {
-    cancel = timers.after(STORE_WITHIN_MS, () => reject(new FailureError(LATE)));
-  });
   try {
-    const { depth, oldestAt, awaySince, isSender } = await Promise.race([bot.status(), late]);
+    const { depth, oldestAt, awaySince, isSender } = await withDeadline(
+      bot.status(),
+      { timers, timeoutMs: STORE_WITHIN_MS },
+      () => {
+        throw new FailureError(LATE);
+      },
+    );
     return [
       withValue(SLACK_FAMILIES.sender, Number(isSender)),
       withValue(SLACK_FAMILIES.away, Number(awaySince !== undefined)),
@@ -202,7 +205,5 @@ async function readSending(
   } catch (error) {
     logger.error("cannot read slack's outbox for its metrics", { why: toFailure(error).message });
     return [];
-  } finally {
-    cancel();
   }
 }

@@ -8,6 +8,7 @@ import { tellCluster } from "../diagnosis/told-cluster.ts";
 import type { Collector, Family } from "../exporter/collector.ts";
 import { collect } from "../exporter/scrape.ts";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
+import { withDeadline } from "../lib/deadline.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { Runbook } from "../runbook/schema.ts";
@@ -46,17 +47,17 @@ export function createSlackInsight(options: SlackInsightOptions): Insight {
       const judgement = await options.look(cluster, { signal });
       return { told: tellCluster(judgement), committedIndex: committedIndexOf(judgement) };
     };
-    return cachedRead(async () => await inTime(look, undefined, options), CLUSTER_CACHE_MS, clock);
+    return cachedRead(async () => await readOr(look, undefined, options), CLUSTER_CACHE_MS, clock);
   });
   const counts = byCluster(clusters, (cluster) => {
     const count = async (signal: AbortSignal): Promise<LeaseFacts> => await readLeaseFacts(cluster, options, signal);
     const late = noLeases(cluster.name, "the cluster did not answer in time");
-    return cachedRead(async () => await inTime(count, late, options), LEASES_CACHE_MS, clock);
+    return cachedRead(async () => await readOr(count, late, options), LEASES_CACHE_MS, clock);
   });
   const drills = cachedRead<readonly DrillFacts[]>(
     async () => {
       const runbooks = [...catalog().values()].map(({ runbook }) => runbook);
-      return await inTime(async () => await readDrillFacts(runbooks, runs), [], options);
+      return await readOr(async () => await readDrillFacts(runbooks, runs), [], options);
     },
     DRILLS_CACHE_MS,
     clock,
@@ -112,21 +113,20 @@ const GIVE_UP_MS = 2900;
 type InTime = { readonly timers: Timers; readonly logger: Logger };
 
 /** Returns `otherwise` if the read throws or takes too long. */
-async function inTime<T>(
+async function readOr<T>(
   read: (signal: AbortSignal) => Promise<T>,
   otherwise: T,
   { timers, logger }: InTime,
 ): Promise<T> {
   const ending = new AbortController();
-  const { promise: late, resolve } = Promise.withResolvers<T>();
-  const cancels = [timers.after(LOOK_MS, () => ending.abort()), timers.after(GIVE_UP_MS, () => resolve(otherwise))];
+  const cancel = timers.after(LOOK_MS, () => ending.abort());
   try {
-    return await Promise.race([read(ending.signal), late]);
+    return await withDeadline(read(ending.signal), { timers, timeoutMs: GIVE_UP_MS }, () => otherwise);
   } catch (error) {
     logger.warn("cannot read what the bot shows", { why: toFailure(error).message });
     return otherwise;
   } finally {
-    for (const cancel of cancels) cancel();
+    cancel();
   }
 }
 

@@ -1,28 +1,13 @@
+import { wait } from "../lib/clock.ts";
+import { endsInTime } from "../lib/deadline.ts";
+import { realTimers } from "../lib/wire/real-timers.ts";
+
 /** Resolves early, without an error, if the signal aborts. Tests pass one that does not wait. */
 export type Delay = (milliseconds: number, signal: AbortSignal) => Promise<void>;
 
-export const realDelay: Delay = async (milliseconds, signal) => {
-  if (signal.aborted) return;
-  await new Promise<void>((resolve) => {
-    const done = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener("abort", done);
-      resolve();
-    };
-    const timer = setTimeout(done, milliseconds);
-    signal.addEventListener("abort", done);
-  });
-};
+export const realDelay: Delay = async (milliseconds, signal) => await wait(milliseconds, realTimers, signal);
 
-/** Waits at most this long, and returns whether the work finished. The work is not cancelled. */
-export async function within(milliseconds: number, work: Promise<unknown>): Promise<boolean> {
-  let timer: ReturnType<typeof setTimeout> | undefined;
-  const late = new Promise<boolean>((resolve) => {
-    timer = setTimeout(() => resolve(false), milliseconds);
-  });
-  try {
-    return await Promise.race([work.then(() => true), late]);
-  } finally {
-    clearTimeout(timer);
-  }
+/** `endsInTime` on real time: Slack's three seconds pass whatever clock the bot has. */
+export function within(timeoutMs: number, work: Promise<unknown>): Promise<boolean> {
+  return endsInTime(work, { timers: realTimers, timeoutMs });
 }

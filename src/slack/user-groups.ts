@@ -1,8 +1,8 @@
 import type { webApi } from "@slack/bolt";
 import { z } from "zod";
+import { onceItWorks } from "../lib/cache.ts";
 import { FailureError, type FailureReason } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
-import { onceItWorks } from "../lib/once-it-works.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { SlackAccountKind, SlackDirectory } from "../people/access/sources.ts";
 import { createWebClient, sortSlackError, type SlackRoute } from "./web-client.ts";

@@ -1,9 +1,11 @@
 import type { z } from "zod";
 import type { Timers, Timestamp } from "../lib/clock.ts";
+import { withDeadline } from "../lib/deadline.ts";
 import { FailureError, type FailureReason, type Obstacle } from "../lib/failure.ts";
 import type { Json } from "../lib/json.ts";
 import { parseUntrusted } from "../lib/parse-untrusted.ts";
 import type { Secret } from "../lib/secret.ts";
+import { realTimers } from "../lib/wire/real-timers.ts";
 
 export type CallOptions = {
   readonly signal?: AbortSignal;
@@ -189,13 +191,6 @@ export function parseAnswer<T>(
   });
 }
 
-const TIMERS: Timers = {
-  after: (milliseconds, callback) => {
-    const timer = setTimeout(callback, milliseconds);
-    return () => clearTimeout(timer);
-  },
-};
-
 /**
  * Waits for a task that several calls share, but only as long as this call may take. Then it throws `timeout` or
  * `aborted`, and the task goes on.
@@ -204,23 +199,11 @@ export async function withinCall<T>(
   task: Promise<T>,
   { signal, timeoutMs }: CallOptions,
   what: string,
-  timers: Timers = TIMERS,
+  timers: Timers = realTimers,
 ): Promise<T> {
-  const { promise: over, reject } = Promise.withResolvers<never>();
-  const giveUp = (reason: "timeout" | "aborted"): void => {
+  return await withDeadline(task, { signal, timers, timeoutMs }, (cause) => {
+    const reason = (signal?.reason as Error | undefined)?.name === "TimeoutError" ? "timeout" : cause;
     const why = reason === "timeout" ? "there was no time left" : "the caller gave up";
-    reject(new FailureError({ reason, retryable: true, message: `${what}: ${why}; it goes on, try again` }));
-  };
-  const onAbort = (): void => {
-    giveUp((signal?.reason as Error | undefined)?.name === "TimeoutError" ? "timeout" : "aborted");
-  };
-  const cancel = timeoutMs === undefined ? undefined : timers.after(timeoutMs, () => giveUp("timeout"));
-  signal?.addEventListener("abort", onAbort, { once: true });
-  if (signal?.aborted === true) onAbort();
-  try {
-    return await Promise.race([task, over]);
-  } finally {
-    cancel?.();
-    signal?.removeEventListener("abort", onAbort);
-  }
+    throw new FailureError({ reason, retryable: true, message: `${what}: ${why}; it goes on, try again` });
+  });
 }

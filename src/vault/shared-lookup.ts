@@ -3,6 +3,8 @@ import { lookup as ask } from "node:dns/promises";
 import type { LookupFunction } from "node:net";
 import { callbackify } from "node:util";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
+import { withDeadline } from "../lib/deadline.ts";
+import { realTimers } from "../lib/wire/real-timers.ts";
 
 type LookupWorld = Timers & Clock & { readonly addresses: (host: string) => Promise<readonly LookupAddress[]> };
 
@@ -15,10 +17,7 @@ const KNOWN_FOR_MS = 600_000;
 const machine: LookupWorld = {
   addresses: async (host) => await ask(host, { all: true }),
   now: () => performance.now(),
-  after: (milliseconds, callback) => {
-    const timer = setTimeout(callback, milliseconds);
-    return () => clearTimeout(timer);
-  },
+  ...realTimers,
 };
 
 type Known = { readonly addresses: readonly LookupAddress[]; readonly at: Timestamp };
@@ -48,9 +47,7 @@ export function createSharedLookup(world: LookupWorld = machine): LookupFunction
     const answer = askOnce(host);
     const last = known.get(host);
     if (last === undefined || world.now() - last.at > KNOWN_FOR_MS) return await answer;
-    const { promise: late, resolve } = Promise.withResolvers<readonly LookupAddress[]>();
-    const cancel = world.after(LATE_AFTER_MS, () => resolve(last.addresses));
-    return await Promise.race([answer, late]).finally(cancel);
+    return await withDeadline(answer, { timers: world, timeoutMs: LATE_AFTER_MS }, () => last.addresses);
   };
   const findFor = callbackify(find);
   return (host, { all = false }, callback) => {

@@ -4,7 +4,8 @@ import type { ToldCluster } from "../diagnosis/told-cluster.ts";
 import type { Collector } from "../exporter/collector.ts";
 import { collect } from "../exporter/scrape.ts";
 import { VITAL_COLLECTORS, type Vitals } from "../exporter/vitals.ts";
-import { cacheAge, wait, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
+import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
+import { endsInTime } from "../lib/deadline.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { Sources } from "./sources.ts";
 
@@ -42,11 +43,7 @@ export function createMeasure(options: MeasureOptions): NonNullable<Sources["mea
     return due;
   };
   return async (cluster, told) => {
-    if (isDue(told, clock.now())) {
-      const answered = new AbortController();
-      await Promise.race([renew(cluster), wait(PATIENCE_MS, timers, answered.signal)]);
-      answered.abort();
-    }
+    if (isDue(told, clock.now())) await endsInTime(renew(cluster), { timers, timeoutMs: PATIENCE_MS });
     const siblings = watches.filter((watch) => watch.cluster === cluster.name);
     const around = { siblings, committedIndex: undefined, now: clock.now() };
     return { vitals: vitals.of(cluster.name), backups: siblings.map((watch) => backupFacts(watch, around)) };

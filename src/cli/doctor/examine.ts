@@ -13,8 +13,8 @@ import { isUnsealed, probeNodes, type NodeProbe } from "../../diagnosis/probe-no
 import type { NativeSample } from "../../diagnosis/reads.ts";
 import type { Collector } from "../../exporter/collector.ts";
 import { nativeSamples } from "../../exporter/native/samples.ts";
-import { untilAborted } from "../../exporter/until-aborted.ts";
 import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
+import { untilAborted } from "../../lib/deadline.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { OperatorEnd, Product, VaultCluster } from "../../vault/cluster.ts";

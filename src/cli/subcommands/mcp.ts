@@ -8,7 +8,7 @@ import { systemClock, systemTimers } from "../../app/system.ts";
 import { serveOnStdio } from "../../assistant/server.ts";
 import type { Reach } from "../../assistant/tool.ts";
 import { tellCluster } from "../../diagnosis/told-cluster.ts";
-import { onceItWorks } from "../../lib/once-it-works.ts";
+import { onceItWorks } from "../../lib/cache.ts";
 import { createClusterReader } from "../../web/cluster-reader.ts";
 import { EXIT } from "../io.ts";
 import { createIdentify, withCore, type RunTerminal } from "../run/run-terminal.ts";

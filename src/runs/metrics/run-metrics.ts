@@ -1,5 +1,6 @@
 import type { Counter, Histogram, Registry } from "prom-client";
 import type { Clock, Timers } from "../../lib/clock.ts";
+import { withDeadline } from "../../lib/deadline.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { withSamples, type ExposedFamily, type OwnFamily, type Sample } from "../../lib/metrics/family.ts";
@@ -134,17 +135,14 @@ async function readStored(
   { timers, logger }: Pick<RunMetricsOptions, "timers" | "logger">,
 ): Promise<readonly ExposedFamily[]> {
   const readable = (value: number): ExposedFamily => withSamples(RUN_FAMILIES.readable, [{ value }]);
-  let cancel = (): void => {};
-  const late = new Promise<never>((_resolve, reject) => {
-    cancel = timers.after(STORE_WITHIN_MS, () => reject(new FailureError(LATE)));
-  });
   try {
-    return [readable(1), ...(await Promise.race([read(), late]))];
+    const stored = await withDeadline(read(), { timers, timeoutMs: STORE_WITHIN_MS }, () => {
+      throw new FailureError(LATE);
+    });
+    return [readable(1), ...stored];
   } catch (error) {
     logger.error("runs could not be read for their metrics", { why: toFailure(error).message });
     return [readable(0)];
-  } finally {
-    cancel();
   }
 }
 

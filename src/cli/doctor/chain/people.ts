@@ -1,6 +1,6 @@
 import type { Config } from "../../../config/schema.ts";
 import type { OnCall } from "../../../config/sections/access.ts";
-import { abortable } from "../../../lib/abortable.ts";
+import { abortable } from "../../../lib/deadline.ts";
 import { refusal, toFailure } from "../../../lib/failure.ts";
 import type { Env } from "../../settings.ts";
 import { checkSlackApp } from "../../subcommands/slack-check.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { onceItWorks } from "../../src/lib/once-it-works.ts";
+import { onceItWorks } from "../../src/lib/cache.ts";
 
 describe("onceItWorks", () => {
   it("asks once, also for many at once, and keeps the answer", async () => {
