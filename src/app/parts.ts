@@ -1,3 +1,4 @@
+import { backoffMs } from "../lib/backoff.ts";
 import { wait, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
 import { endsInTime } from "../lib/deadline.ts";
 import { toFailure } from "../lib/failure.ts";
@@ -137,7 +138,7 @@ class LivePart {
       if (why !== undefined) this.#become("failed", why);
       else if (!signal.aborted) this.#become("ready");
       if (why === undefined && this.#part.check === undefined) return;
-      const pause = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (failures - 1));
+      const pause = backoffMs(failures - 1, FIRST_PAUSE_MS, LONGEST_PAUSE_MS);
       await wait(failures === 0 ? CHECK_EVERY_MS : pause, this.#options.timers, signal);
     }
   }

@@ -1,5 +1,6 @@
 import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { backoffMs } from "../lib/backoff.ts";
 import { createBodyLimit } from "../lib/body-limit.ts";
 import { abortable } from "../lib/deadline.ts";
 import type { Dispatcher } from "../lib/wire/dispatcher.ts";
@@ -80,7 +81,7 @@ export function createTransport(options: TransportOptions): Send {
       } catch (error) {
         if (attempt >= limits.attempts || !mayPass(error)) throw error;
       }
-      await sleep(limits.pauseMs * 2 ** (attempt - 1), undefined, { signal: request.signal });
+      await sleep(backoffMs(attempt - 1, limits.pauseMs), undefined, { signal: request.signal });
     }
   };
 }

@@ -1,3 +1,4 @@
+import { backoffMs } from "../lib/backoff.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { Identity, Outgoing } from "./outgoing.ts";
 import { within, type Delay } from "./timing.ts";
@@ -68,7 +69,7 @@ async function untilClear({
       }
       logger.warn("cannot verify the bot token; trying again", { failures, kind: failure.kind });
       const least = failure.kind === "rate-limited" ? failure.waitMs : 0;
-      await delay(Math.max(least, Math.min(LONGEST_PAUSE_MS, 1000 * 2 ** failures)), signal);
+      await delay(Math.max(least, backoffMs(failures, 1000, LONGEST_PAUSE_MS)), signal);
     }
   }
   return undefined;

@@ -1,3 +1,4 @@
+import { backoffMs } from "../../lib/backoff.ts";
 import { wait, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { FailureError, toFailure, type FailureReason } from "../../lib/failure.ts";
@@ -96,7 +97,7 @@ export class SnapshotAgent {
       const outcome = await queue.run(source.cluster, async () => await this.#underLock());
       if (outcome === "done") [settled, failures] = [period, 0];
       else if (outcome === "waiting") await wait(Math.min(LOCK_POLL_MS, everyMs / 4), timers, signal);
-      else await wait(Math.min(LONGEST_PAUSE_MS, everyMs, FIRST_PAUSE_MS * 2 ** failures++), timers, signal);
+      else await wait(backoffMs(failures++, FIRST_PAUSE_MS, Math.min(LONGEST_PAUSE_MS, everyMs)), timers, signal);
     }
   }
 

@@ -1,3 +1,4 @@
+import { backoffMs } from "../../lib/backoff.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Logger } from "../../lib/logger.ts";
@@ -124,7 +125,7 @@ async function notYet(uploader: Uploader, { key, channel }: Pick<Job, "key" | "c
   if (state?.name === "working" || state?.name === "waiting") return { kind: "later", afterMs: WORKING_MS };
   if (state?.name !== "there") return { kind: "never" };
   const refusals = state.refusals + 1;
-  const afterMs = SETTLE_MS * 2 ** refusals;
+  const afterMs = backoffMs(refusals, SETTLE_MS);
   if (refusals < MAX_REFUSALS) {
     states.set(key, { ...state, refusals, from: clock.now() + afterMs });
     return { kind: "later", afterMs };
@@ -216,7 +217,7 @@ function noteFailure(uploader: Uploader, { key, shared }: Job, failure: SlackFai
   if (failures === 0 || last) logger.warn("cannot upload a file to slack", { key, error: redact(failure.error), last });
   if (last) states.set(key, { name: "given-up" });
   // A shared file may be visible already, so it gets only one more attempt.
-  else wait(Math.min(LONGEST_RETRY_MS, RETRY_MS * 2 ** failures), shared ? MAX_FAILURES - 1 : failures + 1);
+  else wait(backoffMs(failures, RETRY_MS, LONGEST_RETRY_MS), shared ? MAX_FAILURES - 1 : failures + 1);
 }
 
 /** Caches the states of the last `MAX_STATES` uploads; older ones are read from the store again. */

@@ -1,3 +1,4 @@
+import { backoffMs } from "../../lib/backoff.ts";
 import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Delay } from "../timing.ts";
@@ -57,7 +58,7 @@ export function createBackoff(clock: Clock): Backoff {
     until: (name) => waiting.get(name)?.until ?? 0,
     failed: (name, longestMs = LONGEST_PAUSE_MS) => {
       const failures = (waiting.get(name)?.failures ?? 0) + 1;
-      const pause = Math.min(longestMs, FIRST_PAUSE_MS * 2 ** (failures - 1));
+      const pause = backoffMs(failures - 1, FIRST_PAUSE_MS, longestMs);
       const [oldest] = waiting.keys();
       if (waiting.size >= MAX_BACKOFFS && oldest !== undefined) waiting.delete(oldest);
       waiting.set(name, { failures, until: clock.now() + pause });

@@ -1,4 +1,5 @@
 import { SocketModeReceiver } from "@slack/bolt";
+import { backoffMs } from "../../lib/backoff.ts";
 import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Secret } from "../../lib/secret.ts";
@@ -174,7 +175,7 @@ async function connectLoop(loop: Loop): Promise<void> {
 }
 
 function pauseAfter(fails: number): number {
-  return Math.min(LONGEST_PAUSE_MS, 250 * 2 ** fails);
+  return backoffMs(fails, 250, LONGEST_PAUSE_MS);
 }
 
 async function attempt({ status, client, logger, connectMs }: Loop): Promise<void> {

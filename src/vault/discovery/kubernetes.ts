@@ -1,7 +1,7 @@
 import { wait } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import {
-  backoffMs,
+  jitteredBackoffMs,
   createHeldNodes,
   type DiscoveryWorld,
   type HeldNodes,
@@ -95,7 +95,7 @@ async function followForever(following: Following): Promise<void> {
       if (!signal.aborted) held.failed(toFailure(error));
     }
     looked();
-    await wait(backoffMs(failures++, world.chance), world.timers, signal);
+    await wait(jitteredBackoffMs(failures++, world.chance), world.timers, signal);
   }
 }
 
@@ -126,7 +126,7 @@ async function follow(api: PodApi, connected: () => void, following: Following) 
   };
   while (!signal.aborted && (await api.watch(version, listener, signal)) === "ended") {
     // Avoids a busy loop if the server ends every watch at once.
-    await wait(backoffMs(0, world.chance), world.timers, signal);
+    await wait(jitteredBackoffMs(0, world.chance), world.timers, signal);
   }
 }
 

@@ -1,5 +1,6 @@
 import { isIPv6 } from "node:net";
 import { isDeepStrictEqual } from "node:util";
+import { backoffMs } from "../../lib/backoff.ts";
 import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
@@ -136,8 +137,8 @@ export function spread(milliseconds: number, chance: () => number): number {
 }
 
 /** Doubles from 1 s to 30 s, with jitter. `failures` counts from 0. */
-export function backoffMs(failures: number, chance: () => number): number {
-  return spread(Math.min(FIRST_BACKOFF_MS * 2 ** failures, LONGEST_BACKOFF_MS), chance);
+export function jitteredBackoffMs(failures: number, chance: () => number): number {
+  return spread(backoffMs(failures, FIRST_BACKOFF_MS, LONGEST_BACKOFF_MS), chance);
 }
 
 export type ApiPort = { readonly scheme: "http" | "https"; readonly port: number };

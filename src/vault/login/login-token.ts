@@ -1,3 +1,4 @@
+import { backoffMs } from "../../lib/backoff.ts";
 import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
 import { FailureError, toFailure, type FailureReason } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
@@ -269,7 +270,7 @@ function createLoginPace(random: () => number): LoginPace {
     begin: (now) => {
       inARow = now - last >= APART_MS ? 1 : inARow + 1;
       last = now;
-      const wait = Math.min(LONGEST_WAIT_MS, FIRST_WAIT_MS * 2 ** (inARow - 1));
+      const wait = backoffMs(inARow - 1, FIRST_WAIT_MS, LONGEST_WAIT_MS);
       notBefore = now + wait * (0.5 + 0.5 * random());
     },
   };

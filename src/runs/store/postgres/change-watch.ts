@@ -1,5 +1,6 @@
 import type { Client } from "pg";
 import { z } from "zod";
+import { backoffMs } from "../../../lib/backoff.ts";
 import { wait, type Timers } from "../../../lib/clock.ts";
 import type { Logger } from "../../../lib/logger.ts";
 import type { Notifier } from "../store.ts";
@@ -86,7 +87,7 @@ async function listenForever(deps: ChangeWatchDeps, report: Report, closing: Abo
       isTold = true;
     }
     await client.end().catch(() => {});
-    await wait(Math.min(FIRST_PAUSE_MS * 2 ** failures, LONGEST_PAUSE_MS), deps.timers, closing);
+    await wait(backoffMs(failures, FIRST_PAUSE_MS, LONGEST_PAUSE_MS), deps.timers, closing);
   }
 }
 
