@@ -7,6 +7,7 @@ import type { Reads, Sources } from "../diagnosis/reads.ts";
 import { createStoredMemory, type DiagnosisStore, type StoredMemory } from "../diagnosis/stored-memory.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import type { KeyWatch } from "../kms/watch.ts";
+import { cachedRead } from "../lib/cache.ts";
 import { abortable } from "../lib/deadline.ts";
 import type { Logger } from "../lib/logger.ts";
 import { buildName } from "../lib/package/files.ts";
@@ -76,14 +77,11 @@ export function withSources(diagnosis: Diagnosis, of: (reads: Reads) => Sources)
 }
 
 function following(memory: StoredMemory): StoredMemory {
-  let last: { readonly at: number; readonly recalled: Promise<void> } | undefined;
+  const recall = cachedRead(async () => await briefly(memory.recall()), { clock: systemClock, forMs: RECALL_EVERY_MS });
   return {
     ...memory,
     load: async (cluster) => {
-      const at = systemClock.now();
-      if (last === undefined || Math.abs(at - last.at) > RECALL_EVERY_MS)
-        last = { at, recalled: briefly(memory.recall()) };
-      await last.recalled;
+      await recall();
       return await memory.load(cluster);
     },
   };

@@ -1,15 +1,36 @@
-/**
- * Caches the first successful answer. Concurrent callers share one attempt; after a failure the next caller tries
- * again.
- */
-export function onceItWorks<T>(ask: () => Promise<T>): () => Promise<T> {
-  let answer: Promise<T> | undefined;
+import { cacheAge, type Clock, type Timestamp } from "./clock.ts";
+
+type Keeping = {
+  readonly clock: Clock;
+  /** Counted from the beginning of the read. */
+  readonly forMs: number;
+  /** Spares a struggling server: a failure is repeated as long as an answer would be. */
+  readonly keepsFailure?: boolean;
+};
+
+/** Caches an answer. Concurrent callers share one read; after a failure the next caller reads again. */
+export function cachedRead<T>(read: () => Promise<T>, { clock, forMs, keepsFailure }: Keeping): () => Promise<T> {
+  let held: { readonly at: Timestamp; readonly answer: Promise<T> } | undefined;
   return async () => {
-    answer ??= ask();
-    const mine = answer;
-    return await mine.catch((error: unknown) => {
-      if (answer === mine) answer = undefined;
+    const now = clock.now();
+    if (held === undefined || cacheAge(held.at, now) >= forMs) held = { at: now, answer: read() };
+    const mine = held;
+    return await mine.answer.catch((error: unknown) => {
+      if (held === mine && keepsFailure !== true) held = undefined;
       throw error;
     });
   };
+}
+
+/** Caches the first successful answer for good. */
+export function onceItWorks<T>(read: () => Promise<T>): () => Promise<T> {
+  return cachedRead(read, { clock: { now: () => 0 }, forMs: Infinity });
+}
+
+/** Makes this the newest entry of the map, and evicts the oldest if there are more than `most`. */
+export function setNewest<Key, Value>(map: Map<Key, Value>, key: Key, value: Value, most: number): void {
+  map.delete(key);
+  map.set(key, value);
+  const [oldest] = map.keys();
+  if (map.size > most && oldest !== undefined) map.delete(oldest);
 }

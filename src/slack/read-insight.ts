@@ -7,7 +7,8 @@ import { backupFacts } from "../diagnosis/told-backup.ts";
 import { tellCluster } from "../diagnosis/told-cluster.ts";
 import type { Collector, Family } from "../exporter/collector.ts";
 import { collect } from "../exporter/scrape.ts";
-import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
+import { cachedRead } from "../lib/cache.ts";
+import type { Clock, Timers } from "../lib/clock.ts";
 import { withDeadline } from "../lib/deadline.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
@@ -47,20 +48,19 @@ export function createSlackInsight(options: SlackInsightOptions): Insight {
       const judgement = await options.look(cluster, { signal });
       return { told: tellCluster(judgement), committedIndex: committedIndexOf(judgement) };
     };
-    return cachedRead(async () => await readOr(look, undefined, options), CLUSTER_CACHE_MS, clock);
+    return cachedRead(async () => await readOr(look, undefined, options), { clock, forMs: CLUSTER_CACHE_MS });
   });
   const counts = byCluster(clusters, (cluster) => {
     const count = async (signal: AbortSignal): Promise<LeaseFacts> => await readLeaseFacts(cluster, options, signal);
     const late = noLeases(cluster.name, "the cluster did not answer in time");
-    return cachedRead(async () => await readOr(count, late, options), LEASES_CACHE_MS, clock);
+    return cachedRead(async () => await readOr(count, late, options), { clock, forMs: LEASES_CACHE_MS });
   });
   const drills = cachedRead<readonly DrillFacts[]>(
     async () => {
       const runbooks = [...catalog().values()].map(({ runbook }) => runbook);
       return await readOr(async () => await readDrillFacts(runbooks, runs), [], options);
     },
-    DRILLS_CACHE_MS,
-    clock,
+    { clock, forMs: DRILLS_CACHE_MS },
   );
   const factsOf = async (watch: BackupWatch) => {
     const isVerified = watch.state().listing?.verification?.result === "verified";
@@ -91,17 +91,6 @@ function byCluster<T>(clusters: readonly VaultCluster[], make: (cluster: VaultCl
 
 function noLeases(cluster: string, why: string): LeaseFacts {
   return { cluster, at: undefined, total: undefined, irrevocable: undefined, byMount: [], why };
-}
-
-/** Caches a read for `forMs` from its start; concurrent callers share it. The read must not reject. */
-function cachedRead<T>(read: () => Promise<T>, forMs: number, clock: Clock): () => Promise<T> {
-  let held: { readonly at: Timestamp; readonly found: Promise<T> } | undefined;
-  return async () => {
-    const now = clock.now();
-    // If the clock was set back, the cached result expires too.
-    if (held === undefined || now < held.at || now - held.at >= forMs) held = { at: now, found: read() };
-    return await held.found;
-  };
 }
 
 /** Time limit for all calls of a read. Then they are aborted, and the answer has what was found so far. */

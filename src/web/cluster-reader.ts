@@ -1,5 +1,7 @@
 import type { ToldCluster } from "../diagnosis/told-cluster.ts";
+import { cachedRead } from "../lib/cache.ts";
 import type { Clock } from "../lib/clock.ts";
+import type { VaultCluster } from "../vault/cluster.ts";
 import type { Sources } from "./sources.ts";
 
 /** Requests within this time after a read began share its result. */
@@ -9,13 +11,11 @@ const SHARED_MS = 2000;
  * Caches each cluster's state, so that twenty people with the page open do not query a struggling Vault twenty times.
  */
 export function createClusterReader(look: Sources["look"], clock: Clock): Sources["look"] {
-  const latest = new Map<string, { readonly at: number; readonly told: Promise<ToldCluster> }>();
+  const reads = new WeakMap<VaultCluster, () => Promise<ToldCluster>>();
+  const keeping = { clock, forMs: SHARED_MS, keepsFailure: true };
   return async (cluster) => {
-    const at = clock.now();
-    const held = latest.get(cluster.name);
-    if (held !== undefined && Math.abs(at - held.at) < SHARED_MS) return await held.told;
-    const told = look(cluster);
-    latest.set(cluster.name, { at, told });
-    return await told;
+    const read = reads.get(cluster) ?? cachedRead(async () => await look(cluster), keeping);
+    reads.set(cluster, read);
+    return await read();
   };
 }

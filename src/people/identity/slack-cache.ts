@@ -1,3 +1,4 @@
+import { setNewest } from "../../lib/cache.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
@@ -97,7 +98,8 @@ export function createFreshReads<T>(options: FreshReadsOptions<T>): FreshReads<T
     return ages.every((age) => age >= 0 && age <= limitMs);
   };
   return async (key) => {
-    const entry = entryOf(entries, key);
+    const entry = entries.get(key) ?? {};
+    setNewest(entries, key, entry, MOST_ENTRIES);
     const isDue = !within(entry.held?.at, refreshMs) && !within(entry.failing?.triedAt, pauseMs);
     if (isDue) entry.reading ??= readInto(entry, key, options).finally(() => (entry.reading = undefined));
     await entry.reading;
@@ -124,14 +126,4 @@ async function readInto<T>(entry: Entry<T>, key: string, options: FreshReadsOpti
 
 function momentOf({ clock, steady }: Pick<FreshReadsOptions<unknown>, "clock" | "steady">): Moment {
   return { wall: clock.now(), steady: steady.now() };
-}
-
-function entryOf<T>(entries: Map<string, Entry<T>>, key: string): Entry<T> {
-  const entry = entries.get(key) ?? {};
-  // Inserting again keeps the map in order of use, so the least recently used entry is evicted.
-  entries.delete(key);
-  entries.set(key, entry);
-  const [oldest] = entries.keys();
-  if (entries.size > MOST_ENTRIES && oldest !== undefined) entries.delete(oldest);
-  return entry;
 }

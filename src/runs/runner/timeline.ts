@@ -1,3 +1,4 @@
+import { setNewest } from "../../lib/cache.ts";
 import { createKeyedMutex } from "../../lib/keyed-mutex.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { RefusalCode, RunCommand } from "../engine/commands.ts";
@@ -49,10 +50,7 @@ export function createTimeline({ store, compile, appended = () => {} }: Timeline
   const mutex = createKeyedMutex();
   const programOf: ProgramOf = ({ runbook, included, runbookDigest }) => {
     const known = programs.get(runbookDigest) ?? compile(runbook, included);
-    programs.delete(runbookDigest);
-    programs.set(runbookDigest, known);
-    const [oldest] = programs.keys();
-    if (programs.size > MAX_PROGRAMS && oldest !== undefined) programs.delete(oldest);
+    setNewest(programs, runbookDigest, known, MAX_PROGRAMS);
     return known;
   };
   const load = createLoader(store);
@@ -128,10 +126,8 @@ function createLoader(store: RunStore): Timeline["load"] {
     // Of two concurrent loads, the one with the older state may finish last.
     const known = remembered.get(runId);
     const latest = known !== undefined && known.version > loaded.version ? known : loaded;
-    remembered.delete(runId);
-    if (latest.run.status === "open") remembered.set(runId, latest);
-    const [oldest] = remembered.keys();
-    if (remembered.size > MAX_CACHED_RUNS && oldest !== undefined) remembered.delete(oldest);
+    if (latest.run.status === "open") setNewest(remembered, runId, latest, MAX_CACHED_RUNS);
+    else remembered.delete(runId);
   };
   return async (runId) => {
     const known = remembered.get(runId);

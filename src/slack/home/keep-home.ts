@@ -1,4 +1,4 @@
-import { cacheAge } from "../../lib/clock.ts";
+import { cachedRead, setNewest } from "../../lib/cache.ts";
 import { canonicalJson, type Json } from "../../lib/json.ts";
 import { sha256 } from "../../lib/sha256.ts";
 import type { OutboxItem } from "../../runs/runner/ports.ts";
@@ -109,27 +109,14 @@ export function createHomeKeeper(parts: HomeParts): HomeKeeper {
     const known = links.get(key);
     if (known !== undefined) return known;
     const link = await readLink(parts, key);
-    if (links.size >= MOST_LINKS) links.clear();
-    if (link !== undefined) links.set(key, link);
+    if (link !== undefined) setNewest(links, key, link, MOST_LINKS);
     return link;
   };
-  let held: { readonly at: number; readonly reading: Promise<HomeState> } | undefined;
-  return {
-    ...parts,
-    state: async () => {
-      const now = parts.clock.now();
-      if (held === undefined || cacheAge(held.at, now) >= STATE_MS)
-        held = { at: now, reading: readHomeState({ ...parts, linkOf }) };
-      const mine = held;
-      try {
-        return await mine.reading;
-      } catch (error) {
-        // A failure is not cached.
-        if (held === mine) held = undefined;
-        throw error;
-      }
-    },
-  };
+  const state = cachedRead(async () => await readHomeState({ ...parts, linkOf }), {
+    clock: parts.clock,
+    forMs: STATE_MS,
+  });
+  return { ...parts, state };
 }
 
 /** Undefined if the message is not posted yet, or Slack does not return its permalink. */

@@ -1,3 +1,4 @@
+import { setNewest } from "../../lib/cache.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { canonicalJson, type Json } from "../../lib/json.ts";
 import { sha256 } from "../../lib/sha256.ts";
@@ -135,12 +136,7 @@ const MAX_RECENT = 1000;
 export function createRecent(clock: Clock): Recent {
   const sent = new Map<string, { at: Timestamp; expectedAt?: Timestamp | undefined }>();
   return {
-    note: (key) => {
-      sent.delete(key);
-      sent.set(key, { at: clock.now() });
-      const [oldest] = sent.keys();
-      if (sent.size > MAX_RECENT && oldest !== undefined) sent.delete(oldest);
-    },
+    note: (key) => setNewest(sent, key, { at: clock.now() }, MAX_RECENT),
     sentAt: (key) => sent.get(key)?.at,
     expect: (key, againMs) => {
       const known = sent.get(key);

@@ -1,4 +1,5 @@
 import { backoffMs } from "../../lib/backoff.ts";
+import { setNewest } from "../../lib/cache.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Logger } from "../../lib/logger.ts";
@@ -232,11 +233,6 @@ function createUploadStates(): UploadStates {
   const states = new Map<string, UploadState>();
   return {
     get: (key) => states.get(key),
-    set: (key, state) => {
-      states.delete(key);
-      states.set(key, state);
-      const [oldest] = states.keys();
-      if (states.size > MAX_STATES && oldest !== undefined) states.delete(oldest);
-    },
+    set: (key, state) => setNewest(states, key, state, MAX_STATES),
   };
 }

@@ -1,4 +1,5 @@
 import { backoffMs } from "../../lib/backoff.ts";
+import { setNewest } from "../../lib/cache.ts";
 import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Delay } from "../timing.ts";
@@ -59,9 +60,7 @@ export function createBackoff(clock: Clock): Backoff {
     failed: (name, longestMs = LONGEST_PAUSE_MS) => {
       const failures = (waiting.get(name)?.failures ?? 0) + 1;
       const pause = backoffMs(failures - 1, FIRST_PAUSE_MS, longestMs);
-      const [oldest] = waiting.keys();
-      if (waiting.size >= MAX_BACKOFFS && oldest !== undefined) waiting.delete(oldest);
-      waiting.set(name, { failures, until: clock.now() + pause });
+      setNewest(waiting, name, { failures, until: clock.now() + pause }, MAX_BACKOFFS);
       return failures;
     },
     wait: (name, milliseconds) =>
