@@ -1,6 +1,7 @@
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { endsInTime } from "../lib/deadline.ts";
 import { readSecret } from "../lib/files/read-secret.ts";
+import { createLiveList } from "../lib/live-list.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { LoginDependencies } from "../vault/cluster-tokens.ts";
@@ -8,7 +9,6 @@ import { createVaultCluster, type ClusterDependencies } from "../vault/create-cl
 import { createDiscovery } from "../vault/discovery/create-discovery.ts";
 import type { NodeDiscovery } from "../vault/discovery/node-discovery.ts";
 import type { OneAddress } from "../vault/one-address/one-address.ts";
-import { createLiveList } from "../lib/live-list.ts";
 import { steadyClock, systemChance, systemClock, systemTimers } from "./system.ts";
 
 /** How long callers wait for the first discovery of nodes. Nodes found later are added as they come. */

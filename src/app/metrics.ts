@@ -1,7 +1,7 @@
 import type { Router } from "express";
 import type { Config } from "../config/schema.ts";
-import { createCollectorLife } from "../exporter/collector-life.ts";
 import type { Collector, Outcome } from "../exporter/collector.ts";
+import { createCollectorLife } from "../exporter/collector-life.ts";
 import { exporterSetup, usedCollectors, type ExporterSetup } from "../exporter/modules.ts";
 import { createExporterPages } from "../exporter/pages.ts";
 import { createProbeHistory, type CallRecorder } from "../exporter/probe-history.ts";

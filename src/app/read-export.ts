@@ -1,3 +1,4 @@
+import { findIncident } from "../alerting/records/read-alerts.ts";
 import type { Config } from "../config/schema.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { silentLogger } from "../lib/logger.ts";
@@ -7,7 +8,6 @@ import { exportMarkdown } from "../runs/export/markdown.ts";
 import { draftPostmortem, windowOf } from "../runs/export/postmortem.ts";
 import { reportRun } from "../runs/export/report.ts";
 import type { AlertStore, LoadedRun } from "../runs/runner/ports.ts";
-import { findIncident } from "../alerting/records/read-alerts.ts";
 import type { ExportFormat } from "../web/sources.ts";
 import { openPrometheus } from "./open-prometheus.ts";
 import type { Core } from "./core.ts";

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 import type { ContainerClient } from "@azure/storage-blob";
 import { createAzureStorage, type AzureOptions } from "../../src/backup/places/azure.ts";
-import { CLOUD_LIMITS, type CloudLimits } from "../../src/cloud/cloud-transport.ts";
 import { createGcsStorage, type GcsOptions } from "../../src/backup/places/gcs.ts";
 import type { BackupStorage } from "../../src/backup/place.ts";
+import { CLOUD_LIMITS, type CloudLimits } from "../../src/cloud/cloud-transport.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import { AZURITE_ACCOUNT, AZURITE_KEY } from "../support/azurite.ts";
 

@@ -10,8 +10,8 @@ import {
 } from "@aws-sdk/client-s3";
 import { createS3Place } from "../../src/backup/places/s3.ts";
 import type { S3Options } from "../../src/backup/places/s3-client.ts";
-import { Secret } from "../../src/lib/secret.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
+import { Secret } from "../../src/lib/secret.ts";
 import type { Place } from "../contracts/backup-place.contract.ts";
 import { MOTO_KEYS } from "../support/moto.ts";
 

@@ -1,8 +1,8 @@
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it, jest } from "@jest/globals";
-import { waitFor } from "../../src/demo/wait-for.ts";
 import { main } from "../../src/cli/main.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { call, captureIo } from "./captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "./cluster-files.ts";
 

@@ -1,9 +1,9 @@
 /* What Grafana does with a dashboard's JSON, as far as these dashboards need it: variables, queries and colours. */
 import { z } from "zod";
+import type { FieldConfig } from "@grafana/grafana-foundation-sdk/dashboard";
 import { dashboardJson, type DashboardJson, type PlacedPanel } from "../../tools/dashboards/dashboard.ts";
 import { DASHBOARDS } from "../../tools/dashboards/index.ts";
 import type { Json } from "../../tools/dashboards/panels.ts";
-import type { FieldConfig } from "@grafana/grafana-foundation-sdk/dashboard";
 
 export const BOARDS: readonly DashboardJson[] = DASHBOARDS.map(dashboardJson);
 

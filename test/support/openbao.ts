@@ -1,5 +1,5 @@
-import { startOpenBao } from "../../src/demo/openbao/start-openbao.ts";
 import type { OpenBaoCluster, OpenBaoOptions, ServerProduct } from "../../src/demo/openbao/openbao.ts";
+import { startOpenBao } from "../../src/demo/openbao/start-openbao.ts";
 import { requireBinary } from "./binaries.ts";
 import { portsOfWorker } from "./ports.ts";
 import { waitUntilSettled } from "./settled.ts";

@@ -1,6 +1,6 @@
+import { readNotice } from "../../alerting/records/silences.ts";
 import { noticeContent } from "../draw/silences.ts";
 import { KEYS } from "../ids.ts";
-import { readNotice } from "../../alerting/records/silences.ts";
 import { planMessages, UP_TO_DATE, type Plan } from "./plan.ts";
 import type { AlertPlanner } from "./plan-alert.ts";
 

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isPart, type Part } from "../../../src/demo/slack/part.ts";
 import type { StandInMessage, StandInView } from "../../../src/demo/slack/workspace.ts";
-import { ACTIONS, BLOCKS, readValue, VIEWS } from "../../../src/slack/ids.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
+import { ACTIONS, BLOCKS, readValue, VIEWS } from "../../../src/slack/ids.ts";
 import { RUNBOOK } from "./rolling-runbook.ts";
 import { MEMBERS, type RollingWorld, type Who } from "./rolling-world.ts";
 import { transitionsOf } from "./transitions.ts";

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { expect, it } from "@jest/globals";
-import { silentLogger } from "../../../src/lib/logger.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import { silentLogger } from "../../../src/lib/logger.ts";
 import { startWriter } from "../../runbooks/drills/slowness.ts";
 import { readVersion, requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";

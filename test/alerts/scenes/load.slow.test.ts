@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import { SCENE_SPEED } from "../../support/rules.ts";
-import { DEFAULT_COLLECTORS } from "../../../src/config/sections/exporter.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
+import { SCENE_SPEED } from "../../support/rules.ts";
+import { DEFAULT_COLLECTORS } from "../../../src/config/sections/exporter.ts";
 import { startWriter } from "../../runbooks/drills/slowness.ts";
 import { startPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";

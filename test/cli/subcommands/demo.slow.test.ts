@@ -1,10 +1,10 @@
 import { describe, expect, it, jest } from "@jest/globals";
 import { demo } from "../../../src/cli/subcommands/demo.ts";
 import { main } from "../../../src/cli/main.ts";
-import { createStage } from "../../../src/demo/stage.ts";
 import { startDemoWorld, type DemoWorld } from "../../../src/demo/demo-world.ts";
-import { silentLogger } from "../../../src/lib/logger.ts";
+import { createStage } from "../../../src/demo/stage.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
+import { silentLogger } from "../../../src/lib/logger.ts";
 import { call, captureIo } from "../captured-io.ts";
 
 /** Every line of the tour that says what was observed, in order. */

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
-import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, type Scene } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";

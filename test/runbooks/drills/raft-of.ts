@@ -1,5 +1,5 @@
-import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 
 /** A member as the leader lists it, with autopilot's word; read by the test itself. */
 export type Peer = { readonly id: string; readonly voter: boolean; readonly healthy: boolean };
