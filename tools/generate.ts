@@ -17,7 +17,6 @@ import { builtinRunbooks, packageRoot } from "../src/lib/package/files.ts";
 import { mergePolicy, renderPolicy } from "../src/lib/vault-policy.ts";
 import { runbookTestJsonSchema } from "../src/rehearsal/test-file.ts";
 import { loadCatalog } from "../src/runbook/catalog/load.ts";
-import { runbookJsonSchema } from "../src/runbook/json-schema.ts";
 import { SNAPSHOT_POLICY } from "../src/vault/endpoints/raft.ts";
 import { withInhibitions } from "./alerts/inhibitions.ts";
 import { problemAlerts, withProblemWords } from "./alerts/problem-alerts.ts";
@@ -31,6 +30,7 @@ import { wrapProse } from "./docs/markdown.ts";
 import { metricsPage } from "./docs/metrics-page.ts";
 import { problemsPage } from "./docs/problems-page.ts";
 import { referencePage } from "./docs/reference-page.ts";
+import { runbookJsonSchema } from "./docs/runbook-schema.ts";
 import { runbooksPage } from "./docs/runbooks-page.ts";
 import { manifestFiles } from "./docs/slack-manifests.ts";
 

@@ -7,7 +7,6 @@ import { LIMITS } from "../../src/runbook/expression/environment.ts";
 import { MAX_EXPANDED } from "../../src/runbook/expression/expand-names.ts";
 import { MAX_TEXT as MAX_TEXT_READ } from "../../src/runbook/expression/syntax-tree.ts";
 import { MAX_TEXT as MAX_VALUE } from "../../src/runbook/input-value.ts";
-import { STEP_TITLES } from "../../src/runbook/json-schema.ts";
 import { rules } from "../../src/runbook/lint.ts";
 import { MAX_CHARACTERS, MAX_EXPRESSIONS } from "../../src/runbook/parse.ts";
 import { MAX_LOOP_DEPTH } from "../../src/runbook/rules/control-flow.ts";
@@ -18,6 +17,7 @@ import { MAX_ITEMS, MAX_STEPS as MAX_RUN_STEPS } from "../../src/runs/engine/adv
 import { expressionSections } from "./expression-sections.ts";
 import { inMarkdown, keyTable, keyTableByType } from "./key-tables.ts";
 import { generatedNote, markdownTable } from "./markdown.ts";
+import { STEP_TITLES } from "./runbook-schema.ts";
 
 /** Writes `docs/reference/runbook-reference.md`: every key, name, function, limit and rule of the runbook language. */
 export function referencePage(): string {

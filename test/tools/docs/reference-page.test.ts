@@ -2,8 +2,8 @@ import { describe, expect, it } from "@jest/globals";
 import { compileExpression } from "../../../src/runbook/expression/compile-expression.ts";
 import { evaluate } from "../../../src/runbook/expression/evaluate.ts";
 import { FUNCTIONS, METHODS } from "../../../src/runbook/expression/syntax-tree.ts";
-import { runbookJsonSchema } from "../../../src/runbook/json-schema.ts";
 import { referencePage } from "../../../tools/docs/reference-page.ts";
+import { runbookJsonSchema } from "../../../tools/docs/runbook-schema.ts";
 
 const page = referencePage();
 const lines = page.split("\n");

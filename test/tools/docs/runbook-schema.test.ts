@@ -2,11 +2,11 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import { parse } from "yaml";
 import { z } from "zod";
-import { actions, checks } from "../../src/actions/registry.ts";
-import { runbookJsonSchema } from "../../src/runbook/json-schema.ts";
-import { STEP_KINDS } from "../../src/runbook/schema.ts";
-import { declarations } from "./declarations.ts";
-import { fixtures, readFixture } from "./fixtures.ts";
+import { actions, checks } from "../../../src/actions/registry.ts";
+import { STEP_KINDS } from "../../../src/runbook/schema.ts";
+import { runbookJsonSchema } from "../../../tools/docs/runbook-schema.ts";
+import { declarations } from "../../runbook/declarations.ts";
+import { fixtures, readFixture } from "../../runbook/fixtures.ts";
 
 type Schema = {
   readonly title?: string;
@@ -26,7 +26,7 @@ type Schema = {
 const schema = runbookJsonSchema(declarations) as Schema;
 const kinds = schema.$defs?.["step"]?.anyOf ?? [];
 const kind = (name: string): Schema => kinds.find(({ title }) => title === name) ?? {};
-const builtin = new URL("../../runbooks/", import.meta.url);
+const builtin = new URL("../../../runbooks/", import.meta.url);
 
 describe("runbookJsonSchema", () => {
   it("describes the file as people write it: unknown keys are mistakes, and defaults may be left out", () => {

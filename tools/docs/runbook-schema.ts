@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { Block, Loop, Point, Stop, Use, WrittenRunbook } from "./assembly/written.ts";
+import { Block, Loop, Point, Stop, Use, WrittenRunbook } from "../../src/runbook/assembly/written.ts";
 import {
   AskStep,
   CausesStep,
@@ -11,8 +11,8 @@ import {
   ManualWatch,
   SayStep,
   WaitStep,
-} from "./schema.ts";
-import type { Declarations } from "./scope.ts";
+} from "../../src/runbook/schema.ts";
+import type { Declarations } from "../../src/runbook/scope.ts";
 
 type CallNames = { readonly [kind in keyof Declarations]: { keys: () => Iterable<string> } };
 
