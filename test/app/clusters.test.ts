@@ -72,13 +72,14 @@ describe("openClusters", () => {
   });
 
   it("does not wait for a source that does not answer", async () => {
-    await using server = await startRawServer(() => {});
+    const asked = Promise.withResolvers<void>();
+    await using server = await startRawServer(() => asked.resolve());
     const discovery = { type: "kubernetes", namespace: "vault", kubeconfigFile: await kubeconfigFor(server) };
     await using clusters = open([Cluster.parse({ name: "prod", discovery })]);
 
-    await clusters.discover();
+    // On a busy machine the request leaves only after `discover` has stopped waiting.
+    await Promise.all([clusters.discover(), asked.promise]);
 
-    expect(server.received).toHaveLength(1);
     expect(clusters.byName.get("prod")?.discovery?.status()).toEqual({ stale: true, lastSuccessAt: undefined });
   });
 
