@@ -1,5 +1,5 @@
 /*
- * Takes the pictures of the README and of docs/web.md from the demo, in Chromium. The chat shows the payloads that Slack
+ * Takes the pictures of the README and the manual from the demo, in Chromium. The chat shows the payloads that Slack
  * would get. Run with `npm run screens`; look at every picture before you commit it.
  */
 import { join } from "node:path";
