@@ -186,6 +186,21 @@ tests:
       failures: [{ step: devices, reason: timeout }, { step: before, reason: timeout }]
       outcome: resolved
 
+  - name: a server that still answers, after more than a check waits, is not killed
+    cluster: { product: vault, faults: [{ audit: very slow }] }
+    changes: [{ when: listed, do: [{ audit: works }] }]
+    people:
+      - { at: slow, skip: it is the nightly copy }
+      - { at: steady, skip: it stays slow }
+      - { at: grows, confirm: true }
+      - { at: which, skip: there is nothing to take away }
+    expect:
+      reaches: [slow]
+      neverReaches: [blocked, kill]
+      failures: [{ step: devices, reason: timeout }, { step: before, reason: timeout }]
+      outcome: resolved
+      says: [An audit device is slow on vault-0]
+
   - name: a slow device is left as it is, and gets well while people look
     cluster: { product: vault, faults: [{ audit: slow }] }
     changes: [{ when: steady, after: 30s, do: [{ audit: works }] }]

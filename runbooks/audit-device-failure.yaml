@@ -33,7 +33,8 @@ names:
   leader: steps.look.leader
   # The problems describe the leader. On OpenBao each standby has its own devices, so `answer` asks every node.
   answer: steps.answer
-  blocks: answer.hung.size() > 0
+  only_slow: has(steps.judged) && steps.judged.is.slow_requests == "there"
+  blocks: answer.hung.size() > 0 && !only_slow
   none_writes: "!blocks && answer.failed.size() > 0"
   idle_devices: steps.counted.idle
   all_answer: result.fast && result.hung.size() == 0 && result.failed.size() == 0
@@ -88,6 +89,8 @@ steps:
     with: &failures { name: vault_audit_log_request_failure }
     onFailure: continue
     fold: true
+  # A check gives up after 2 s. The first look's read went on, and by now tells slow from blocked.
+  - { id: judged, title: Slow or blocked?, when: "answer.hung == [answer.node]", check: cluster.problems, fold: true }
   - id: finding
     title: Likely cause
     say:
@@ -103,7 +106,7 @@ steps:
   - id: counted
     phase: Fix
     title: Find the blocked device (30 s)
-    when: product == "vault" && answer.outcome == "hung"
+    when: product == "vault" && answer.outcome == "hung" && blocks
     check: vault.audit-writes
     onFailure: continue
   - id: take_away
@@ -181,7 +184,7 @@ steps:
 
   # A blocked device forbids a restart, because the nodes may share it. Only a person can rule that out.
   - id: last_resort
-    when: has(steps.still) && steps.still.hung.size() > 0
+    when: has(steps.still) && steps.still.hung.size() > 0 && !only_slow
     stop:
       check: vault.cluster-nodes
       when: "result.margin < (stuck_node in result.unsealed_nodes ? 1 : 0)"

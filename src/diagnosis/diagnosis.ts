@@ -238,7 +238,7 @@ async function rememberIdentity(reads: Reads, { nodes }: Look): Promise<void> {
 }
 
 /** With a blocked audit device, HashiCorp's Vault answers after 20 s. */
-const SLOW_READ_TIMEOUT_MS = 45_000;
+export const SLOW_READ_TIMEOUT_MS = 45_000;
 
 /** An older result says nothing about the present. */
 const SLOW_READ_MAX_AGE_MS = 120_000;

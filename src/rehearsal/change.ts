@@ -116,10 +116,10 @@ export const Change = z
     kms: z.enum(["up", "down"]).optional().describe("The KMS, and with it auto-unseal."),
     kmsKey: KeySetting.optional().describe("What `kms.keys` finds from now on; what is left out stays as it is."),
     audit: z
-      .enum(["works", "slow", "blocks", "one blocks", "fails"])
+      .enum(["works", "slow", "very slow", "blocks", "one blocks", "fails"])
       .optional()
       .describe(
-        "The audit devices of the node that leads: what is audited takes 1.5 s (slow), hangs (blocks), or is answered with 500 (fails); on OpenBao its standbys answer from their own. With `one blocks` HashiCorp's Vault answers after 20 s, until file-b/ is disabled.",
+        "The audit devices of the node that leads: what is audited takes 1.5 s (slow) or 2.5 s (very slow), hangs (blocks), or is answered with 500 (fails); on OpenBao its standbys answer from their own. With `one blocks` HashiCorp's Vault answers after 20 s, until file-b/ is disabled.",
       ),
     auditMode: z
       .string()

@@ -14,6 +14,7 @@ const TROUBLES: readonly Trouble[] = [
   {
     title: "Each write to the leader's audit log takes 100 ms, and requests queue for it",
     problem: "slow-requests",
+    advice: "show which device is slow. Check its disk, or the network to its receiver.",
     rules: "shipped",
     make: async ({ cluster, watch, hold }) => {
       await watch();

@@ -165,14 +165,14 @@ async function changeNode(world: World, { what, name, extra }: NodeChange): Prom
 /** Vault answers these without writing to an audit device. */
 const NOT_AUDITED = ["sys/health", "sys/seal-status", "sys/leader", "sys/init"];
 
-/** Clearly slow, but within the timeout of a read. */
-const SLOW_MS = 1500;
+/** Within the timeout of a check's read, and beyond it. */
+const SLOW_MS = { slow: 1500, "very slow": 2500 };
 
 /** HashiCorp Vault waits 10 s for a device to log the request, and 10 s for the response. */
 const BESIDE_BLOCKED_MS = 20_000;
 const BLOCKED = "file-b/";
 
-type Condition = "works" | "slow" | "blocks" | "one blocks" | "fails";
+type Condition = "works" | "slow" | "very slow" | "blocks" | "one blocks" | "fails";
 type AuditedRequest = { readonly node: string; readonly path: string };
 
 /** The condition of the leader's audit devices. */
@@ -195,7 +195,7 @@ export function createStagedAudit(): StagedAudit {
       if (condition === "works" || !isAudited(state, asked)) return answer();
       if (condition === "one blocks" && state.settings.product === "vault") return besideBlocked(state, answer);
       if (condition === "blocks" || condition === "one blocks") return { kind: "frozen", thawed: works.promise };
-      if (condition === "slow") return slowed(answer(), SLOW_MS);
+      if (condition === "slow" || condition === "very slow") return slowed(answer(), SLOW_MS[condition]);
       state.system.auditFailures += 1;
       return { kind: "answer", answer: errors(500, "internal error"), fault: undefined };
     },

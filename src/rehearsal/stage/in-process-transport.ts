@@ -1,5 +1,6 @@
 import type { Dispatcher } from "undici";
 import { AUDITED_CALL_MS } from "../../actions/shared/calls.ts";
+import { SLOW_READ_TIMEOUT_MS } from "../../diagnosis/diagnosis.ts";
 import { wait, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { Secret } from "../../lib/secret.ts";
 import { CutOff } from "../../lib/wire/send.ts";
@@ -51,7 +52,8 @@ const CONNECTED = { resolveMs: undefined, connectMs: 0, tlsMs: undefined, certif
 /** The real transport without the network: requests reach a simulated node in this process, on virtual time. */
 export function createInProcessTransport(node: NodeAddress, wire: Wire): VaultTransport {
   const [usual, audited] = [transportOver(node, wire, TIMEOUT_MS), transportOver(node, wire, AUDITED_CALL_MS)];
-  const fitting = ({ timeoutMs = 0 }: CallOptions): VaultTransport => (timeoutMs < AUDITED_CALL_MS ? usual : audited);
+  const fitting = ({ timeoutMs = 0 }: CallOptions): VaultTransport =>
+    timeoutMs < SLOW_READ_TIMEOUT_MS ? usual : audited;
   return {
     ...usual,
     request: async (asked) => await fitting(asked).request(asked),
