@@ -43,7 +43,7 @@ async function tryKey(name: string, roundTrip: NonNullable<Key["roundTrip"]>, op
   try {
     if (plain.equals(await askService(what, async (signal) => await roundTrip(plain, signal), options)))
       return "worked";
-    const message = `cannot ${what}: other bytes came back; check what stands between sealwatch and the key service`;
+    const message = `cannot ${what}: other bytes came back; check what stands between sealwatch and the KMS`;
     return { reason: "invalid-answer", retryable: false, message } as const;
   } catch (error) {
     return toFailure(error);
@@ -59,7 +59,7 @@ async function askService<T>(
   const ends = new AbortController();
   try {
     return await withDeadline(call(ends.signal), options, () => {
-      const message = `cannot ${what}: no answer within ${formatDuration(options.timeoutMs)}; check that its key service can be reached from here`;
+      const message = `cannot ${what}: no answer within ${formatDuration(options.timeoutMs)}; check that its KMS can be reached from here`;
       throw new FailureError({ reason: "timeout", retryable: true, message });
     });
   } finally {
