@@ -200,6 +200,8 @@ steps:
             say: Check packet loss and round trips to each peer on the cluster port. Has a firewall, zone or route changed?
           - elseWhen: cause == "memory"
             say: Look for other large processes, a container memory limit, or swapping.
+          - elseWhen: cause == "backend"
+            say: Check the backend of `${measured.client_mount}`. Do not step down, or every request would hang.
           - else: "Check the host, and the backends of secrets engines and auth methods: databases, directories, cloud APIs."
           - Do not restart any node.
         help:

@@ -1,6 +1,6 @@
 import { toFailure } from "../lib/failure.ts";
 import type { CallOptions } from "../vault/call.ts";
-import { forwardedCall } from "../vault/endpoints/health.ts";
+import { forwardedCall, sysHaStatus } from "../vault/endpoints/health.ts";
 import type { VaultNode } from "../vault/node.ts";
 import { callBudget } from "./call-budget.ts";
 import { findLead, viewOf, type Lead } from "./lead.ts";
@@ -19,6 +19,7 @@ export async function withLead(reads: Reads, look: Look): Promise<Look & { reado
   const lead = findLead(look.nodes, look.entry);
   if (lead.by !== "others") return { ...look, lead };
   const contact = viewOf(look.nodes, lead.node)?.contact;
+  if (contact === "silent") return { ...look, lead: await askThroughStandbys(reads, look, lead) };
   if (contact !== "closed" && contact !== "unreached") return { ...look, lead };
   const check = async (view: NodeView): Promise<NodeView> => {
     if (view.contact !== "answers" || view.word.health === undefined || !lead.hearing.includes(view.name)) return view;
@@ -27,4 +28,24 @@ export async function withLead(reads: Reads, look: Look): Promise<Look & { reado
   };
   const nodes = await Promise.all(look.nodes.map(check));
   return { ...look, nodes, lead: findLead(nodes, look.entry) };
+}
+
+type Named = Extract<Lead, { readonly by: "others" }>;
+
+/** A leader without free file descriptors accepts no connection, and goes on serving those of its standbys. */
+async function askThroughStandbys(reads: Reads, { nodes }: Look, lead: Named): Promise<Lead> {
+  const standbys = lead.naming.filter((name) => viewOf(nodes, name)?.kin === "ours");
+  const told = await Promise.all(standbys.map(async (name) => await askThrough(reads, reads.cluster.node(name))));
+  const serving = standbys.filter((_name, index) => told[index] === "serves");
+  if (serving.length > 0) return { ...lead, hearing: serving, throughStandby: "serves" };
+  return told.includes("answers") ? { ...lead, throughStandby: "answers" } : lead;
+}
+
+/** OpenBao's standbys answer most reads themselves, but forward these two. */
+async function askThrough(reads: Reads, standby: VaultNode): Promise<Named["throughStandby"]> {
+  if (!(await standby.read(forwardedCall, callBudget(reads, 0.1)).catch(() => false))) return undefined;
+  return await standby.read(sysHaStatus, callBudget(reads, 0.15)).then(
+    () => "serves" as const,
+    () => "answers" as const,
+  );
 }

@@ -24,6 +24,11 @@ export type Lead =
       readonly node: string;
       readonly naming: readonly string[];
       readonly hearing: readonly string[];
+      /**
+       * Set if it is silent to us, but not through a standby. `answers`: its API refused a request without a token.
+       * `serves`: it also checked, audited and served a read.
+       */
+      readonly throughStandby?: "answers" | "serves";
     }
   | { readonly by: "nobody" }
   | { readonly by: "unknown" };

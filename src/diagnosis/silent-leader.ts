@@ -5,17 +5,19 @@ import { topologyOf, votersThatAre, canElect } from "./topology.ts";
 
 /**
  * A node that the others name as leader, and that accepts connections but answers nothing:
+ * - `serves`: requests through a standby are served, so only new connections to it fail.
  * - `hangs`: its heartbeats show that it leads.
  * - `takes-over`: it was elected and has not started to lead.
  * - `may-be-dead`: it led last, and too few others are left to elect a new leader, so their naming it proves nothing.
  */
-type SilentLeader = { readonly node: string; readonly does: "hangs" | "takes-over" | "may-be-dead" };
+type SilentLeader = { readonly node: string; readonly does: "serves" | "hangs" | "takes-over" | "may-be-dead" };
 
 export function findSilentLeader(seen: Seen & Pick<Facts, "leaderless">): SilentLeader | undefined {
   const { nodes, lead, leaderless } = seen;
   if (lead.by !== "others" || viewOf(nodes, lead.node)?.contact !== "silent") return undefined;
   const { node } = lead;
-  const { lastLeader, wasReplaced } = leaderless;
+  const { lastLeader, wasReplaced, servedAt } = leaderless;
+  if (servedAt !== undefined) return { node, does: "serves" };
   // HashiCorp's standbys keep reporting the old leader's heartbeat for 15 s after it is gone.
   if (lead.hearing.length > 0) return { node, does: (lastLeader ?? node) === node ? "hangs" : "takes-over" };
   if (lastLeader !== node || wasReplaced) return { node, does: "takes-over" };

@@ -19,8 +19,8 @@ export const latency = defineCheck({
   output: z.object({
     node: z.string().describe("The leader, which was measured."),
     cause: z
-      .enum(["healthy", "audit", "storage", "network", "leases", "client", "kms", "memory", "unknown"])
-      .describe("The likeliest cause. `unknown`: requests are slow, and no measurement explains it."),
+      .enum(["healthy", "audit", "storage", "network", "leases", "client", "backend", "kms", "memory", "unknown"])
+      .describe("The likeliest cause. `backend`: the requests of one mount wait, and no others. `unknown`: requests are slow, and no measurement explains it."),
     score: z
       .number()
       .describe("From 0 to 1: the share of the request time that the cause explains, or the confidence in it."),
@@ -160,6 +160,7 @@ const HEADLINES: Readonly<Record<Diagnosis["cause"], string>> = {
   network: "Slow network",
   leases: "Lease storm",
   client: "Noisy client",
+  backend: "One mount hangs",
   kms: "KMS",
   memory: "Memory pressure",
   unknown: "Unknown cause",

@@ -6,7 +6,9 @@ import { connect, createServer, type Socket } from "node:net";
 export type RaftLink = {
   /** Breaks all of the node's connections to the others, and refuses new ones. */
   readonly cut: () => void;
-  /** Ends `cut` and `delay`. */
+  /** Like `cut`, but the node's own connections to the others go on. */
+  readonly refuseIncoming: () => void;
+  /** Ends `cut`, `refuseIncoming` and `delay`. */
   readonly mend: () => void;
   /**
    * Delays traffic to the node, and its answers. To a leader that waits for a majority, this looks like a slow disk.
@@ -32,6 +34,7 @@ type Connection = { readonly from: string | undefined; readonly to: string; read
 /** Starts a proxy on 127.0.0.1 in front of every node's cluster port. */
 export async function startRaftNetwork(nodes: readonly LinkedNode[]): Promise<RaftNetwork> {
   const cut = new Set<string | undefined>();
+  const closed = new Set<string>();
   const delays = new Map<string, number>();
   const open = new Set<Connection>();
   const breakThose = (wanted: (connection: Connection) => boolean): void => {
@@ -40,7 +43,7 @@ export async function startRaftNetwork(nodes: readonly LinkedNode[]): Promise<Ra
   const admit = async (incoming: Socket, { to, target }: { to: string; target: number }): Promise<void> => {
     incoming.on("error", () => incoming.destroy());
     const from = await nameOf(incoming, nodes);
-    if (cut.has(from) || cut.has(to) || incoming.destroyed) {
+    if (cut.has(from) || cut.has(to) || closed.has(to) || incoming.destroyed) {
       incoming.destroy();
       return;
     }
@@ -67,7 +70,12 @@ export async function startRaftNetwork(nodes: readonly LinkedNode[]): Promise<Ra
       cut.add(name);
       breakThose(({ from, to }) => from === name || to === name);
     },
+    refuseIncoming: () => {
+      closed.add(name);
+      breakThose(({ to }) => to === name);
+    },
     mend: () => {
+      closed.delete(name);
       cut.delete(name);
       delays.delete(name);
     },

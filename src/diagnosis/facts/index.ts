@@ -3,6 +3,7 @@ import { auditDevices, auditing } from "./audit.ts";
 import { backups } from "./backups.ts";
 import { ceremonies } from "./ceremonies.ts";
 import { failingSeals, leaseQuotas, license, replication } from "./enterprise.ts";
+import { notForwarding } from "./forwarding.ts";
 import { kmsKeys } from "./kms-keys.ts";
 import { machines } from "./machines.ts";
 import { balancers, layout } from "./layout.ts";
@@ -43,6 +44,7 @@ export const FACTS = {
   machines,
   members,
   namespaces,
+  notForwarding,
   operations,
   outcomes,
   product,

@@ -77,6 +77,8 @@ type Leaderless = {
   /** Since when the index has grown with no active node. Raft then has a majority, but each elected leader gives up. */
   readonly growsSince: Timestamp | undefined;
   readonly grewAt: Timestamp;
+  /** The leader is silent to us, but serves others. When that was last shown. */
+  readonly servedAt?: Timestamp;
 };
 
 /**
@@ -104,15 +106,32 @@ export function followLeaderless(
   const committed = highestIndex(nodes);
   // A standby names a newly elected leader while it still hears the old one, so a silent node does not count as
   // leading. A leader that we cannot reach does count: it moves the index too.
-  if ("node" in lead && viewOf(nodes, lead.node)?.contact !== "silent")
-    return { lastLeader: lead.node, wasReplaced: false, committed, isLed: true, growsSince: undefined, grewAt: at };
+  const servedAt = lastServed(lead, last, { committed, at });
+  if ("node" in lead && (servedAt !== undefined || viewOf(nodes, lead.node)?.contact !== "silent")) {
+    const led = { lastLeader: lead.node, wasReplaced: false, committed, isLed: true, growsSince: undefined, grewAt: at };
+    return servedAt === undefined ? led : { ...led, servedAt };
+  }
   const wasReplaced = isReplaced(last, lead);
   const now = { lastLeader: last?.lastLeader, wasReplaced, committed, isLed: false, growsSince: undefined, grewAt: at };
-  if (last === undefined || last.isLed) return now;
+  // While the standbys still name the node that led, the index grows by its writes, and not by elections.
+  if (last === undefined || last.isLed || (lead.by === "others" && !wasReplaced)) return now;
   const isSameStory = at - last.grewAt < LONGEST_GAP_MS;
   if (committed > last.committed) return { ...now, growsSince: (isSameStory ? last.growsSince : undefined) ?? at };
   // The node with the highest index may have stopped answering, so keep the previous index.
   return { ...last, wasReplaced, growsSince: goesOn(last, at) ? last.growsSince : undefined };
+}
+
+/** Without a token, the proof is a leader that answers through a standby while its writes are committed. */
+function lastServed(
+  lead: Lead,
+  last: Leaderless | undefined,
+  { committed, at }: { readonly committed: number; readonly at: Timestamp },
+): Timestamp | undefined {
+  if (lead.by !== "others" || lead.throughStandby === undefined) return undefined;
+  if (lead.throughStandby === "serves") return at;
+  if (last?.lastLeader !== lead.node) return undefined;
+  if (committed > last.committed) return at;
+  return at - (last.servedAt ?? 0) < LATER_PAUSE_MS ? last.servedAt : undefined;
 }
 
 function goesOn({ growsSince, grewAt }: Leaderless, at: Timestamp): boolean {

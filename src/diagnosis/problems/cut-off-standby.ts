@@ -1,30 +1,38 @@
 import { isLed } from "../lead.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem, type Seen } from "../problem.ts";
 
-/** HashiCorp's standbys report it with status 474. OpenBao's do not; `stalled-standby` covers them. */
+const LATELY_MS = 30_000;
+
+/**
+ * HashiCorp's standbys report it with status 474. OpenBao's do not: one that gets no data is `stalled-standby`. If raft
+ * has a wrong address for the node, `misplaced-member` says so and has the cure.
+ */
 export const cutOffStandby = defineProblem({
   name: "cut-off-standby",
   severity: "warning",
   says: "{node} of {cluster} has no contact with the leader: it may lack new data, and cannot forward requests.",
-  helps: [
+  helps:
     "Check the firewall: {node} and the leader must reach each other's cluster port (8201). Its data is not the cause of a network fault.",
-    {
-      orders: "wipe",
-      text: "Only when `vault operator raft list-peers` shows {node} at another address than its `cluster_addr`, stop it, empty its data directory, start it and unseal it: it joins again.",
-    },
-  ],
   forbids: { remove: "{node} runs and has its data" },
   explains: ["stalled-standby"],
   runbook: "lost-peer",
   alert: "VaultStandbyCutOff",
   // After a long time without a leader, a standby only retries every two minutes.
   settlesMs: 180_000,
-  find: ({ nodes, lead }) =>
-    isLed(lead)
-      ? nodes.flatMap(({ name, kin, word }) =>
-          kin !== "stranger" && word?.state === "standby" && word.health?.haConnectionHealthy === false
-            ? [{ node: name, detail: `${lead.node} leads` }]
-            : [],
-        )
-      : [],
+  find: (seen) => {
+    const { nodes, lead } = seen;
+    if (!isLed(lead)) return [];
+    return nodes.flatMap(({ name, kin, word }) => {
+      const isCutOff = word?.health?.haConnectionHealthy === false || isCutOneWay(seen, name);
+      return kin !== "stranger" && word?.state === "standby" && isCutOff
+        ? [{ node: name, detail: `${lead.node} leads` }]
+        : [];
+    });
+  },
 });
+
+function isCutOneWay({ facts: { notForwarding }, last, at }: Seen, name: string): boolean {
+  const { movedAt = 0, standsSince } = last.progress?.value.nodes[name] ?? {};
+  const getsData = standsSince === undefined && at - movedAt < LATELY_MS;
+  return getsData && "value" in notForwarding && notForwarding.value.includes(name);
+}

@@ -20,6 +20,7 @@ import { emptyCluster } from "./empty-cluster.ts";
 import { emptyNode } from "./empty-node.ts";
 import { failingTakeovers } from "./failing-takeovers.ts";
 import { foreignNode } from "./foreign-node.ts";
+import { forwardingFails } from "./forwarding-fails.ts";
 import { gaugesWithHost } from "./gauges-with-host.ts";
 import { hangingLeader } from "./hanging-leader.ts";
 import { hangingTakeover } from "./hanging-takeover.ts";
@@ -77,6 +78,7 @@ import { unaskedNode } from "./unasked-node.ts";
 import { unfixedVersion } from "./unfixed-version.ts";
 import { unheardMember } from "./unheard-member.ts";
 import { unlikeShares } from "./unlike-shares.ts";
+import { unreachableLeader } from "./unreachable-leader.ts";
 import { unreachedNode } from "./unreached-node.ts";
 import { unseenLeader } from "./unseen-leader.ts";
 import { voteWithoutNode } from "./vote-without-node.ts";
@@ -106,6 +108,7 @@ export const PROBLEMS: readonly Problem[] = [
   emptyNode,
   failingTakeovers,
   foreignNode,
+  forwardingFails,
   gaugesWithHost,
   hangingLeader,
   hangingTakeover,
@@ -163,6 +166,7 @@ export const PROBLEMS: readonly Problem[] = [
   unfixedVersion,
   unheardMember,
   unlikeShares,
+  unreachableLeader,
   unreachedNode,
   unseenLeader,
   voteWithoutNode,

@@ -18,7 +18,7 @@ export const misplacedMember = defineProblem({
     "step-down": "{node} would get no data from the next leader",
   },
   forbidsAt: "every-node",
-  explains: ["cut-off-standby", "stalled-standby"],
+  explains: ["cut-off-standby", "forwarding-fails", "stalled-standby"],
   runbook: "lost-peer",
   alert: "VaultMemberMisplaced",
   settlesMs: 60_000,

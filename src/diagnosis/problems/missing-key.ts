@@ -19,7 +19,7 @@ export const missingKey = defineProblem({
     "The usual cause is a rotation of the keyring that was interrupted.",
   ],
   forbids: { remove: "{node} runs and has its data" },
-  explains: ["quorum-at-risk", "cut-off-standby", "stalled-standby"],
+  explains: ["quorum-at-risk", "cut-off-standby", "forwarding-fails", "stalled-standby"],
   runbook: "diagnose",
   alert: "VaultStandbyLacksKey",
   // After a rotation that went well, a standby can take some seconds to load the new key.

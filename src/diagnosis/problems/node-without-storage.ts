@@ -9,7 +9,7 @@ export const nodeWithoutStorage = defineProblem({
   helps:
     "Check the storage, and the way to it from {node}: its network, its credentials, and its Consul agent if it has one.",
   forbids: { restart: "{node} cannot be unsealed without the storage" },
-  explains: ["cut-off-standby"],
+  explains: ["cut-off-standby", "forwarding-fails"],
   runbook: "diagnose",
   alert: "VaultNodeWithoutStorage",
   settlesMs: 120_000,

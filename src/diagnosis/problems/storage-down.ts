@@ -12,7 +12,7 @@ export const storageDown = defineProblem({
   },
   explains: [
     "audit-device-blocks",
-    "cut-off-standby",
+    "cut-off-standby", "forwarding-fails",
     "hanging-leader",
     "hanging-takeover",
     "majority-sealed",

@@ -21,6 +21,12 @@ const crowd = (share: number, atOnce = 30): Crowd => ({
   busiest: { name: "client c0ffee12", share, mount: "secret/", mountShare: 1, mountPerSecond: 800 },
 });
 
+const waiting = (mountPerSecond: number) => ({
+  atOnce: 45,
+  oldestMs: 44_000,
+  busiest: { name: "client c0ffee12", share: 1, mount: "database/", mountShare: 1, mountPerSecond },
+});
+
 type Case = {
   readonly name: string;
   readonly facts: LatencyFacts;
@@ -294,6 +300,30 @@ const CASES: readonly Case[] = [
       { crowd: crowd(1) },
     ),
     cause: "storage",
+  },
+  {
+    name: "a database that does not answer, and one request a second for it, none of which has ended",
+    facts: measured({}, { crowd: waiting(0) }),
+    cause: "backend",
+    reason: /^45 requests are waiting, mostly on database\/, the oldest for 44 s; other requests are fast$/u,
+  },
+  {
+    name: "the same requests when they time out, on a machine that others keep busy",
+    facts: measured({ requests: times(30, 11_000) }, { crowd: waiting(1), host: { ...HOST, busyPercent: 97 } }),
+    cause: "backend",
+  },
+  {
+    name: "as many waiting requests, while no write is committed: it may be the disk",
+    facts: measured({ commits: times(0, 0), writes: times(0, 0) }, { crowd: waiting(0) }),
+    cause: "unknown",
+  },
+  {
+    name: "a few costly requests a second that keep every processor busy",
+    facts: measured(
+      { requests: times(60, 3500) },
+      { crowd: { ...waiting(12), oldestMs: 4000 }, host: { ...HOST, busyPercent: 100 } },
+    ),
+    cause: "client",
   },
   {
     name: "a crowd in which nobody has most",

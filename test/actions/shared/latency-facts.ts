@@ -14,6 +14,7 @@ export const CALM: LeaderMetrics = {
   writes: times(100, 6),
   hasRaft: true,
   commits: times(100, 5),
+  begunWrites: 100,
   disk: times(100, 2),
   replication: times(200, 3),
   seal: times(0, 0),

@@ -42,6 +42,10 @@ const CROWD = {
   atOnce: 8,
   /** The alternative to `atOnce`: fast requests do not pile up, even when there are far too many for the machine. */
   perSecond: 1000,
+  /** Twice the lowest quota that the runbook sets. Fewer requests a second pile up only because each takes long. */
+  floodPerSecond: 20,
+  /** No queue for a processor is this long. */
+  hangsMs: 10_000,
 } as const;
 
 /** The thresholds for an exhausted machine, in percent. */
@@ -52,7 +56,7 @@ export const MACHINE = { busy: 85, availableMemory: 5, usedSwap: 50 } as const;
  * confidence in it.
  */
 export type Cause = {
-  readonly cause: "audit" | "storage" | "network" | "leases" | "client" | "kms" | "memory";
+  readonly cause: "audit" | "storage" | "network" | "leases" | "client" | "backend" | "kms" | "memory";
   readonly score: number;
   readonly reason: string;
 };
@@ -77,6 +81,7 @@ export function findCauses(facts: LatencyFacts, slow: boolean): readonly Cause[]
     ),
     ...storm,
     ...oneClient(facts, worked.requests.count / facts.seconds, { slow, explained }),
+    ...(waits.length === 0 ? waitingMount(facts) : []),
     ...slowSeal(worked),
     ...garbageCollection(worked),
     ...memoryOfHost(facts, slow),
@@ -199,8 +204,10 @@ function leaseStorm({ leases: { count, perSecond, queue, revokedPerSecond } }: L
 type Circumstances = { readonly slow: boolean; readonly explained: number };
 
 /** The client's score covers only the time that the other causes leave unexplained. */
-function oneClient({ crowd, host }: LatencyFacts, perSecond: number, { slow, explained }: Circumstances): Cause[] {
+function oneClient(facts: LatencyFacts, perSecond: number, { slow, explained }: Circumstances): Cause[] {
+  const { crowd, host } = facts;
   const busiest = crowd?.busiest;
+  if (onlyWaits(facts)) return [];
   if (busiest === undefined || crowd === undefined || busiest.share < CROWD.share) return [];
   if (crowd.atOnce < CROWD.atOnce && perSecond * busiest.share < CROWD.perSecond) return [];
   const busy = host?.busyPercent ?? 0;
@@ -214,6 +221,31 @@ function oneClient({ crowd, host }: LatencyFacts, perSecond: number, { slow, exp
       reason: `${whole(crowd.atOnce)} requests in flight, ${whole(busiest.share * 100)} % from ${busiest.name}, mostly on ${busiest.mount}${pace}${machine}`,
     },
   ];
+}
+
+/** Many requests in flight are a flood only if many are sent, or if they keep the processors busy. */
+export function onlyWaits(facts: LatencyFacts): boolean {
+  const { crowd, worked, seconds } = facts;
+  if (crowd?.busiest === undefined || typeof worked === "string" || crowd.atOnce < CROWD.atOnce) return false;
+  const { mountPerSecond = worked.requests.count / seconds } = crowd.busiest;
+  if (mountPerSecond >= CROWD.floodPerSecond) return false;
+  return !lacksCpu(facts) || (crowd.oldestMs >= CROWD.hangsMs && crowd.atOnce * 1000 >= mountPerSecond * CROWD.hangsMs);
+}
+
+/** The requests of one mount wait while others are served, and neither audit nor storage is slow. */
+function waitingMount(facts: LatencyFacts): Cause[] {
+  const { crowd, own } = facts;
+  const servesOthers = own.read.unanswered === 0 && (medianMs(own.read) ?? Infinity) < SLOW.ownReadMs;
+  if (crowd?.busiest === undefined || !onlyWaits(facts) || !servesOthers || writesHang(facts)) return [];
+  const { mount, mountShare } = crowd.busiest;
+  if (mountShare < CROWD.share) return [];
+  const waiting = `${whole(crowd.atOnce)} requests are waiting, mostly on ${mount}, the oldest for ${whole(crowd.oldestMs / 1000)} s`;
+  return [{ cause: "backend", score: 0.7 * mountShare, reason: `${waiting}; other requests are fast` }];
+}
+
+/** A write that hangs is not timed either. */
+function writesHang({ worked }: LatencyFacts): boolean {
+  return typeof worked !== "string" && worked.begunWrites > 0 && worked.commits.count === 0;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { findCauses, hangs, MACHINE, SLOW, whole, type Cause } from "./causes.ts";
+import { findCauses, hangs, MACHINE, onlyWaits, SLOW, whole, type Cause } from "./causes.ts";
 import { type LeaderMetrics, type Spent, averageMs, medianMs, type LatencyFacts, type Timed } from "./facts.ts";
 
 /** Why a cluster is slow. `causes` has the likeliest first. */
@@ -32,6 +32,7 @@ function isSlow(facts: LatencyFacts): boolean {
   const served = typeof worked === "string" ? 0 : averageMs(worked.requests);
   return (
     served >= SLOW.requestMs ||
+    onlyWaits(facts) ||
     own.read.unanswered + own.health.unanswered > 0 ||
     (medianMs(own.read) ?? 0) >= SLOW.ownReadMs ||
     (medianMs(own.health) ?? 0) >= SLOW.healthMs ||
@@ -69,6 +70,7 @@ function nothingFound(facts: LatencyFacts): string {
   if (hangs(facts)) return "authenticated reads time out";
   if (typeof worked === "string")
     return `probe ${whole(medianMs(own.read) ?? 2000)} ms, sys/health ${whole(health)} ms, and sys/metrics could not be read`;
+  if (onlyWaits(facts)) return `${whole(facts.crowd?.atOnce ?? 0)} requests are waiting, although few are sent`;
   return `requests average ${whole(averageMs(worked.requests))} ms, which audit and storage do not explain; a secrets engine or auth method may be waiting for its backend`;
 }
 

@@ -19,6 +19,8 @@ export type LeaderMetrics = {
   readonly hasRaft: boolean;
   /** From the start of a raft entry until a majority has it on disk. */
   readonly commits: Spent;
+  /** Raft entries that were begun, whether or not they were committed. */
+  readonly begunWrites: number;
   /** Writes of the raft log to the leader's own disk. */
   readonly disk: Spent;
   /** Round trips to the followers, including their disk writes. */
@@ -126,6 +128,7 @@ export function metricsBetween(between: Between): LeaderMetrics {
     writes: spent("vault_barrier_put", "vault_barrier_delete"),
     hasRaft: after.has("vault_raft_commitTime_count"),
     commits: spent("vault_raft_commitTime"),
+    begunWrites: Math.max(0, delta(between, "vault_raft_apply")),
     disk: spent("vault_raft_leader_dispatchLog"),
     replication: spent("vault_raft_replication_appendEntries_rpc"),
     seal: spent("vault_seal_encrypt_time", "vault_seal_decrypt_time"),

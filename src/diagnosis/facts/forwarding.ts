@@ -1,0 +1,43 @@
+import { forwardedCall } from "../../vault/endpoints/health.ts";
+import { callBudget } from "../call-budget.ts";
+import { defineFact, type FactReads } from "../fact.ts";
+import type { NodeView } from "../picture.ts";
+import { LAST_CONTACT_MS, members } from "./members.ts";
+
+const SHARE = 0.15;
+
+/**
+ * The standbys through which a request does not reach the leader. Only a suspect is tried: one that says so itself, as
+ * Vault's do, or that the leader's autopilot has not heard from.
+ */
+export const notForwarding = defineFact<readonly string[]>({
+  policy: members.policy,
+  read: async (reads) => {
+    const { lead, nodes, entry } = reads.look;
+    if (lead.by !== "itself" || entry?.hidesNodes === true) return [];
+    const standbys = nodes.filter(isOurStandby);
+    const tellThemselves = standbys.every(({ word }) => word?.health?.haConnectionHealthy !== undefined);
+    const unheard = tellThemselves ? [] : await findUnheard(reads);
+    const suspects = standbys.filter(
+      ({ name, word }) => word?.health?.haConnectionHealthy === false || unheard.includes(name),
+    );
+    const tried = suspects.map(async ({ name }) => ((await forwards(reads, name)) ? [] : [name]));
+    return (await Promise.all(tried)).flat();
+  },
+});
+
+export function isOurStandby({ kin, word }: NodeView): boolean {
+  return kin === "ours" && word?.state === "standby";
+}
+
+async function findUnheard(reads: FactReads): Promise<readonly (string | undefined)[]> {
+  const listed = await members.read(reads, undefined);
+  return listed.filter(({ lastContactMs = 0 }) => lastContactMs > LAST_CONTACT_MS).map(({ node }) => node);
+}
+
+async function forwards(reads: FactReads, name: string): Promise<boolean> {
+  return await reads.cluster
+    .node(name)
+    .read(forwardedCall, callBudget(reads, SHARE))
+    .catch(() => false);
+}

@@ -1,0 +1,23 @@
+import { isOurStandby } from "../facts/forwarding.ts";
+import { leaderOf } from "../lead.ts";
+import { defineProblem } from "../problem.ts";
+
+/** Raft goes on, because the leader opens its connections itself. One standby alone may be at fault itself. */
+export const forwardingFails = defineProblem({
+  name: "forwarding-fails",
+  severity: "warning",
+  says: "No standby of {cluster} can forward a request to the leader: only clients that reach the leader directly can write.",
+  helps:
+    "Check the firewall in front of the leader's cluster port (8201), and its `cluster_addr`. Do not wipe a standby: its data is not the cause.",
+  forbids: { remove: "the standbys run and have their data" },
+  explains: ["cut-off-standby"],
+  runbook: "diagnose",
+  alert: "VaultForwardingFails",
+  // After a long time without a leader, a standby only retries every two minutes.
+  settlesMs: 180_000,
+  needs: ["notForwarding"],
+  find: ({ notForwarding, nodes, lead }) =>
+    notForwarding.length >= 2 && notForwarding.length === nodes.filter(isOurStandby).length
+      ? [{ detail: `${leaderOf(lead) ?? "another node"} leads; tried through ${notForwarding.join(", ")}` }]
+      : [],
+});

@@ -1,0 +1,25 @@
+import { defineProblem } from "../problem.ts";
+import { findSilentLeader } from "../silent-leader.ts";
+
+/** From outside it looks like `hanging-leader`, whose cure would cost a node that works. */
+export const unreachableLeader = defineProblem({
+  name: "unreachable-leader",
+  severity: "critical",
+  says: "{node}, the leader of {cluster}, serves requests through its standbys, but new connections to it time out.",
+  helps:
+    "Look for `too many open files` in its log. If it is there, raise the limit with `prlimit --pid PID --nofile=65536`, and find the client that leaves connections open. Otherwise check the proxy or firewall in front of {node}.",
+  forbids: {
+    restart: "{node} still serves, and a restart does not stop a client that leaks connections",
+    remove: "{node} leads and serves",
+    "peers.json": "{node} leads and serves",
+  },
+  explains: ["silent-node"],
+  runbook: "diagnose",
+  alert: "VaultLeaderUnreachable",
+  settlesMs: 30_000,
+  needs: ["leaderless"],
+  find: (seen) => {
+    const silent = findSilentLeader(seen);
+    return silent?.does === "serves" ? [{ node: silent.node }] : [];
+  },
+});

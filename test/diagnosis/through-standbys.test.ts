@@ -1,0 +1,93 @@
+import { describe, expect, it } from "@jest/globals";
+import { notForwarding } from "../../src/diagnosis/facts/forwarding.ts";
+import { withLead } from "../../src/diagnosis/heartbeats.ts";
+import { judge, type Memory } from "../../src/diagnosis/judge.ts";
+import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
+import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { judged, NOW, seen } from "./seen.ts";
+
+const OPENBAO = { hasVaultOnlyKeys: false, haConnectionHealthy: undefined, heartbeatAgeMs: undefined };
+
+/** Reads in which only these requests, as `NODE PATH` or `PATH`, are answered. */
+function readsOf(answered: readonly string[], asked: string[] = []) {
+  const node = (name: string) => ({
+    read: async ({ path }) => {
+      asked.push(`${name} ${path}`);
+      if (!answered.includes(path) && !answered.includes(`${name} ${path}`)) throw new Error("timed out");
+      return await Promise.resolve(true);
+    },
+  });
+  const nodes = ["vault-0", "vault-1", "vault-2"].map((name) => ({ name, raftNodeId: name, address: `https://${name}` }));
+  return { timeoutMs: 1000, cluster: { node, nodes } };
+}
+
+describe.each([
+  ["Vault", {}],
+  ["OpenBao", OPENBAO],
+])("a leader of %s that stops answering sealwatch", (_product, health) => {
+  /** Looks every 10 s, first at a healthy cluster. */
+  async function follow(answered: readonly string[], indexes: readonly number[]) {
+    let before: Memory | undefined;
+    let told;
+    for (const [turn, raftCommittedIndex] of [100, ...indexes].entries()) {
+      const standby = { health, leader: { raftCommittedIndex } };
+      const nodes = { "vault-0": turn === 0 ? {} : "silent", "vault-1": standby, "vault-2": standby } as const;
+      const sketch = { at: NOW + turn * 10_000, nodes, last: before?.last ?? {} };
+      const { lead } = await withLead(readsOf(answered), seen(sketch));
+      ({ judgement: told, memory: before } = judge(PROBLEMS, seen({ ...sketch, lead }), before));
+    }
+    return { names: told.problems.map(({ name }) => name), condition: tellCluster(told).condition };
+  }
+
+  it("is not to be killed while it serves a read through a standby", async () => {
+    const told = await follow(["sys/step-down", "sys/ha-status"], [100, 100]);
+
+    expect(told).toEqual({ names: ["unreachable-leader"], condition: "Degraded" });
+  });
+
+  it("nor, without a token, while it answers through a standby and commits writes", async () => {
+    expect((await follow(["sys/step-down"], [120, 140, 140])).names).toEqual(["unreachable-leader"]);
+  });
+
+  it("hangs if it only refuses what needs neither storage nor audit, and commits nothing", async () => {
+    expect((await follow(["sys/step-down"], [100, 100])).names).toEqual(["hanging-leader"]);
+  });
+
+  it("is not taken for a series of elections because the index grows", async () => {
+    expect((await follow([], [120, 140, 160])).names).toEqual(["hanging-leader"]);
+  });
+});
+
+describe("standbys that may not reach the leader", () => {
+  /** On OpenBao, where the leader's autopilot has not heard from some. */
+  async function tried(unheard: readonly string[], answered: readonly string[]) {
+    const nodes = { "vault-1": { health: OPENBAO }, "vault-2": { health: OPENBAO } };
+    const servers = ["vault-0", "vault-1", "vault-2"].map((id) => ({
+      id,
+      nodeId: id,
+      address: `${id}:8201`,
+      healthy: !unheard.includes(id),
+      lastContactMs: unheard.includes(id) ? 14_000 : 500,
+    }));
+    const active = () => ({ raftConfiguration: () => ({ servers }), autopilotState: () => ({ servers }) });
+    const asked: string[] = [];
+    const cut = await notForwarding.read({ ...readsOf(answered, asked), active, look: seen({ nodes }) }, undefined);
+    const getsData = { index: 90, standsSince: undefined };
+    const progress = { value: { leaderIndex: 90, nodes: { "vault-1": getsData, "vault-2": getsData } }, at: NOW - 5000 };
+    const { problems } = judged({ nodes, facts: { notForwarding: cut }, last: { progress } });
+    return { asked: asked.length, told: problems.map(({ name, node = "" }) => `${name} ${node}`.trim()) };
+  }
+
+  it("are asked nothing while the leader hears from them", async () => {
+    expect(await tried([], [])).toEqual({ asked: 0, told: [] });
+  });
+
+  it("are no problem if a request gets through", async () => {
+    expect(await tried(["vault-1", "vault-2"], ["sys/step-down"])).toEqual({ asked: 2, told: [] });
+  });
+
+  it("point to the leader's port if none gets through, and to the standby if only one does not", async () => {
+    expect((await tried(["vault-1", "vault-2"], [])).told).toEqual(["forwarding-fails"]);
+    expect((await tried(["vault-1", "vault-2"], ["vault-1 sys/step-down"])).told).toEqual(["cut-off-standby vault-2"]);
+  });
+});
