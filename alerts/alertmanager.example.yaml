@@ -190,7 +190,7 @@ inhibit_rules:
   # From the problems, by `npm run generate`: a cause silences the alerts that are only its consequence.
   - source_matchers:
       [
-        alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultLeaderHangs|VaultTakeoverHangs",
+        alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultLeaderHangs|VaultLeaderUnreachable|VaultTakeoverHangs",
       ]
     target_matchers: [alertname = "VaultNodeUnreachable"]
     equal: [vault_cluster, vault_node]
@@ -231,6 +231,12 @@ inhibit_rules:
   - source_matchers: [alertname =~ "VaultManyTokensEnded"]
     target_matchers: [alertname = "VaultClientsRefused"]
     equal: [vault_cluster]
+  - source_matchers:
+      [
+        alertname =~ "VaultMemberMisplaced|VaultNodeWithoutStorage|VaultStandbyLacksKey|VaultStorageDown|VaultTwoLeaders",
+      ]
+    target_matchers: [alertname = "VaultForwardingFails"]
+    equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultStorageDown"]
     target_matchers: [alertname = "VaultLeaderHangs"]
     equal: [vault_cluster]
@@ -252,3 +258,6 @@ inhibit_rules:
   - source_matchers: [alertname =~ "VaultTwoLeaders"]
     target_matchers: [alertname = "VaultTooFewVoters"]
     equal: [vault_cluster]
+  - source_matchers: [alertname =~ "VaultLeaderUnreachable"]
+    target_matchers: [alertname = "VaultDescriptorsLow"]
+    equal: [vault_cluster, vault_node]

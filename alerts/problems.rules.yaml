@@ -197,8 +197,22 @@ groups:
           runbook: lost-peer
         annotations:
           summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} has no contact with the leader: it may lack new data, and cannot forward requests."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='cut-off-standby'}` $labels.vault_cluster $labels.vault_node | query }}Check the firewall: {{ $labels.vault_node }} and the leader must reach each other's cluster port (8201). Its data is not the cause of a network fault. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Check the firewall: {{ $labels.vault_node }} and the leader must reach each other's cluster port (8201). Its data is not the cause of a network fault. Only when `vault operator raft list-peers` shows {{ $labels.vault_node }} at another address than its `cluster_addr`, stop it, empty its data directory, start it and unseal it: it joins again.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
+          description: "Next: Check the firewall: {{ $labels.vault_node }} and the leader must reach each other's cluster port (8201). Its data is not the cause of a network fault. No removal from raft now: {{ $labels.vault_node }} runs and has its data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
+      - alert: VaultDescriptorsLow
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="descriptors-low"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultDescriptorsLow", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="descriptors-low"}) == 0
+        for: 1m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_node }}, the leader of {{ $labels.vault_cluster }}, is running out of file descriptors. At the limit it accepts no new connections."
+          description: "Next: Raise the limit with `prlimit --pid PID --nofile=65536`, and in its unit or container. `ss -tn` on its host shows which client leaves connections open."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultNodeEmpty
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="empty-node"}) == 1
@@ -241,6 +255,20 @@ groups:
         annotations:
           summary: "{{ $labels.vault_node }} belongs to another cluster than {{ $labels.vault_cluster }}: clients that reach it are refused, or get other secrets."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='foreign-node'}` $labels.vault_cluster $labels.vault_node | query }}Take {{ $labels.vault_node }} out of the load balancer. Is only its address in sealwatch's configuration wrong? Correct that. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Take {{ $labels.vault_node }} out of the load balancer. Was it initialised by mistake instead of joined? See that nothing needed was written to it, stop it, empty its data directory and let it join {{ $labels.vault_cluster }}. Is only its address in sealwatch's configuration wrong? Correct that.{{ end }}"
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultForwardingFails
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="forwarding-fails"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultForwardingFails", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="forwarding-fails"}) == 0
+        for: 3m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "No standby of {{ $labels.vault_cluster }} can forward a request to the leader: only clients that reach the leader directly can write."
+          description: "Next: Check the firewall in front of the leader's cluster port (8201), and its `cluster_addr`. Do not wipe a standby: its data is not the cause. No removal from raft now: the standbys run and have their data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultLeaderHangs
         expr: |
@@ -285,6 +313,20 @@ groups:
         annotations:
           summary: "The KMS key of {{ $labels.vault_cluster }} expires soon: auto-unseal depends on it."
           description: "Next: Have the key's owner extend it. On AWS, import the same key material with a later expiry; on Azure, run `az keyvault key set-attributes --expires`."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultLeaderRestarts
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="leader-restarts"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultLeaderRestarts", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="leader-restarts"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "Whichever node leads {{ $labels.vault_cluster }} keeps restarting, and requests fail each time."
+          description: "Next: Find out why its process ends: `kubectl describe pod` or `journalctl -k` shows an out-of-memory kill, and its log a panic. If it is memory, raise the limit, then look for large responses or many leases. A step-down does not help."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultLeaderWritesNothing
         expr: |
@@ -654,6 +696,21 @@ groups:
         annotations:
           summary: "Nodes of {{ $labels.vault_cluster }} ask for different numbers of key shares: they do not have the same data."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='unlike-shares'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Was a snapshot of another cluster restored? Restart the sealed nodes that still ask for the old number, and unseal them with the key shares of the cluster that the snapshot is from.{{ end }}"
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultLeaderUnreachable
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="unreachable-leader"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultLeaderUnreachable", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="unreachable-leader"}) == 0
+            and on (vault_cluster, vault_node) max_over_time(sealwatch_problem{problem="unreachable-leader"}[1h])
+        for: 30s
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_node }}, the leader of {{ $labels.vault_cluster }}, serves requests through its standbys, but new connections to it time out."
+          description: "Next: Look for `too many open files` in its log. If it is there, raise the limit with `prlimit --pid PID --nofile=65536`, and find the client that leaves connections open. Otherwise check the proxy or firewall in front of {{ $labels.vault_node }}. No restart now: {{ $labels.vault_node }} still serves, and a restart does not stop a client that leaks connections. No removal from raft now: {{ $labels.vault_node }} leads and serves. No `peers.json` now: {{ $labels.vault_node }} leads and serves."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultVoteWithoutNode
         expr: |

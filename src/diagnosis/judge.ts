@@ -54,6 +54,7 @@ export function judge(
       unchecked: unknown.filter(({ isOff }) => isOff === true),
       namespaces: seen.facts.namespaces,
       outcomes: seen.facts.outcomes,
+      processes: seen.facts.processes,
       operations: seen.last.operations?.value,
     }),
     memory: {

@@ -53,6 +53,7 @@ export type Judgement = {
   readonly alerts?: FiringAlerts;
   readonly namespaces?: Seen["facts"]["namespaces"];
   readonly outcomes?: Seen["facts"]["outcomes"];
+  readonly processes?: Seen["facts"]["processes"];
 };
 
 export type UnknownProblem = {

@@ -8,6 +8,8 @@ import { judged, NOW, seen } from "./seen.ts";
 
 const OPENBAO = { hasVaultOnlyKeys: false, haConnectionHealthy: undefined, heartbeatAgeMs: undefined };
 
+const hasAlert = ({ alert }) => alert !== undefined;
+
 /** Reads in which only these requests, as `NODE PATH` or `PATH`, are answered. */
 function readsOf(answered: readonly string[], asked: string[] = []) {
   const node = (name: string) => ({
@@ -17,7 +19,11 @@ function readsOf(answered: readonly string[], asked: string[] = []) {
       return await Promise.resolve(true);
     },
   });
-  const nodes = ["vault-0", "vault-1", "vault-2"].map((name) => ({ name, raftNodeId: name, address: `https://${name}` }));
+  const nodes = ["vault-0", "vault-1", "vault-2"].map((name) => ({
+    name,
+    raftNodeId: name,
+    address: `https://${name}`,
+  }));
   return { timeoutMs: 1000, cluster: { node, nodes } };
 }
 
@@ -36,7 +42,7 @@ describe.each([
       const { lead } = await withLead(readsOf(answered), seen(sketch));
       ({ judgement: told, memory: before } = judge(PROBLEMS, seen({ ...sketch, lead }), before));
     }
-    return { names: told.problems.map(({ name }) => name), condition: tellCluster(told).condition };
+    return { names: told.problems.filter(hasAlert).map(({ name }) => name), condition: tellCluster(told).condition };
   }
 
   it("is not to be killed while it serves a read through a standby", async () => {
@@ -73,9 +79,12 @@ describe("standbys that may not reach the leader", () => {
     const asked: string[] = [];
     const cut = await notForwarding.read({ ...readsOf(answered, asked), active, look: seen({ nodes }) }, undefined);
     const getsData = { index: 90, standsSince: undefined };
-    const progress = { value: { leaderIndex: 90, nodes: { "vault-1": getsData, "vault-2": getsData } }, at: NOW - 5000 };
+    const progress = {
+      value: { leaderIndex: 90, nodes: { "vault-1": getsData, "vault-2": getsData } },
+      at: NOW - 5000,
+    };
     const { problems } = judged({ nodes, facts: { notForwarding: cut }, last: { progress } });
-    return { asked: asked.length, told: problems.map(({ name, node = "" }) => `${name} ${node}`.trim()) };
+    return { asked: asked.length, told: problems.filter(hasAlert).map(({ name, node = "" }) => `${name} ${node}`.trim()) };
   }
 
   it("are asked nothing while the leader hears from them", async () => {

@@ -20,7 +20,9 @@ export const latency = defineCheck({
     node: z.string().describe("The leader, which was measured."),
     cause: z
       .enum(["healthy", "audit", "storage", "network", "leases", "client", "backend", "kms", "memory", "unknown"])
-      .describe("The likeliest cause. `backend`: the requests of one mount wait, and no others. `unknown`: requests are slow, and no measurement explains it."),
+      .describe(
+        "The likeliest cause. `backend`: the requests of one mount wait, and no others. `unknown`: requests are slow, and no measurement explains it.",
+      ),
     score: z
       .number()
       .describe("From 0 to 1: the share of the request time that the cause explains, or the confidence in it."),

@@ -11,6 +11,7 @@ import { addresses, members } from "./members.ts";
 import { namespaces } from "./namespaces.ts";
 import { operations } from "./operations.ts";
 import { outcomes } from "./outcomes.ts";
+import { processes } from "./processes.ts";
 import { leaderless, progress } from "./progress.ts";
 import { answers, limits, revocations } from "./requests.ts";
 import { keyService, shares } from "./seal.ts";
@@ -47,6 +48,7 @@ export const FACTS = {
   notForwarding,
   operations,
   outcomes,
+  processes,
   product,
   progress,
   replication,

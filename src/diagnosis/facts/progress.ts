@@ -78,7 +78,7 @@ type Leaderless = {
   readonly growsSince: Timestamp | undefined;
   readonly grewAt: Timestamp;
   /** The leader is silent to us, but serves others. When that was last shown. */
-  readonly servedAt?: Timestamp;
+  readonly servedAt?: Timestamp | undefined;
 };
 
 /**
@@ -108,9 +108,15 @@ export function followLeaderless(
   // leading. A leader that we cannot reach does count: it moves the index too.
   const servedAt = lastServed(lead, last, { committed, at });
   if ("node" in lead && (servedAt !== undefined || viewOf(nodes, lead.node)?.contact !== "silent")) {
-    const led = { lastLeader: lead.node, wasReplaced: false, committed, isLed: true, growsSince: undefined, grewAt: at };
-    return servedAt === undefined ? led : { ...led, servedAt };
+    const led = { lastLeader: lead.node, wasReplaced: false, isLed: true };
+    return { ...led, committed, growsSince: undefined, grewAt: at, servedAt };
   }
+  return followUnled(lead, last, { committed, at });
+}
+
+type Reading = { readonly committed: number; readonly at: Timestamp };
+
+function followUnled(lead: Lead, last: Leaderless | undefined, { committed, at }: Reading): Leaderless {
   const wasReplaced = isReplaced(last, lead);
   const now = { lastLeader: last?.lastLeader, wasReplaced, committed, isLed: false, growsSince: undefined, grewAt: at };
   // While the standbys still name the node that led, the index grows by its writes, and not by elections.
@@ -122,11 +128,7 @@ export function followLeaderless(
 }
 
 /** Without a token, the proof is a leader that answers through a standby while its writes are committed. */
-function lastServed(
-  lead: Lead,
-  last: Leaderless | undefined,
-  { committed, at }: { readonly committed: number; readonly at: Timestamp },
-): Timestamp | undefined {
+function lastServed(lead: Lead, last: Leaderless | undefined, { committed, at }: Reading): Timestamp | undefined {
   if (lead.by !== "others" || lead.throughStandby === undefined) return undefined;
   if (lead.throughStandby === "serves") return at;
   if (last?.lastLeader !== lead.node) return undefined;

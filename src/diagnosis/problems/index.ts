@@ -14,6 +14,7 @@ import { clientCertificateRefused } from "./client-certificate-refused.ts";
 import { clientsRefused } from "./clients-refused.ts";
 import { clocksApart } from "./clocks-apart.ts";
 import { cutOffStandby } from "./cut-off-standby.ts";
+import { descriptorsLow } from "./descriptors-low.ts";
 import { diskFull } from "./disk-full.ts";
 import { diskLow } from "./disk-low.ts";
 import { emptyCluster } from "./empty-cluster.ts";
@@ -30,6 +31,7 @@ import { keyringOld } from "./keyring-old.ts";
 import { kmsKeyDisabled } from "./kms-key-disabled.ts";
 import { kmsKeyExpires } from "./kms-key-expires.ts";
 import { kmsKeyPendingDeletion } from "./kms-key-pending-deletion.ts";
+import { leaderRestarts } from "./leader-restarts.ts";
 import { leaderWritesNothing } from "./leader-writes-nothing.ts";
 import { leaseQuotaNear } from "./lease-quota-near.ts";
 import { licenseExpires } from "./license-expires.ts";
@@ -102,6 +104,7 @@ export const PROBLEMS: readonly Problem[] = [
   clientsRefused,
   clocksApart,
   cutOffStandby,
+  descriptorsLow,
   diskFull,
   diskLow,
   emptyCluster,
@@ -118,6 +121,7 @@ export const PROBLEMS: readonly Problem[] = [
   kmsKeyDisabled,
   kmsKeyExpires,
   kmsKeyPendingDeletion,
+  leaderRestarts,
   leaderWritesNothing,
   leaseQuotaNear,
   licenseExpires,

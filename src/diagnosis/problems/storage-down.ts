@@ -12,7 +12,8 @@ export const storageDown = defineProblem({
   },
   explains: [
     "audit-device-blocks",
-    "cut-off-standby", "forwarding-fails",
+    "cut-off-standby",
+    "forwarding-fails",
     "hanging-leader",
     "hanging-takeover",
     "majority-sealed",

@@ -18,7 +18,14 @@ export const twoLeaders = defineProblem({
     remove: "it is not known which side has the data that is needed",
     "peers.json": "it would hide what was written on the other side",
   },
-  explains: ["cut-off-standby", "forwarding-fails", "misplaced-member", "quorum-at-risk", "stalled-standby", "too-few-voters"],
+  explains: [
+    "cut-off-standby",
+    "forwarding-fails",
+    "misplaced-member",
+    "quorum-at-risk",
+    "stalled-standby",
+    "too-few-voters",
+  ],
   alert: "VaultTwoLeaders",
   settlesMs: 60_000,
   find: ({ lead }) =>

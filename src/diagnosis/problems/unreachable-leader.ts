@@ -13,13 +13,16 @@ export const unreachableLeader = defineProblem({
     remove: "{node} leads and serves",
     "peers.json": "{node} leads and serves",
   },
-  explains: ["silent-node"],
+  explains: ["descriptors-low", "silent-node"],
   runbook: "diagnose",
   alert: "VaultLeaderUnreachable",
   settlesMs: 30_000,
   needs: ["leaderless"],
   find: (seen) => {
     const silent = findSilentLeader(seen);
-    return silent?.does === "serves" ? [{ node: silent.node }] : [];
+    if (silent?.does !== "serves") return [];
+    const { openFiles, maxFiles } = seen.last.processes?.value.byNode[silent.node] ?? {};
+    const detail = `it last had ${openFiles} of ${maxFiles} file descriptors open`;
+    return [{ node: silent.node, ...(openFiles !== undefined && maxFiles !== undefined && { detail }) }];
   },
 });

@@ -5,6 +5,7 @@ import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { gauge, withSamples, type Collector, type Sample } from "../collector.ts";
 import { namespaceFamily, namespaceSealed } from "../namespace-family.ts";
 import { OUTCOME_FAMILIES, outcomeFamilies } from "../outcome-families.ts";
+import { PROCESS_FAMILIES, processFamilies } from "../process-families.ts";
 
 const problem = gauge(
   "sealwatch_problem",
@@ -32,7 +33,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
   return {
     name: "problems",
     help: "What is wrong with the cluster, in the same words as everywhere in sealwatch.",
-    families: [problem, judged, withheld, operation, namespaceSealed, ...OUTCOME_FAMILIES],
+    families: [problem, judged, withheld, operation, namespaceSealed, ...OUTCOME_FAMILIES, ...PROCESS_FAMILIES],
     policy: DIAGNOSIS_POLICY,
     native: DIAGNOSIS_NATIVE,
     async collect(context) {
@@ -64,6 +65,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
         withSamples(operation, operationSamples(judgement.operations)),
         namespaceFamily(judgement.namespaces),
         ...outcomeFamilies(judgement.outcomes),
+        ...processFamilies(judgement.processes),
       ];
     },
   };

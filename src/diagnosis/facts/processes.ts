@@ -1,0 +1,83 @@
+import type { Timestamp } from "../../lib/clock.ts";
+import { defineFact } from "../fact.ts";
+import { viewOf } from "../lead.ts";
+import type { NativeSample } from "../reads.ts";
+
+/** A node's process when it last led. Standbys are not asked, because Vault's would only redirect. */
+export type Process = {
+  readonly seenAt: Timestamp;
+  readonly version: string;
+  /** By the node's own clock. */
+  readonly startedAt: Timestamp;
+  readonly residentBytes: number | undefined;
+  readonly openFiles: number | undefined;
+  readonly maxFiles: number | undefined;
+};
+
+/** A process that ended while it led, or just after, and its memory when it was last seen. */
+type Restart = Pick<Process, "residentBytes"> & { readonly node: string; readonly at: Timestamp };
+
+export type Processes = {
+  readonly leader: string;
+  readonly byNode: Readonly<Record<string, Process>>;
+  /** The oldest first. A restart shows when its node leads again. */
+  readonly restarts: readonly Restart[];
+};
+
+/** Without `process_`. Go's library has them on Linux, and some on Windows. */
+const NAMES = ["start_time_seconds", "resident_memory_bytes", "open_fds", "max_fds"];
+
+/** The start time follows from the machine's boot time, which moves when its clock is set. */
+const SAME_START_MS = 5000;
+
+/** A process that began later after its predecessor was last seen leading was restarted as a standby. */
+const SOON_MS = 120_000;
+
+const RESTARTS_KEPT_MS = 1_800_000;
+const NODES_KEPT_MS = 86_400_000;
+
+export const processes = defineFact<Processes>({
+  policy: [{ path: "sys/metrics", capabilities: ["read"] }],
+  native: NAMES,
+  comparesCounters: true,
+  read: async ({ active, native, look }, before) => {
+    const [{ name: leader }, samples] = await Promise.all([active(), native()]);
+    const { word, clockSkewSeconds = 0 } = viewOf(look.nodes, leader) ?? {};
+    const seen = { leader, samples, version: word?.version ?? "", at: look.at, skewMs: clockSkewSeconds * 1000 };
+    return followProcesses(seen, before?.value);
+  },
+  whyNever: ({ leader, byNode }) => (Object.hasOwn(byNode, leader) ? undefined : "the metrics have no process_*"),
+});
+
+type Reading = Pick<Process, "version"> & {
+  readonly leader: string;
+  readonly samples: readonly NativeSample[];
+  readonly at: Timestamp;
+  readonly skewMs: number;
+};
+
+export function followProcesses({ leader, samples, version, at, skewMs }: Reading, before?: Processes): Processes {
+  const [started, residentBytes, openFiles, maxFiles] = NAMES.map(
+    (wanted) => samples.find(({ name, host }) => name === wanted && host === undefined)?.value,
+  );
+  if (started === undefined) return { leader, byNode: {}, restarts: [] };
+  const now = { seenAt: at, version, startedAt: started * 1000, residentBytes, openFiles, maxFiles };
+  const known = new Map(Object.entries(before?.byNode ?? {}).filter(([, { seenAt }]) => at - seenAt < NODES_KEPT_MS));
+  const last = known.get(leader);
+  const restart = last !== undefined && endedAsLeader(last, now, skewMs) && last;
+  const restarts = [
+    ...(before?.restarts ?? []),
+    ...(restart === false ? [] : [{ node: leader, at: now.startedAt - skewMs, residentBytes: restart.residentBytes }]),
+  ];
+  return {
+    leader,
+    byNode: Object.fromEntries(known.set(leader, now)),
+    restarts: restarts.filter((each) => at - each.at < RESTARTS_KEPT_MS).toSorted((left, right) => left.at - right.at),
+  };
+}
+
+/** Another version is an upgrade. */
+function endedAsLeader(last: Process, now: Process, skewMs: number): boolean {
+  const isNew = now.startedAt - last.startedAt > SAME_START_MS;
+  return isNew && now.version === last.version && Math.abs(now.startedAt - skewMs - last.seenAt) < SOON_MS;
+}

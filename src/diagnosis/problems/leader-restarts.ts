@@ -1,0 +1,27 @@
+import { defineProblem } from "../problem.ts";
+
+/** Restarting every node in turn, each while it leads, shows two at most. */
+const FEWEST = 3;
+
+const OVER_MS = 600_000;
+
+/** The fault follows the leadership, so every node looks healthy in between. */
+export const leaderRestarts = defineProblem({
+  name: "leader-restarts",
+  severity: "warning",
+  says: "Whichever node leads {cluster} keeps restarting, and requests fail each time.",
+  helps:
+    "Find out why its process ends: `kubectl describe pod` or `journalctl -k` shows `OOMKilled` or `Out of memory`, and its log a panic. If it is memory, raise the limit, then look for large responses or many leases.",
+  runbook: "diagnose",
+  alert: "VaultLeaderRestarts",
+  settlesMs: 0,
+  needs: ["processes"],
+  find: ({ processes: { restarts }, at }) => {
+    if (restarts.length < FEWEST || restarts.every((restart) => at - restart.at >= OVER_MS)) return [];
+    const nodes = [...new Set(restarts.map(({ node }) => node))].toSorted().join(", ");
+    const sizes = restarts.slice(-FEWEST).flatMap(({ residentBytes }) => residentBytes ?? []);
+    const memory =
+      sizes.length === 0 ? "" : `; last seen with ${sizes.map((bytes) => Math.round(bytes / 1e6)).join(", ")} MB`;
+    return [{ since: restarts[0]?.at, detail: `${restarts.length} restarts of ${nodes}${memory}` }];
+  },
+});

@@ -1,0 +1,99 @@
+/* Troubles of the leader that look like others, whose cures would do harm. */
+import { execFile } from "node:child_process";
+import { readFile } from "node:fs/promises";
+import { connect } from "node:tls";
+import { promisify } from "node:util";
+import { expect } from "@jest/globals";
+import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
+import { playScenes } from "../alerts/scenes/play-scenes.ts";
+import type { Scene, Stage } from "../alerts/scenes/scene.ts";
+import { describeOnBoth } from "../support/real.ts";
+import { waitUntilSettled } from "../support/settled.ts";
+import { startApplication } from "./application.ts";
+import { restart } from "./operator.ts";
+import { waitForSeries } from "./places.ts";
+import { expectTold } from "./told.ts";
+
+const SCRAPE_MS = 5000;
+const LIMIT = 512;
+
+async function limitFiles({ pid }: OpenBaoNode, limit: number): Promise<void> {
+  await promisify(execFile)("prlimit", ["--pid", String(pid), `--nofile=${limit}:`]);
+}
+
+/** Plays a client that asks once on each of its connections, and leaves them open. Returns the cure. */
+async function leakConnections({ cluster, hold }: Stage, leader: OpenBaoNode, count: number) {
+  const ca = await readFile(cluster.caFile);
+  await limitFiles(leader, LIMIT);
+  const sockets = Array.from({ length: count }, () => {
+    const socket = connect({ host: "127.0.0.1", port: Number(new URL(leader.address).port), ca });
+    socket.on("error", () => undefined).write("GET /v1/sys/health HTTP/1.1\r\nHost: vault\r\n\r\n");
+    return socket.resume();
+  });
+  hold({ [Symbol.dispose]: () => sockets.forEach((socket) => socket.destroy()) });
+  return async () => await limitFiles(leader, 8 * LIMIT);
+}
+
+const SCENES: readonly Scene[] = [
+  {
+    alert: "VaultDescriptorsLow",
+    how: "A client leaves connections open until the leader has few file descriptors left",
+    provoke: async (stage) => {
+      stage.hold(await startApplication(stage.cluster));
+      const leader = await stage.cluster.activeNode();
+      const heal = await leakConnections(stage, leader, 400);
+      await expectTold(stage, [`descriptors-low ${leader.name}`]);
+      return heal;
+    },
+  },
+  {
+    alert: "VaultLeaderUnreachable",
+    how: "A client leaves connections open until the leader has no file descriptor left",
+    provoke: async (stage) => {
+      const leader = await stage.cluster.activeNode();
+      const heal = await leakConnections(stage, leader, LIMIT + 50);
+      const [told] = await expectTold(stage, [`unreachable-leader ${leader.name}`]);
+      expect(told.helps).not.toContain("SIGKILL");
+      return heal;
+    },
+  },
+  {
+    alert: "VaultForwardingFails",
+    how: "A firewall refuses connections to the leader's cluster port",
+    provoke: async (stage) => {
+      const leader = await stage.cluster.activeNode();
+      leader.link?.refuseIncoming();
+      const [told] = await expectTold(stage, ["forwarding-fails"]);
+      expect(told.detail).toContain(`${leader.name} leads`);
+      return () => leader.link?.mend();
+    },
+  },
+];
+
+const RESTARTS: Scene = {
+  alert: "VaultLeaderRestarts",
+  how: "Whichever node leads is killed, as at a memory limit, and started again",
+  // The problem lasts for ten minutes after the last restart.
+  patienceMs: 900_000,
+  provoke: async (stage) => {
+    const { cluster, prometheus } = stage;
+    for (let kills = 0; ; kills++) {
+      const leader = await cluster.activeNode();
+      const isSeen = `sealwatch_server_start_timestamp_seconds{vault_node="${leader.name}"}`;
+      await waitForSeries(prometheus, `${isSeen} and timestamp(${isSeen}) > ${Date.now() / 1000 + 2}`);
+      if ((await prometheus.query('sealwatch_problem{problem="leader-restarts"}')).length > 0) break;
+      // Each of three nodes may lead once before the first restart shows.
+      expect(kills).toBeLessThan(6);
+      await restart(leader);
+      await waitUntilSettled(cluster);
+    }
+    const [told] = await expectTold(stage, ["leader-restarts"]);
+    expect(told.detail).toMatch(/^3 restarts of vault-.*; last seen with \d+, \d+, \d+ MB$/u);
+    return () => undefined;
+  },
+};
+
+describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "troubles of the leader:", (product) => {
+  const scraping = { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms` };
+  playScenes(product, [...SCENES, RESTARTS], { ...scraping, cluster: { tls: true, links: true, multiplier: 5 } });
+});
