@@ -326,7 +326,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "Whichever node leads {{ $labels.vault_cluster }} keeps restarting, and requests fail each time."
-          description: "Next: Find out why its process ends: `kubectl describe pod` or `journalctl -k` shows an out-of-memory kill, and its log a panic. If it is memory, raise the limit, then look for large responses or many leases. A step-down does not help."
+          description: "Next: Find out why its process ends: `kubectl describe pod` or `journalctl -k` shows `OOMKilled` or `Out of memory`, and its log a panic. If it is memory, raise the limit, then look for large responses or many leases."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultLeaderWritesNothing
         expr: |

@@ -84,7 +84,10 @@ describe("standbys that may not reach the leader", () => {
       at: NOW - 5000,
     };
     const { problems } = judged({ nodes, facts: { notForwarding: cut }, last: { progress } });
-    return { asked: asked.length, told: problems.filter(hasAlert).map(({ name, node = "" }) => `${name} ${node}`.trim()) };
+    return {
+      asked: asked.length,
+      told: problems.filter(hasAlert).map(({ name, node = "" }) => `${name} ${node}`.trim()),
+    };
   }
 
   it("are asked nothing while the leader hears from them", async () => {

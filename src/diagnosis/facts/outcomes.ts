@@ -91,8 +91,8 @@ async function followOutcomes(reads: FactReads, last: Outcomes | undefined, read
   const base = recent?.tenure === tenure ? recent : undefined;
   const { totals, growth } = readGrowth(samples, base?.totals);
   const span = base === undefined ? { from: ledSince(reads), isPast: true } : { from: base.readAt, isPast: false };
-  const period = { ...span, to: readAt, growth, refusingNodes: countRefusingNodes(reads) };
-  const { times = {}, paths = {} } = last ?? {};
+  const { times, paths, readAt: lastAt } = last ?? { times: {}, paths: {}, readAt };
+  const period = { ...span, to: readAt, gapMs: readAt - lastAt, growth, refusingNodes: countRefusingNodes(reads) };
   return {
     ...followClients(last, period),
     tenure,

@@ -80,6 +80,13 @@ export function baselineOf({ ok, failed, from, to }: Step): Baseline {
   return { usual, pauseSeconds: 0, succeededAt: ok > 0 ? to : undefined };
 }
 
+/** Goes on at `at`, after a time in which nothing was counted. That is no pause of the clients. */
+export function resume(before: Baseline, { at, gapMs }: { readonly at: Timestamp; readonly gapMs: number }): Baseline {
+  const { streak, succeededAt } = before;
+  const resumed = { ...before, succeededAt: succeededAt && succeededAt + gapMs };
+  return streak?.isConfirmed === true && at - streak.failedAt < GIVEN_UP_MS ? resumed : endStreak(resumed);
+}
+
 export function follow(before: Baseline, step: Step, rule: Rule): Baseline {
   const { streak } = before;
   const isIdle = step.ok + step.failed === 0;

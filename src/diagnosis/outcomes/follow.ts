@@ -1,5 +1,15 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { baselineOf, follow, NO_BASELINE, outage, surge, type Baseline, type Rule, type Step } from "./baseline.ts";
+import {
+  baselineOf,
+  follow,
+  NO_BASELINE,
+  outage,
+  resume,
+  surge,
+  type Baseline,
+  type Rule,
+  type Step,
+} from "./baseline.ts";
 import type { Growth, MountGrowth, MountKind } from "./counters.ts";
 
 /** Since sealwatch began to watch, across changes of the leader. */
@@ -27,6 +37,8 @@ export type Period = Pick<Step, "from" | "to"> & {
   readonly growth: Growth;
   /** The growth is all that the leader has counted. It only serves what has no baseline yet. */
   readonly isPast: boolean;
+  /** Since the last reading, also of another leader. */
+  readonly gapMs: number;
   /** How many nodes refuse a login themselves. OpenBao's standbys do, and forward only those that succeed. */
   readonly refusingNodes: number;
 };
@@ -45,21 +57,27 @@ const LOCKOUT_MS = 1_200_000;
 const UNUSED: MountGrowth = { requests: 0, ms: 0, updates: 0, tries: 0, ok: 0, errors: 0 };
 
 export function followClients(before: ClientOutcomes | undefined, period: Period): ClientOutcomes {
-  const { growth, from, to, isPast } = period;
+  const { growth, to, isPast } = period;
   const all = countAllFailures(growth);
   const known = new Map(Object.entries(before?.mounts ?? {}));
   const mounts = [...new Map<string, MountKind>([...known, ...growth.kinds])].flatMap(([key, kind]) => {
     const last = known.get(key);
     if (last !== undefined && to - last.usedAt > FORGOTTEN_MS && !growth.kinds.has(key)) return [];
-    const counted = { kind, grown: growth.mounts.get(key) ?? UNUSED, all };
-    return [[key, isPast && last !== undefined ? last : followMount(last, counted, period)] as const];
+    return [[key, followMount(last, { kind, grown: growth.mounts.get(key) ?? UNUSED, all }, period)] as const];
   });
-  const step = { ok: growth.handled - all.refused, failed: all.refused, from, to };
+  const counts = { ok: growth.handled - all.refused, failed: all.refused };
   return {
     mounts: Object.fromEntries(mounts),
-    refusals: isPast ? (before?.refusals ?? baselineOf(step)) : follow(before?.refusals ?? NO_BASELINE, step, REFUSED),
+    refusals: advance(before?.refusals, { ...counts, rule: REFUSED }, period),
     refused: (before?.refused ?? 0) + (isPast ? 0 : all.refused),
   };
+}
+
+function advance(before: Baseline | undefined, counted: Counts & { readonly rule: Rule }, period: Period): Baseline {
+  const { from, to, isPast, gapMs } = period;
+  const step = { ok: counted.ok, failed: counted.failed, from, to };
+  if (!isPast) return follow(before ?? NO_BASELINE, step, counted.rule);
+  return before === undefined ? baselineOf(step) : resume(before, { at: to, gapMs });
 }
 
 /** What has failed in the whole cluster. `errors` is undefined without status codes. */
@@ -96,14 +114,16 @@ type Counted = { readonly kind: MountKind; readonly grown: MountGrowth; readonly
 
 function followMount(before: MountOutcomes | undefined, counted: Counted, period: Period): MountOutcomes {
   const { kind, grown, all } = counted;
-  const { from, to, isPast, refusingNodes } = period;
-  const last = before ?? { counts: { ok: 0, failed: 0 }, usedAt: to, outage: NO_BASELINE, errors: NO_BASELINE };
+  const { to, isPast, refusingNodes } = period;
+  const last: Pick<MountOutcomes, "counts" | "usedAt"> & Partial<MountOutcomes> = before ?? {
+    counts: { ok: 0, failed: 0 },
+    usedAt: to,
+  };
   const ok = Math.max(0, grown.ok);
   const { inVain, errors } = countFailures(counted);
-  const failedAt = inVain > 0 && !isPast ? to : before?.failedAt;
+  const failedAt = inVain > 0 && !isPast ? to : last.failedAt;
   const locked = mayLockOut(kind, to - (failedAt ?? 0)) ? all.lockedOut : 0;
-  const next = (baseline: Baseline, failed: number, rule: Rule): Baseline =>
-    isPast ? baselineOf({ ok, failed, from, to }) : follow(baseline, { ok, failed, from, to }, rule);
+  const certain = PASSWORD_METHODS.has(kind.type) ? 0 : errors + locked;
   return {
     gives: kind.gives,
     type: kind.type,
@@ -111,8 +131,8 @@ function followMount(before: MountOutcomes | undefined, counted: Counted, period
     counts: isPast ? last.counts : { ok: last.counts.ok + ok, failed: last.counts.failed + inVain + locked },
     usedAt: grown.requests + locked > 0 ? to : last.usedAt,
     failedAt,
-    outage: next(last.outage, inVain + locked, outageRule(kind, refusingNodes)),
-    errors: next(last.errors, PASSWORD_METHODS.has(kind.type) ? 0 : errors + locked, DEGRADED),
+    outage: advance(last.outage, { ok, failed: inVain + locked, rule: outageRule(kind, refusingNodes) }, period),
+    errors: advance(last.errors, { ok, failed: certain, rule: DEGRADED }, period),
   };
 }
 

@@ -40,13 +40,12 @@ export function followTimes(
   const times = [...growth.mounts].flatMap(([key, grown]) => {
     if (SYSTEM.test(key)) return [];
     const last = Object.hasOwn(before, key) ? before[key] : undefined;
-    return [
-      [key, isPast ? (last ?? { usual: remember({ requests: 0, ms: 0 }, grown) }) : followTime(last, grown, period)],
-    ];
+    if (!isPast) return [[key, followTime(last, grown, period)]];
+    return [[key, { usual: last?.usual ?? remember({ requests: 0, ms: 0 }, grown) }]];
   });
   // A new leader has no series for a mount until its first request there has ended.
   const slow = Object.entries(before).filter(([, time]) => to - (time.slow?.until ?? 0) < UNUSED_MS);
-  return Object.fromEntries([...slow, ...times]) as Record<string, MountTime>;
+  return Object.fromEntries(isPast ? [...times, ...slow] : [...slow, ...times]) as Record<string, MountTime>;
 }
 
 function followTime(before: MountTime | undefined, grown: MountGrowth, { from, to }: Period): MountTime {

@@ -82,6 +82,24 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     expect(told((await play(21, { read: 60 })).slice(-1))).toEqual([]);
   });
 
+  it("a mount that fails from the moment when Vault is back is an outage too", async () => {
+    const { play, restartVault, state } = await watched();
+    state.at += 240_000;
+    restartVault();
+
+    expect(told(await play(4, instead("credentials", "databasePasswordChanged")))).toEqual(["mount-failing database/"]);
+  });
+
+  it("an outage or slowness that was last seen hours ago is not told as present", async () => {
+    const { play, state } = await watched();
+    expect(
+      told(await play(4, { ...instead("podLogin", "reviewerRefused"), credentials: 0, databaseHangs: 15 })),
+    ).toHaveLength(2);
+    state.at += 7_200_000;
+
+    expect(told(await play(1, USUAL))).toEqual([]);
+  });
+
   it("a mount of which half fails is degraded, and so is a quiet one whose clients keep retrying", async () => {
     const half = await watched();
     const quiet = createReplay(product);
