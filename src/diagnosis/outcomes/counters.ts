@@ -42,7 +42,7 @@ export type Growth = {
   readonly codes: ReadonlyMap<string, number> | undefined;
 };
 
-const ROUTE = /^route_(?<verb>create|delete|list|patch|read|update)_(?<key>.+)__(?<part>count|sum)$/u;
+const ROUTE = /^route_(create|delete|list|patch|read|update)_(.+)__(count|sum)$/u;
 const PKI = /^(?<key>.+)_(?:issue|sign)_(?<part>count|failure)$/u;
 const OTHER = /^(?:core_handle_(?:login_)?request_count|core_response_status_code|database_.+_error)$/u;
 const GIVEN: Readonly<Record<string, Product>> = { token_creation: "logins", secret_lease_creation: "credentials" };
@@ -57,52 +57,48 @@ export function keyOf(path: string): string {
  * it again at 0. Without `before`, the growth is all that the leader has counted.
  */
 export function readGrowth(samples: readonly NativeSample[], before: Totals = {}): { totals: Totals; growth: Growth } {
-  const totals: Record<string, number> = {};
-  const grown = samples.filter(isCounted).map((sample) => {
-    const series = [sample.name, ...Object.values(sample.labels)].join(" ");
-    const last = before[series] ?? 0;
-    totals[series] = sample.value;
-    return { ...sample, value: sample.value < last ? sample.value : sample.value - last };
-  });
-  return { totals, growth: sortGrowth(grown) };
-}
-
-function isCounted({ name, host }: NativeSample): boolean {
-  return host === undefined && (ROUTE.test(name) || PKI.test(name) || OTHER.test(name) || Object.hasOwn(GIVEN, name));
-}
-
-function sortGrowth(grown: readonly NativeSample[]): Growth {
+  const totals = new Map<string, number>();
   const mounts = new Map<string, MountGrowth>();
-  const mountOf = (key: string): MountGrowth => {
-    const mount = mounts.get(key) ?? { requests: 0, ms: 0, updates: 0, tries: 0, ok: 0, errors: 0 };
-    mounts.set(key, mount);
-    return mount;
-  };
-  const rest = grown.filter(({ name, value }) => {
-    const { verb, key, part } = ROUTE.exec(name)?.groups ?? {};
-    if (key !== undefined) addRoute(mountOf(key), { verb, part, value });
-    return key === undefined;
-  });
-  const kinds = new Map<string, MountKind>();
-  for (const sample of rest) {
-    const result = givenBy(sample) ?? issuedBy(sample);
-    if (result === undefined || !mounts.has(result.key)) continue;
-    kinds.set(result.key, result.kind);
-    mountOf(result.key).ok += result.ok;
-    mountOf(result.key).errors += result.errors;
+  const rest: NativeSample[] = [];
+  for (const { name, host, labels, value } of samples) {
+    const route = ROUTE.exec(name);
+    if (host !== undefined || (route === null && !isCounted(name))) continue;
+    const series = route === null ? [name, ...Object.values(labels)].join(" ") : name;
+    const last = before[series] ?? 0;
+    const more = value < last ? value : value - last;
+    totals.set(series, value);
+    if (route === null) rest.push({ name, labels, value: more });
+    else addRoute(mounts, route, more);
   }
-  return { mounts, kinds, ...ofCluster(rest) };
+  return { totals: Object.fromEntries(totals), growth: { mounts, kinds: addResults(mounts, rest), ...ofCluster(rest) } };
 }
 
-type Routed = { readonly verb: string | undefined; readonly part: string | undefined; readonly value: number };
+function isCounted(name: string): boolean {
+  return PKI.test(name) || OTHER.test(name) || Object.hasOwn(GIVEN, name);
+}
 
-function addRoute(mount: MountGrowth, { verb, part, value }: Routed): void {
+function addRoute(mounts: Map<string, MountGrowth>, [, verb, key = "", part]: RegExpExecArray, value: number): void {
+  const mount = mounts.get(key) ?? { requests: 0, ms: 0, updates: 0, tries: 0, ok: 0, errors: 0 };
+  mounts.set(key, mount);
   if (part === "sum") mount.ms += value;
   else {
     mount.requests += value;
     if (verb === "update") mount.updates += value;
     if (verb === "update" || verb === "read") mount.tries += value;
   }
+}
+
+function addResults(mounts: ReadonlyMap<string, MountGrowth>, grown: readonly NativeSample[]): Growth["kinds"] {
+  const kinds = new Map<string, MountKind>();
+  for (const sample of grown) {
+    const result = givenBy(sample) ?? issuedBy(sample);
+    const mount = result && mounts.get(result.key);
+    if (result === undefined || mount === undefined) continue;
+    kinds.set(result.key, result.kind);
+    mount.ok += result.ok;
+    mount.errors += result.errors;
+  }
+  return kinds;
 }
 
 type Result = { readonly key: string; readonly kind: MountKind; readonly ok: number; readonly errors: number };

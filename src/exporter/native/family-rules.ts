@@ -105,8 +105,9 @@ export function createFamilyFilter({ include, exclude }: FamilyPatterns): (name:
 
 /** In a pattern, `*` matches any text. */
 export function fitsAny(patterns: readonly string[]): (name: string) => boolean {
-  const tests = patterns.map(createTest);
-  return (name) => tests.some((fits) => fits(name));
+  const exact = new Set(patterns.filter((pattern) => !pattern.includes("*")));
+  const tests = patterns.filter((pattern) => pattern.includes("*")).map(createTest);
+  return (name) => exact.has(name) || tests.some((fits) => fits(name));
 }
 
 /** Searches for the parts between the stars in order. Unlike a regular expression, this is fast for every pattern. */

@@ -12,6 +12,7 @@ import { NAME, parseSample, type PageFamily } from "./text-format.ts";
 const SHARE = 0.4;
 
 const SAMPLE_NAME = new RegExp(`^${NAME}`, "u");
+const PLAIN_VALUE = /^ \d{1,30}(?:\.\d*)?$/u;
 
 /** Reads the samples with these names (without the prefix) from a node's own metrics, one chunk at a time. */
 export async function nativeSamples(
@@ -63,12 +64,21 @@ export function createNativeCapture(names: readonly string[]): NativeCapture {
   return {
     samples,
     add: ({ family, lines }) => {
+      const own = knownAs(family.name, family);
       for (const line of lines.split("\n")) {
-        // Each mount has five lines for each kind of request, so only the wanted ones are parsed.
-        const known = knownAs(SAMPLE_NAME.exec(line)?.[0] ?? "", family);
-        const sample = known && parseSample(line);
-        if (sample !== undefined && known !== undefined) samples.push({ ...sample, ...known });
+        // Each mount has five lines for each kind of request. Only the wanted ones are parsed.
+        const name = SAMPLE_NAME.exec(line)?.[0];
+        if (name === undefined) continue;
+        const known = name === family.name ? own : knownAs(name, family);
+        if (known === undefined) continue;
+        const sample = readPlain(line.slice(name.length)) ?? parseSample(line);
+        if (sample !== undefined) samples.push({ labels: sample.labels, value: sample.value, ...known });
       }
     },
   };
+}
+
+/** What follows the name of a sample that has neither labels nor a timestamp. */
+function readPlain(rest: string): Pick<NativeSample, "labels" | "value"> | undefined {
+  return PLAIN_VALUE.test(rest) ? { labels: {}, value: Number(rest) } : undefined;
 }
