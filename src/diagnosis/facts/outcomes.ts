@@ -8,6 +8,7 @@ import { viewOf } from "../lead.ts";
 import { keyOf, OUTCOME_METRICS, readGrowth, type Totals } from "../outcomes/counters.ts";
 import { followClients, type ClientOutcomes, type Period } from "../outcomes/follow.ts";
 import {
+  countOld,
   explainedInFlight,
   FEWEST_WAITING,
   findHanging,
@@ -36,7 +37,8 @@ type Waits = {
   readonly hanging: Readonly<Record<string, Hanging>>;
   /** So many requests in flight were found harmless, such as subscriptions to events. */
   readonly harmless: number;
-  readonly askedAt?: Timestamp | undefined;
+  /** The last read that found nothing, and how many requests were in flight then. */
+  readonly asked?: { readonly at: Timestamp; readonly inFlight: number };
   /** The last reading had more requests in flight than their times explain. */
   readonly isCrowded?: boolean;
 };
@@ -50,7 +52,7 @@ const SHORTEST_STEP_MS = 9000;
 /** What has grown over a longer gap may have grown at any time. */
 const LONGEST_STEP_MS = 300_000;
 
-/** Limits the audited reads on a cluster whose requests in flight often look suspicious. */
+/** Limits the audited reads on a cluster whose requests in flight often look suspicious, unless they double. */
 const ASK_AGAIN_MS = 300_000;
 
 const NO_WAITS: Waits = { hanging: {}, harmless: 0 };
@@ -133,18 +135,23 @@ async function followWaits(
   const inFlight = samples.find(({ name }) => name === IN_FLIGHT)?.value ?? 0;
   const harmless = Math.min(before.harmless, inFlight);
   const isCrowded = inFlight >= harmless + FEWEST_WAITING + 2 * explainedInFlight(period);
-  const isDue = isCrowded && before.isCrowded === true && period.to - (before.askedAt ?? 0) >= ASK_AGAIN_MS;
+  const asked = { at: period.to, inFlight };
+  const isDue = isCrowded && before.isCrowded === true && mayAskAgain(before, asked);
   if (!isDue && Object.keys(before.hanging).length === 0) return { ...before, harmless, isCrowded };
   try {
     const requests = await (await reads.active()).read(sysInFlightReq, callBudget(reads, SHARE));
     const hanging = findHanging(requests, new Set(period.growth.mounts.keys()));
     if (Object.keys(hanging).length > 0) return { hanging, harmless };
     // The last of a hang is not held against the next one.
-    return isDue ? { hanging, harmless: Math.min(inFlight, requests.length), askedAt: period.to } : NO_WAITS;
+    return isDue ? { hanging, harmless: countOld(requests), isCrowded, asked } : NO_WAITS;
   } catch (error) {
     // An older policy lacks the path. The mount is then found slow when its requests end.
-    return toFailure(error).reason === "denied" ? { ...NO_WAITS, harmless, askedAt: period.to } : before;
+    return toFailure(error).reason === "denied" ? { ...NO_WAITS, harmless, asked } : before;
   }
+}
+
+function mayAskAgain({ asked }: Waits, now: NonNullable<Waits["asked"]>): boolean {
+  return asked === undefined || now.at - asked.at >= ASK_AGAIN_MS || now.inFlight >= 2 * asked.inFlight;
 }
 
 /** A metric's name has `_` for each of `-`, `/` and `.`, so only the mount table has the path. */

@@ -2,7 +2,9 @@
 import type { Timestamp } from "../../lib/clock.ts";
 
 /** What happened between two readings of the leader's counters. */
-export type Step = { readonly ok: number; readonly failed: number; readonly from: Timestamp; readonly to: Timestamp };
+export type Step = { readonly ok: number; readonly failed: number; readonly from: Timestamp; readonly to: Timestamp;
+  /** The mean time of its requests. Those that time out were sent long before they are counted. */
+  readonly tookMs?: number | undefined };
 
 /** `busySeconds` leaves out the steps without a success, or in a streak those without a failure. */
 type Tally = { readonly ok: number; readonly failed: number; readonly seconds: number; readonly busySeconds: number };
@@ -132,8 +134,8 @@ function lengthen(before: Baseline, step: Step, rule: Rule): Streak {
 /** Three scrapes, 15 s apart, may span a little less than 45 s. */
 const JITTER_MS = 2000;
 
-function beginStreak({ succeededAt = 0, pauseSeconds }: Baseline, { from, to }: Step): Streak {
-  const followsSuccess = from - succeededAt <= 2000 * pauseSeconds + (to - from);
+function beginStreak({ succeededAt = 0, pauseSeconds }: Baseline, { from, to, tookMs = 0 }: Step): Streak {
+  const followsSuccess = from - tookMs - succeededAt <= 2000 * pauseSeconds + (to - from);
   return { ...NOTHING, since: from, failedAt: to, followsSuccess, isConfirmed: false };
 }
 

@@ -73,10 +73,12 @@ export function followClients(before: ClientOutcomes | undefined, period: Period
   };
 }
 
-function advance(before: Baseline | undefined, counted: Counts & { readonly rule: Rule }, period: Period): Baseline {
+type Judged = Pick<Step, "ok" | "failed" | "tookMs"> & { readonly rule: Rule };
+
+function advance(before: Baseline | undefined, { rule, ...counted }: Judged, period: Period): Baseline {
   const { from, to, isPast, gapMs } = period;
-  const step = { ok: counted.ok, failed: counted.failed, from, to };
-  if (!isPast) return follow(before ?? NO_BASELINE, step, counted.rule);
+  const step = { ...counted, from, to };
+  if (!isPast) return follow(before ?? NO_BASELINE, step, rule);
   return before === undefined ? baselineOf(step) : resume(before, { at: to, gapMs });
 }
 
@@ -123,6 +125,7 @@ function followMount(before: MountOutcomes | undefined, counted: Counted, period
   const { inVain, errors } = countFailures(counted);
   const failedAt = inVain > 0 && !isPast ? to : last.failedAt;
   const locked = mayLockOut(kind, to - (failedAt ?? 0)) ? all.lockedOut : 0;
+  const [tookMs, rule] = [grown.ms / Math.max(1, grown.requests), outageRule(kind, refusingNodes)];
   const certain = PASSWORD_METHODS.has(kind.type) ? 0 : errors + locked;
   return {
     gives: kind.gives,
@@ -131,7 +134,7 @@ function followMount(before: MountOutcomes | undefined, counted: Counted, period
     counts: isPast ? last.counts : { ok: last.counts.ok + ok, failed: last.counts.failed + inVain + locked },
     usedAt: grown.requests + locked > 0 ? to : last.usedAt,
     failedAt,
-    outage: advance(last.outage, { ok, failed: inVain + locked, rule: outageRule(kind, refusingNodes) }, period),
+    outage: advance(last.outage, { ok, failed: inVain + locked, tookMs, rule }, period),
     errors: advance(last.errors, { ok, failed: certain, rule: DEGRADED }, period),
   };
 }

@@ -72,13 +72,21 @@ export function explainedInFlight({ growth, from, to }: Period): number {
   return [...growth.mounts.values()].reduce((sum, { ms }) => sum + ms, 0) / Math.max(1, to - from);
 }
 
-/** Groups by the longest of the known mounts that fits. Ages are by the node's own clock: our request is the newest. */
-export function findHanging(requests: readonly InFlightRequest[], keys: ReadonlySet<string>): Record<string, Hanging> {
+/** Ages are by the node's own clock: our request is the newest. */
+function oldOf(requests: readonly InFlightRequest[]): readonly { readonly path: string; readonly ms: number }[] {
   const now = requests.reduce((latest, { startedAtSeconds = 0 }) => Math.max(latest, startedAtSeconds), 0);
-  const old = requests
+  return requests
     .map(({ path, startedAtSeconds = now }) => ({ path, ms: (now - startedAtSeconds) * 1000 }))
     .filter(({ ms }) => ms >= HANGS_MS);
-  const hanging = [...Map.groupBy(old, ({ path }) => keyOfRequest(path, keys))]
+}
+
+export function countOld(requests: readonly InFlightRequest[]): number {
+  return oldOf(requests).length;
+}
+
+/** Groups by the longest of the known mounts that fits. */
+export function findHanging(requests: readonly InFlightRequest[], keys: ReadonlySet<string>): Record<string, Hanging> {
+  const hanging = [...Map.groupBy(oldOf(requests), ({ path }) => keyOfRequest(path, keys))]
     .filter(([key, waiting]) => !SYSTEM.test(key) && waiting.length >= FEWEST_WAITING)
     .map(([key, waiting]): [string, Hanging] => [
       key,

@@ -216,6 +216,30 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     expect(told(await play(1, USUAL))).toEqual([]);
   });
 
+  it("a look that found nothing does not hide a hang that begins just after it", async () => {
+    const { play, answers, setInFlight } = await watched();
+    answers.set("sys/in-flight-req", {});
+    setInFlight(5);
+    await play(2, USUAL);
+    answers.set("sys/in-flight-req", JSON.parse(fixture("in-flight.json")));
+    setInFlight(12);
+
+    expect(told(await play(1, { ...USUAL, credentials: 0 }))).toEqual(["mount-slow database/"]);
+  });
+
+  it("requests that hang for a minute and then time out are an outage", async () => {
+    const { play, totals } = await watched();
+    const sum = "vault_route_read_database__sum";
+    await play(4, { ...USUAL, credentials: 0 });
+
+    const judgements = await play(3, () => {
+      totals.set(sum, totals.get(sum) + 15 * 60_000);
+      return instead("credentials", "databasePasswordChanged");
+    });
+
+    expect(told(judgements)).toContain("mount-failing database/");
+  });
+
   it("subscriptions that stay open are looked at once", async () => {
     const { play, answers, asked, setInFlight } = await watched();
     const open = (start_time: string) => ({ start_time, request_path: "/v1/sys/events/subscribe/kv" });
