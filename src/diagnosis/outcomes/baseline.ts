@@ -2,9 +2,14 @@
 import type { Timestamp } from "../../lib/clock.ts";
 
 /** What happened between two readings of the leader's counters. */
-export type Step = { readonly ok: number; readonly failed: number; readonly from: Timestamp; readonly to: Timestamp;
+export type Step = {
+  readonly ok: number;
+  readonly failed: number;
+  readonly from: Timestamp;
+  readonly to: Timestamp;
   /** The mean time of its requests. Those that time out were sent long before they are counted. */
-  readonly tookMs?: number | undefined };
+  readonly tookMs?: number | undefined;
+};
 
 /** `busySeconds` leaves out the steps without a success, or in a streak those without a failure. */
 type Tally = { readonly ok: number; readonly failed: number; readonly seconds: number; readonly busySeconds: number };

@@ -70,7 +70,10 @@ export function readGrowth(samples: readonly NativeSample[], before: Totals = {}
     if (route === null) rest.push({ name, labels, value: more });
     else addRoute(mounts, route, more);
   }
-  return { totals: Object.fromEntries(totals), growth: { mounts, kinds: addResults(mounts, rest), ...ofCluster(rest) } };
+  return {
+    totals: Object.fromEntries(totals),
+    growth: { mounts, kinds: addResults(mounts, rest), ...ofCluster(rest) },
+  };
 }
 
 function isCounted(name: string): boolean {
