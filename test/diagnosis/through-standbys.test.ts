@@ -56,7 +56,7 @@ describe.each([
   });
 
   it("hangs if it only refuses what needs neither storage nor audit, and commits nothing", async () => {
-    expect((await follow(["sys/step-down"], [100, 100])).names).toEqual(["hanging-leader"]);
+    expect((await follow(["sys/step-down"], [120, 120])).names).toEqual(["hanging-leader"]);
   });
 
   it("is not taken for a series of elections because the index grows", async () => {

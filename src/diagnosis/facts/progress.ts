@@ -131,7 +131,8 @@ function followUnled(lead: Lead, last: Leaderless | undefined, { committed, at }
 function lastServed(lead: Lead, last: Leaderless | undefined, { committed, at }: Reading): Timestamp | undefined {
   if (lead.by !== "others" || lead.throughStandby === undefined) return undefined;
   if (lead.throughStandby === "serves") return at;
-  if (last?.lastLeader !== lead.node) return undefined;
+  // At the first look that finds it silent, the index may have grown before that.
+  if (last?.lastLeader !== lead.node || (last.isLed && last.servedAt === undefined)) return undefined;
   if (committed > last.committed) return at;
   return at - (last.servedAt ?? 0) < LATER_PAUSE_MS ? last.servedAt : undefined;
 }
