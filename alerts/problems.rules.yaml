@@ -59,6 +59,21 @@ groups:
           summary: "The newest backup of {{ $labels.vault_cluster }} is corrupt or truncated: it cannot be restored."
           description: "Next: Look at the job that makes it. An empty file comes from a standby, which only points to the leader, a text from a token that is refused, half a snapshot from an unavailable KMS or a full disk. `vault operator raft snapshot save` then fails; `curl` does not. A wrong checksum comes from the disk or the transfer. `sealwatch doctor` names the file and what is wrong with it."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultCanaryFailing
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="canary-failing"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultCanaryFailing", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="canary-failing"}) == 0
+            and on (vault_cluster, vault_node) max_over_time(sealwatch_problem{problem="canary-failing"}[1h])
+        for: 1m
+        labels:
+          severity: critical
+          runbook: clients-failing
+        annotations:
+          summary: "The canary {{ $labels.vault_node }} of {{ $labels.vault_cluster }} cannot log in or read, so clients like it probably fail too."
+          description: "Next: `sealwatch status {{ $labels.vault_cluster }}` has Vault's answer. Check the canary's own credentials first."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/clients-failing?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCertificateEnded
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="certificate-ended"}) == 1
@@ -166,11 +181,11 @@ groups:
         for: 1m
         labels:
           severity: warning
-          runbook: diagnose
+          runbook: clients-failing
         annotations:
           summary: "{{ $labels.vault_cluster }} refuses far more requests than usual, before they reach a mount."
           description: "Next: Look for `permission denied` in the leader's audit log: it has the path and the client's address. Check that client for an expired token, a changed policy or a locked-out user."
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/clients-failing?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultClocksApart
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="clocks-apart"}) == 1
@@ -184,6 +199,20 @@ groups:
         annotations:
           summary: "The nodes of {{ $labels.vault_cluster }} have clock skew: tokens and certificates may expire too early or too late."
           description: "Next: See that every node keeps its time by NTP: `chronyc tracking`, or `timedatectl`."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultCrlExpiresSoon
+        expr: |
+          max by (vault_cluster, mount) (sealwatch_problem{problem="crl-expires"}) == 1
+          or
+          max by (vault_cluster, mount) (ALERTS{alertname="VaultCrlExpiresSoon", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="crl-expires"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "A CRL of {{ $labels.mount }} ({{ $labels.vault_cluster }}) expires soon or has expired. Clients that check it then reject every certificate."
+          description: "Next: Rebuild it with `vault read {{ $labels.mount }}crl/rotate`, and set `auto_rebuild=true` in `{{ $labels.mount }}config/crl`."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultStandbyCutOff
         expr: |
@@ -300,6 +329,20 @@ groups:
           summary: "{{ $labels.vault_node }} was elected leader of {{ $labels.vault_cluster }}, but is not active yet: until it is, all requests fail."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='hanging-takeover'}` $labels.vault_cluster $labels.vault_node | query }}Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Read its log. Is there `acquired lock` and no `post-unseal setup complete` after it? Then it waits, mostly for an audit device: bring back what reads its pipe, or the disk under its file, and it leads at once. Is it the disk of {{ $labels.vault_node }} alone, and are two other nodes unsealed? Then end its process with SIGKILL: another node is elected. Do the same if the setup did complete: then it led, and hangs now.{{ end }} No restart now: {{ $labels.vault_node }} could come back sealed, and the next node would wait for the same audit device. No removal from raft now: {{ $labels.vault_node }} is busy, not lost. No `peers.json` now: {{ $labels.vault_node }} is busy, but quorum holds. No SIGHUP now: {{ $labels.vault_node }} would wait for the audit device once more."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultIssuerExpiresSoon
+        expr: |
+          max by (vault_cluster, mount) (sealwatch_problem{problem="issuer-expires"}) == 1
+          or
+          max by (vault_cluster, mount) (ALERTS{alertname="VaultIssuerExpiresSoon", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="issuer-expires"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "An issuer of the PKI mount {{ $labels.mount }} ({{ $labels.vault_cluster }}) is too close to its expiry for the certificates that it signs."
+          description: "Next: Create or import a new issuer, and make it the default (`vault write {{ $labels.mount }}config/issuers default=NAME`). Until then, a shorter `ttl` lets a role issue."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultKmsKeyExpiresSoon
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="kms-key-expires"}) == 1
@@ -408,11 +451,11 @@ groups:
         for: 1m
         labels:
           severity: warning
-          runbook: diagnose
+          runbook: clients-failing
         annotations:
           summary: "Far more requests than usual fail at {{ $labels.mount }} of {{ $labels.vault_cluster }}."
           description: "Next: Look for `error` at {{ $labels.mount }} in the leader's audit log: it shows which role or client fails."
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/clients-failing?cluster={{ $labels.vault_cluster | urlquery }}&mount={{ $labels.mount | urlquery }}"
       - alert: VaultMountFailing
         expr: |
           max by (vault_cluster, mount) (sealwatch_problem{problem="mount-failing"}) == 1
@@ -423,11 +466,11 @@ groups:
         for: 30s
         labels:
           severity: critical
-          runbook: diagnose
+          runbook: clients-failing
         annotations:
           summary: "Clients of {{ $labels.vault_cluster }} fail at {{ $labels.mount }}: they keep trying, and nearly none succeeds."
           description: "Next: Read the error that a client of {{ $labels.mount }} gets. Then check what the mount depends on: its credentials, its backend, or its issuer. Do not restart a node for this."
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/clients-failing?cluster={{ $labels.vault_cluster | urlquery }}&mount={{ $labels.mount | urlquery }}"
       - alert: VaultMountSlow
         expr: |
           max by (vault_cluster, mount) (sealwatch_problem{problem="mount-slow"}) == 1
@@ -437,11 +480,25 @@ groups:
         for: 1m
         labels:
           severity: warning
-          runbook: diagnose
+          runbook: clients-failing
         annotations:
           summary: "Requests to {{ $labels.mount }} of {{ $labels.vault_cluster }} hang, or take far longer than usual."
           description: "Next: Check that the leader reaches the backend of {{ $labels.mount }}, such as its database or directory, and that it answers. No step-down now: every request would hang until those to {{ $labels.mount }} have ended."
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/clients-failing?cluster={{ $labels.vault_cluster | urlquery }}&mount={{ $labels.mount | urlquery }}"
+      - alert: VaultMountUnavailable
+        expr: |
+          max by (vault_cluster, mount) (sealwatch_problem{problem="mount-unavailable"}) == 1
+          or
+          max by (vault_cluster, mount) (ALERTS{alertname="VaultMountUnavailable", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="mount-unavailable"}) == 0
+        for: 1m
+        labels:
+          severity: warning
+          runbook: clients-failing
+        annotations:
+          summary: "The plugin of {{ $labels.mount }} ({{ $labels.vault_cluster }}) is not running, so every request to that mount fails."
+          description: "Next: Install and register the plugin on every node, then run `vault plugin reload -mounts={{ $labels.mount }}`. Do not disable the mount: that deletes its data."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/clients-failing?cluster={{ $labels.vault_cluster | urlquery }}&mount={{ $labels.mount | urlquery }}"
       - alert: VaultNoStandby
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="no-standby"}) == 1
@@ -498,6 +555,21 @@ groups:
           summary: "Somebody has started to generate a root token or to rekey {{ $labels.vault_cluster }}."
           description: "Next: Ask the key holders whether it is theirs, and give no share to an attempt that you did not see begin. If it is nobody's, cancel it: `vault operator generate-root -cancel`, or `vault operator rekey -cancel -nonce=…` with the nonce that `-status` shows (for recovery keys, both with `-target=recovery`)."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultPkiExpiryImminent
+        expr: |
+          max by (vault_cluster, mount) (sealwatch_problem{problem="pki-expiry-imminent"}) == 1
+          or
+          max by (vault_cluster, mount) (ALERTS{alertname="VaultPkiExpiryImminent", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="pki-expiry-imminent"}) == 0
+            and on (vault_cluster, mount) max_over_time(sealwatch_problem{problem="pki-expiry-imminent"}[1h])
+        for: 30s
+        labels:
+          severity: critical
+          runbook: clients-failing
+        annotations:
+          summary: "Clients of {{ $labels.mount }} ({{ $labels.vault_cluster }}) fail now or within a day: an issuer or its CRL runs out."
+          description: "Next: Replace the issuer, or rebuild the CRL. `sealwatch status {{ $labels.vault_cluster }}` says which, with the command."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/clients-failing?cluster={{ $labels.vault_cluster | urlquery }}&mount={{ $labels.mount | urlquery }}"
       - alert: VaultKeySharesRejected
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="rejected-shares"}) == 1
@@ -640,6 +712,35 @@ groups:
           summary: "The nodes of {{ $labels.vault_cluster }} cannot use their storage: requests fail."
           description: "Next: Bring back the storage, or the network to it. The nodes then recover by themselves. No restart now: a node cannot be unsealed without its storage. No step-down now: no node can take over without the storage."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultTokenExpiresSoon
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="token-expires"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultTokenExpiresSoon", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="token-expires"}) == 0
+        for: 30s
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "The token {{ $labels.vault_node }} ({{ $labels.vault_cluster }}) expires soon or is no longer valid."
+          description: "Next: Renew it (`vault token renew -accessor ACCESSOR`), or give its application a new one and update `clients.tokens`."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultTokenExpiryImminent
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="token-expiry-imminent"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultTokenExpiryImminent", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="token-expiry-imminent"}) == 0
+            and on (vault_cluster, vault_node) max_over_time(sealwatch_problem{problem="token-expiry-imminent"}[1h])
+        for: 30s
+        labels:
+          severity: critical
+          runbook: clients-failing
+        annotations:
+          summary: "The token {{ $labels.vault_node }} ({{ $labels.vault_cluster }}) expires within a day or has just become invalid: its application loses Vault."
+          description: "Next: Renew it (`vault token renew -accessor ACCESSOR`), or give its application a new one and update `clients.tokens`."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/clients-failing?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultTooFewVoters
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="too-few-voters"}) == 1

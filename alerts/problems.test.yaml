@@ -163,9 +163,9 @@ tests:
       - eval_time: 8m
         alertname: VaultMountFailing
         exp_alerts:
-          - exp_labels: { vault_cluster: prod, mount: auth/kubernetes/, severity: critical, runbook: diagnose }
+          - exp_labels: { vault_cluster: prod, mount: auth/kubernetes/, severity: critical, runbook: clients-failing }
             exp_annotations:
               summary: "Clients of prod fail at auth/kubernetes/: they keep trying, and nearly none succeeds."
               description: "Next: Read the error that a client of auth/kubernetes/ gets. Then check what the mount depends on: its credentials, its backend, or its issuer. Do not restart a node for this."
-              runbook_url: "/runbooks/diagnose?cluster=prod"
+              runbook_url: "/runbooks/clients-failing?cluster=prod&mount=auth%2Fkubernetes%2F"
       - { eval_time: 11m, alertname: VaultMountFailing }

@@ -5,6 +5,7 @@ import { actions, checks } from "../src/actions/registry.ts";
 import { rulesOf, shippedRuleFiles, withThresholds } from "../src/alerting/rule-files.ts";
 import { declarations } from "../src/app/core.ts";
 import { metricsSections } from "../src/app/metric-sections.ts";
+import { policyOfClients } from "../src/app/read-access.ts";
 import { EXIT, type Io } from "../src/cli/io.ts";
 import { createProgram } from "../src/cli/main.ts";
 import type { Cli } from "../src/cli/options.ts";
@@ -71,7 +72,10 @@ export async function generatedFiles(): Promise<ReadonlyMap<string, string>> {
     ["docs/runbook.schema.json", `${JSON.stringify(runbookJsonSchema(declarations), undefined, 2)}\n`],
     ["docs/runbook-test.schema.json", `${JSON.stringify(runbookTestJsonSchema(), undefined, 2)}\n`],
     ["docs/config.schema.json", `${JSON.stringify(configJsonSchema(), undefined, 2)}\n`],
-    ["docs/policies/exporter.hcl", renderPolicy(mergePolicy(byDefault.flatMap(({ policy }) => policy)))],
+    [
+      "docs/policies/exporter.hcl",
+      renderPolicy(mergePolicy([...byDefault.flatMap(({ policy }) => policy), ...policyOfClients({})])),
+    ],
     ["docs/policies/runbooks.hcl", renderPolicy(policyFor(sources))],
     ["docs/policies/snapshots.hcl", renderPolicy(SNAPSHOT_POLICY)],
     ...mintingFiles(),

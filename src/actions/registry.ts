@@ -40,6 +40,7 @@ import { certificates } from "./checks/certificates.ts";
 import { clocks } from "./checks/clocks.ts";
 import { clusterNodes } from "./checks/cluster-nodes.ts";
 import { clusterPorts } from "./checks/cluster-ports.ts";
+import { clusterClientProblems } from "./checks/cluster-client-problems.ts";
 import { clusterProblems } from "./checks/cluster-problems.ts";
 import { clusterRemedy } from "./checks/cluster-remedy.ts";
 import { disks } from "./checks/disks.ts";
@@ -70,7 +71,9 @@ import { leasePrefix } from "./checks/lease-prefix.ts";
 import { leases } from "./checks/leases.ts";
 import { leasesCount } from "./checks/leases-count.ts";
 import { metric } from "./checks/metric.ts";
+import { mountStatus } from "./checks/mount-status.ts";
 import { mounts } from "./checks/mounts.ts";
+import { oldestRequests } from "./checks/oldest-requests.ts";
 import { newMember } from "./checks/new-member.ts";
 import { openNodes } from "./checks/open-nodes.ts";
 import { prometheusQuery } from "./checks/prometheus-query.ts";
@@ -86,6 +89,7 @@ import { runLatest } from "./checks/run-latest.ts";
 import { sealMigration } from "./checks/seal-migration.ts";
 import { sealStatus } from "./checks/seal-status.ts";
 import { readAccess } from "./checks/sealwatch-read-access.ts";
+import { serverLog } from "./checks/server-log.ts";
 import { stability } from "./checks/stability.ts";
 import { survivors } from "./checks/survivors.ts";
 import { token } from "./checks/token.ts";
@@ -109,6 +113,7 @@ const CHECKS = [
   clocks,
   clusterNodes,
   clusterPorts,
+  clusterClientProblems,
   clusterProblems,
   clusterRemedy,
   disks,
@@ -141,7 +146,9 @@ const CHECKS = [
   leases,
   leasesCount,
   metric,
+  mountStatus,
   mounts,
+  oldestRequests,
   newMember,
   openNodes,
   prometheusQuery,
@@ -155,6 +162,7 @@ const CHECKS = [
   runLatest,
   sealMigration,
   sealStatus,
+  serverLog,
   stability,
   survivors,
   token,

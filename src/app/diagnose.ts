@@ -46,6 +46,8 @@ type TerminalDiagnosis = {
   readonly identityMemory: IdentityMemory;
   /** Looks a second time if one look cannot decide and the store holds no earlier one. */
   readonly look: LookAtCluster;
+  /** Starts from no memory, and looks until every PKI mount and token has been read. */
+  readonly readAnew: LookAtCluster;
 };
 
 /** Gives each call 3 s, so that a node behind a slow link does not count as silent. */
@@ -64,10 +66,21 @@ export function createTerminalDiagnosis(
   const { identityMemory, list } = peekClusters(config, env);
   const options = { env, logger: silentLogger };
   const view = viewUnopened(config.store, options);
-  const { forStatus } = openDiagnosis({ ...options, config: () => config, memories: { list }, view, askKeys });
+  const open = (memories: Pick<DiagnosisStore, "list">) =>
+    openDiagnosis({ ...options, config: () => config, memories, view, askKeys });
+  const { forStatus } = open({ list });
   return {
     identityMemory,
     look: twiceIf(needsSecondLook, createLookAtCluster(forStatus, systemClock, TERMINAL_LOOK_MS)),
+    readAnew: async (cluster, call) => {
+      const look = createLookAtCluster(open({ list: async () => [] }).forRuns, systemClock, TERMINAL_LOOK_MS);
+      for (let before = Infinity; ;) {
+        const judgement = await look(cluster, call);
+        const left = judgement.clients?.dependencies?.filter(({ triedAt }) => triedAt === undefined).length ?? 0;
+        if (left === 0 || left >= before) return judgement;
+        before = left;
+      }
+    },
   };
 }
 

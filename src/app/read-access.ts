@@ -4,7 +4,9 @@ import type { Config } from "../config/schema.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import { createCollectors } from "../exporter/registry.ts";
 import type { SecretEnvironment } from "../lib/files/read-secret.ts";
-import { isRequired, mergePolicy, type PolicyRule } from "../lib/vault-policy.ts";
+import { isRequired, mergePolicy, USUAL_PKI_MOUNTS, type PolicyRule } from "../lib/vault-policy.ts";
+import { pkiPolicy } from "../vault/endpoints/pki.ts";
+import { TOKEN_LOOKUP_POLICY } from "../vault/endpoints/tokens.ts";
 import { policyOfPlaces } from "./reporting-places.ts";
 
 /** `current` is called each time, because a reload may change a cluster's token. */
@@ -29,5 +31,14 @@ function exporterRules(config: Pick<Config, "clusters" | "exporter">): readonly 
   const used = usedCollectors(config);
   const collectors = createCollectors({ backups: [], enabled: [...used] });
   const ofPlaces = used.has("backup") ? policyOfPlaces(config.clusters) : [];
-  return [...collectors.flatMap(({ policy }) => policy), ...ofPlaces];
+  const ofClients = used.has("problems") ? config.clusters.flatMap(policyOfClients) : [];
+  return [...collectors.flatMap(({ policy }) => policy), ...ofPlaces, ...ofClients];
+}
+
+/** What the diagnosis needs for the PKI mounts and tokens of `clusters[].clients`. */
+export function policyOfClients({ clients }: Pick<Config["clusters"][number], "clients">): readonly PolicyRule[] {
+  return [
+    ...(clients?.pkiMounts ?? USUAL_PKI_MOUNTS).flatMap((mount) => pkiPolicy(`${mount}/`)),
+    ...((clients?.tokens.length ?? 0) > 0 ? [TOKEN_LOOKUP_POLICY] : []),
+  ];
 }

@@ -3,7 +3,7 @@ import { table } from "./io.ts";
 /** Related commands share a row. `docs` is for maintainers, and is left out. */
 const GROUPS: Readonly<Record<string, readonly (readonly [names: string, summary: string])[]>> = {
   "On call": [
-    ["status", "what is wrong, and what to do"],
+    ["status, expiry", "what is wrong, and what to do; what expires when"],
     ["run", "start a runbook; export or verify a run"],
     ["runs, follow", "list runs; follow an open one"],
     ["silence", "silence alerts in Alertmanager"],

@@ -58,6 +58,7 @@ export function createProgram(cli: Cli): Command {
     .showSuggestionAfterError();
   program.helpInformation = overview;
   addServerCommands(program, cli);
+  addExpiryCommand(program, cli);
   addRunCommands(program, cli);
   addPeopleCommands(program, cli);
   addRunbookCommands(program, cli);
@@ -119,6 +120,21 @@ function addServerCommands(program: Command, cli: Cli): void {
     .action(async (options: { tour: boolean; vaultBin?: string; upgradeBin?: string; port: string }) => {
       const { demo } = await import("./subcommands/demo.ts");
       done(await demo(io, options, signal));
+    });
+}
+
+function addExpiryCommand(program: Command, cli: Cli): void {
+  const { io, env, done } = cli;
+  program
+    .command("expiry [cluster]")
+    .description(
+      "list by date when PKI issuers, CRLs, named tokens, certificates, KMS keys and the licence expire; exit code 1 if some could not be read",
+    )
+    .addOption(configOption(env))
+    .addOption(jsonOption())
+    .action(async (cluster: string | undefined, { config, json }: WithConfig) => {
+      const { expiry } = await import("./subcommands/expiry.ts");
+      done(await withSettings(cli, config, async (settings) => await expiry(io, settings, { cluster, env, json })));
     });
 }
 

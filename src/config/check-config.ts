@@ -33,12 +33,14 @@ export function checkNames({
       "cluster",
       clusters.map(({ name }, index) => ({ path: ["clusters", index, "name"], value: name })),
     ),
-    ...clusters.flatMap(({ nodes, backups, kmsKeys = [] }, index) => [
+    ...clusters.flatMap(({ nodes, backups, kmsKeys = [], clients }, index) => [
       ...duplicates("node of this cluster", field(["clusters", index, "nodes"], nodes, "name")),
       ...duplicates("node of this cluster", field(["clusters", index, "nodes"], nodes, "address")),
       ...duplicates("node of this cluster", field(["clusters", index, "nodes"], nodes, "raftNodeId")),
       ...duplicates("backup of this cluster", field(["clusters", index, "backups"], backups, "name")),
       ...duplicates("key of this cluster", field(["clusters", index, "kmsKeys"], kmsKeys, "name")),
+      ...duplicates("token", field(["clusters", index, "clients", "tokens"], clients?.tokens ?? [], "name")),
+      ...duplicates("canary", field(["clusters", index, "clients", "canaries"], clients?.canaries ?? [], "name")),
     ]),
     ...duplicates("schedule", field(["schedule"], schedule, "name")),
     ...duplicates("probe", field(["probes"], probes, "name")),
@@ -147,15 +149,20 @@ function checkCluster(cluster: ClusterConfig, path: DocumentPath) {
 
 type Login = { readonly path: DocumentPath; readonly value: ClusterConfig["auth"] } & Pick<ClusterConfig, "tls">;
 
-/** The logins for reading, for the operator and for snapshots. */
+/** The logins for reading, for the operator, for snapshots and of canaries. */
 export function loginsOf(clusters: Config["clusters"]): readonly Login[] {
-  return clusters.flatMap(({ auth, operator, backups, tls }, index) => [
+  return clusters.flatMap(({ auth, operator, backups, tls, clients }, index) => [
     { path: ["clusters", index, "auth"], value: auth, tls },
     { path: ["clusters", index, "operator", "auth"], value: operator?.auth, tls },
     ...backups.map(({ take }, at) => ({
       path: ["clusters", index, "backups", at, "take", "auth"],
       value: take?.auth,
       tls,
+    })),
+    ...(clients?.canaries ?? []).map((canary, at) => ({
+      path: ["clusters", index, "clients", "canaries", at, "auth"],
+      value: canary.auth,
+      tls: clients?.tls ?? tls,
     })),
   ]);
 }

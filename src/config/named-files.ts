@@ -26,6 +26,11 @@ export function tokensOf({ clusters, access }: Config): readonly Named<SecretSou
       { path: ["clusters", index, "token"], value: token, severity: "warning" },
       { path: ["clusters", index, "operatorToken"], value: operatorToken, severity: "warning" },
     ]),
+    ...clusters.flatMap(({ clients }, index) =>
+      (clients?.canaries ?? []).map(({ token }, at) =>
+        warning(["clusters", index, "clients", "canaries", at, "token"], token),
+      ),
+    ),
     ...takesOf(clusters).map(({ path, take }): Named<SecretSource> => ({
       path: [...path, "token"],
       value: take?.token,
@@ -132,6 +137,7 @@ export function tlsFilesOf({ clusters, store }: Config): readonly Named<TlsFiles
         severity: "warning",
       })),
     ),
+    ...clusters.map(({ clients }, index) => warning(["clusters", index, "clients", "tls"], clients?.tls)),
     ...loginsOf(clusters).map(({ path, value }) => warning(path, value?.method === "cert" ? value : undefined)),
     { path: ["store", "postgres", "tls"], value: store.postgres?.tls, severity: "error" },
   ];

@@ -33,6 +33,7 @@ const OPTIONAL: readonly (readonly string[])[] = [
   ["clusters", "*", "backups", "*"],
   ["clusters", "*", "kmsKeys", "*"],
   ["clusters", "*", "kmsKeys"],
+  ["clusters", "*", "clients"],
   ["clusters", "*"],
   ["exporter", "modules", "*"],
   ["exporter", "modules"],
@@ -212,7 +213,7 @@ function nameOf(path: DocumentPath, whole: unknown, removed: readonly DocumentPa
     const name = valueAt(whole, [...at, "name"]);
     return typeof name === "string" ? redact(name).slice(0, 60) : String(Number(at.at(-1)) + 1);
   };
-  if (third === "backups" || third === "kmsKeys")
+  if (["backups", "kmsKeys", "clients"].includes(third ?? ""))
     return { part: `${clusterPart(path, named(path))} of cluster ${named(path.slice(0, 2))}`, section };
   const word = path.length === 2 && first !== undefined ? WORDS[first] : undefined;
   if (word === undefined) {
@@ -235,6 +236,7 @@ function secretsOf(file: string, text: string): readonly LeftOut[] {
 }
 
 function clusterPart(path: DocumentPath, name: string): string {
+  if (path[2] === "clients") return "the section clients";
   if (path[2] === "backups") return `backup ${name}`;
   return path.length === 3 ? "the KMS keys" : `KMS key ${name}`;
 }

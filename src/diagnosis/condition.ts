@@ -23,8 +23,11 @@ export const OUTAGES: ReadonlySet<string> = new Set([
 /** Work for the coming weeks. A cluster that was Degraded for months by these would teach people to ignore the word. */
 export const ADVISORIES: ReadonlySet<string> = new Set([
   "certificate-ends-soon",
+  "crl-expires",
+  "issuer-expires",
   "keyring-old",
   "license-expires",
+  "token-expires",
   "unfixed-version",
 ]);
 

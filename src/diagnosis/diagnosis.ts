@@ -100,7 +100,10 @@ export function createDiagnosis(
       const view = viewCluster(cluster, probes, at);
       const look = await withLead(reads, view);
       const [facts] = await Promise.all([
-        readFacts({ ...reads, look, slowly: slowReads(cluster.name, clock) }, { before, denials }),
+        readFacts(
+          { ...reads, look, slowly: slowReads(cluster.name, clock), foundBefore: before?.since },
+          { before, denials },
+        ),
         rememberIdentity(reads, view),
       ]);
       const seen: Seen = { ...look, thresholds: reads.thresholds, facts, last: { ...before?.last, ...keptOf(facts) } };

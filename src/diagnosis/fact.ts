@@ -29,7 +29,12 @@ export type Told<T> =
 export type SlowRead = <T>(name: string, ask: (call: Required<CallOptions>) => Promise<T>) => Told<T> | undefined;
 
 /** What a fact can use: the nodes' answers at this look, and further reads. */
-export type FactReads = Reads & { readonly look: Look & { readonly lead: Lead }; readonly slowly: SlowRead };
+export type FactReads = Reads & {
+  readonly look: Look & { readonly lead: Lead };
+  readonly slowly: SlowRead;
+  /** Since when the last look's problems are there, by `NAME NODE`. For reads that are made only on suspicion. */
+  readonly foundBefore?: Readonly<Record<string, Timestamp>> | undefined;
+};
 
 /**
  * Something that problems need beyond the nodes' current status, such as raft's members or how a counter has changed.

@@ -1,4 +1,5 @@
 import type { Timestamp } from "../lib/clock.ts";
+import { clientSideOf } from "./clients/expiring.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import type { FoundProblem, Judgement, UnknownProblem } from "./judgement.ts";
 import { leaderOf } from "./lead.ts";
@@ -52,6 +53,7 @@ export function judge(
       }),
       unknown: unknown.filter(({ isOff }) => isOff !== true),
       unchecked: unknown.filter(({ isOff }) => isOff === true),
+      clients: clientSideOf(seen),
       namespaces: seen.facts.namespaces,
       outcomes: seen.facts.outcomes,
       processes: seen.facts.processes,

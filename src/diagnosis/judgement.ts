@@ -1,4 +1,5 @@
 import type { Timestamp } from "../lib/clock.ts";
+import type { ClientSide } from "./clients/expiring.ts";
 import type { Facts } from "./facts/index.ts";
 import type { FiringAlerts } from "./firing.ts";
 import type { Lead } from "./lead.ts";
@@ -51,6 +52,7 @@ export type Judgement = {
   readonly operations?: Facts["operations"] | undefined;
   /** Only in looks that show the cluster's status to people. */
   readonly alerts?: FiringAlerts;
+  readonly clients?: ClientSide;
   readonly namespaces?: Seen["facts"]["namespaces"];
   readonly outcomes?: Seen["facts"]["outcomes"];
   readonly processes?: Seen["facts"]["processes"];

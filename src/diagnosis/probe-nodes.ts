@@ -81,7 +81,7 @@ export async function probeNodes(options: ProbeOptions): Promise<readonly NodePr
   return Promise.all(options.cluster.nodes.map((node) => askNode(node, asking)));
 }
 
-/** Asks the configured address like a node, if the nodes behind it have taken its place. */
+/** Asks the client address like a node, and the configured address if the nodes behind it have taken its place. */
 export async function probeBalancers(options: ProbeOptions): Promise<readonly NodeProbe[]> {
   const asking = { ...options, call: callBudget(options, SHARE) };
   return await Promise.all(balancersOf(options.cluster).map(async (node) => await askNode(node, asking)));
@@ -89,7 +89,9 @@ export async function probeBalancers(options: ProbeOptions): Promise<readonly No
 
 export function balancersOf(cluster: VaultCluster): readonly VaultNode[] {
   const entry = cluster.oneAddress?.entry();
-  return entry?.kind === "balancer" && !entry.hidesNodes ? [cluster.node(entry.name)] : [];
+  const found = entry?.kind === "balancer" && !entry.hidesNodes ? [cluster.node(entry.name)] : [];
+  const named = cluster.clients?.address;
+  return named === undefined || found.some(({ address }) => address === named.address) ? found : [...found, named];
 }
 
 export type Question = Refusal["path"] | "listener";

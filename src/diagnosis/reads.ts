@@ -44,6 +44,8 @@ export type Reads = Deadline &
   Sources & {
     readonly cluster: VaultCluster;
     readonly clock: Clock;
+    /** The look takes no kept answers, as in a run or a command. */
+    readonly isFresh?: boolean;
     /** What every node reports without a token, including nodes of other clusters. */
     readonly everyProbe: () => Promise<readonly NodeProbe[]>;
     /** The same of the configured address, if it is not among the nodes. */

@@ -63,6 +63,7 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
   const reads: ClusterReads = {
     ...limits,
     cluster,
+    isFresh: reader === "fresh" || kept === undefined,
     everyProbe,
     probes,
     active,

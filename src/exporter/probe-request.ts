@@ -98,6 +98,7 @@ function nodeTarget(cluster: VaultCluster, node: string): ProbeTarget & { readon
     ...cluster,
     nodes: [...cluster.nodes, ...balancersOf(cluster)].filter(({ name }) => name === node),
     oneAddress: undefined,
+    clients: undefined,
     activeNode: async () => await Promise.reject(new FailureError(oneNodeOnly(cluster.name, node))),
   };
   return { name: `${cluster.name}/${node}`, clusters: [alone], node };

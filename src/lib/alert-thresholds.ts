@@ -1,5 +1,6 @@
 /** The limits that a problem shares with its alert. `npm run generate` writes them into the rules. */
 export const ALERT_THRESHOLDS = {
+  clientExpiryDays: 30,
   diskFullFreeGibibytes: 10,
   diskFullPercent: 95,
   diskLowPercent: 85,

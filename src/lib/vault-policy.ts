@@ -29,6 +29,9 @@ export function isRequired({ isOptional }: PolicyRule): boolean {
   return isOptional !== true;
 }
 
+/** The PKI mounts that the policy covers unless `clients.pkiMounts` names others. */
+export const USUAL_PKI_MOUNTS = ["pki", "pki_int", "pki-int"] as const;
+
 const ORDER: readonly Capability[] = ["create", "read", "update", "delete", "list", "sudo", "patch"];
 
 /** Joins rules for the same path into one; paths come out sorted, capabilities in Vault's usual order. */

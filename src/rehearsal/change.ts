@@ -2,7 +2,7 @@ import { z } from "zod";
 import { KEY_CONDITIONS, KEY_PROVIDERS } from "../lib/key-condition.ts";
 import { REPLICATION_ROLES } from "../sandbox/vault/replication.ts";
 import { MADE_ROOT_TOKEN, ROOT_TOKEN_STEPS } from "../sandbox/vault/root-token.ts";
-import { DATABASE_FAULTS, SLOWNESSES } from "../sandbox/vault/state.ts";
+import { BACKEND_STATES, DATABASE_FAULTS, PKI_STATES, SLOWNESSES } from "../sandbox/vault/state.ts";
 import { accessorOf } from "../sandbox/vault/token-access.ts";
 import { Answer } from "./answer.ts";
 import { KubernetesChange } from "./kubernetes-setting.ts";
@@ -111,6 +111,11 @@ export const Change = z
         `The servers let key holders make one without or only with a login; a ceremony is begun, in place of any other; a share is entered; the token is made, with the accessor ${accessorOf(MADE_ROOT_TOKEN)}; it is revoked.`,
       ),
     database: z.enum(DATABASE_FAULTS).optional().describe("What is wrong with the connection database/config/orders."),
+    backend: z
+      .enum(BACKEND_STATES)
+      .optional()
+      .describe("The database behind database/ refuses Vault's password, which Vault logs, or lets its requests hang."),
+    pki: z.enum(PKI_STATES).optional().describe("A PKI is mounted at pki/, in this state."),
     keyring: z.literal("rotated").optional().describe("The key that encrypts storage is rotated, but not by the run."),
     storage: z.enum(["up", "down"]).optional().describe("PostgreSQL or Consul, if the cluster keeps its data there."),
     kms: z.enum(["up", "down"]).optional().describe("The KMS, and with it auto-unseal."),

@@ -1,3 +1,4 @@
+import type { FailureError } from "../lib/failure.ts";
 import type { AuthStats, CallOptions } from "./call.ts";
 import type { NodeDiscovery } from "./discovery/node-discovery.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";
@@ -21,6 +22,8 @@ export type VaultCluster = {
   readonly oneAddress?: OneAddress | undefined;
   /** Only in the server. Looks use them; a call on one of `nodes` always reaches Vault. */
   readonly keptAnswers?: KeptAnswers | undefined;
+  /** Only if the configuration has `clients`. */
+  readonly clients?: ClusterClients | undefined;
   readonly runsInPods?: boolean;
   /** Also gives a node that discovery expects back. Throws `not-found`, suggesting the nearest name. */
   readonly node: (name: string) => VaultNode;
@@ -42,6 +45,20 @@ export type VaultCluster = {
   readonly authStats?: () => AuthStats;
   /** Revokes a token that came from a login (best effort, 2 s), then closes the connections. */
   readonly close: () => Promise<void>;
+};
+
+export type ClusterClients = {
+  /** The address that clients use. It is asked without a token. */
+  readonly address: VaultNode | undefined;
+  readonly tokens: readonly { readonly name: string; readonly accessor: string }[];
+  readonly canaries: readonly ClientCanary[];
+};
+
+export type ClientCanary = {
+  readonly name: string;
+  readonly intervalMs: number;
+  /** Logs in and reads, as configured. `path` is the last one that it asked for. Absent if it may not log in. */
+  readonly ask: ((call: CallOptions) => Promise<{ readonly path: string; readonly error?: FailureError }>) | undefined;
 };
 
 /** `unknown` until a node has answered. */

@@ -4,6 +4,7 @@ import { FailureError, type Failure } from "../lib/failure.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { findActiveNode } from "./active-node.ts";
 import type { CallOptions, VaultTransport } from "./call.ts";
+import { openClients } from "./clients.ts";
 import type { IdentityMemory, Product, VaultCluster } from "./cluster.ts";
 import { readClusterIdentity } from "./cluster-identity.ts";
 import { createClusterTokens, type ClusterTokens, type LoginDependencies, type TokenConfig } from "./cluster-tokens.ts";
@@ -24,7 +25,7 @@ export type ClusterAddress = Pick<
   ClusterConfig,
   "name" | "product" | "clusterId" | "namespace" | "nodes" | "tls" | "token" | "auth" | "operatorToken" | "operator"
 > &
-  Partial<Pick<ClusterConfig, "expectedNodes" | "metricsPort">> &
+  Partial<Pick<ClusterConfig, "expectedNodes" | "metricsPort" | "clients">> &
   Pick<TokenConfig, "authKey"> & { readonly kubernetes?: object | undefined };
 
 export type ClusterDependencies = {
@@ -52,7 +53,8 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
     transports: () => live.transports(),
     clusterId: () => config.clusterId ?? dependencies.identityMemory.load(config.name)?.clusterId,
   };
-  const tokens = createClusterTokens(config, { env: dependencies.env ?? {}, ...reach });
+  const around = { env: dependencies.env ?? {}, ...reach };
+  const [tokens, clients] = [createClusterTokens(config, around), clientsOf(config, around)];
   const { discovery, report = () => {}, readIntervalMs } = dependencies;
   const open = createOpener(config, tokens, dependencies);
   const keptAnswers = readIntervalMs && createKeptAnswers(readIntervalMs);
@@ -78,8 +80,9 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
     ...(discovery === undefined ? {} : { discovery }),
     oneAddress: lone?.oneAddress,
     keptAnswers,
+    clients,
     runsInPods: config.kubernetes !== undefined || discovery?.kind === "kubernetes",
-    node: (name) => live.named(name) ?? noSuchNode(config.name, live.current(), name),
+    node: (name) => live.named(name) ?? otherNode(cluster, name),
     activeNode: async (options) =>
       await findActiveNode(config.name, live.current(), {
         ...options,
@@ -97,12 +100,23 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
     },
     operator: createOperator(config, { ...reach, cluster: () => cluster }),
     ...(tokens.stats === undefined ? {} : { authStats: tokens.stats }),
-    close: async () => {
-      await tokens.close();
-      await Promise.all([live.close(), lone?.close()]);
-    },
+    close: async () => await closeInTurn([tokens, clients], [live, lone]),
   };
   return cluster;
+}
+
+type Closable = { readonly close: () => Promise<unknown> } | undefined;
+
+/** Tokens are revoked over the connections, so those close last. */
+async function closeInTurn(tokens: readonly Closable[], connections: readonly Closable[]): Promise<void> {
+  for (const parts of [tokens, connections]) await Promise.all(parts.map(async (part) => await part?.close()));
+}
+
+function clientsOf(
+  { clients, name, namespace, tls }: ClusterAddress,
+  around: Omit<Parameters<typeof openClients>[1], "cluster" | "namespace" | "tls">,
+): ReturnType<typeof openClients> | undefined {
+  return clients && openClients(clients, { ...around, cluster: name, namespace, tls });
 }
 
 function loneAddressOf(
@@ -153,7 +167,8 @@ function transportsOf(
   };
 }
 
-function noSuchNode(cluster: string, nodes: readonly VaultNode[], name: string): never {
+function otherNode({ name: cluster, nodes, clients }: VaultCluster, name: string): VaultNode {
+  if (clients?.address?.name === name) return clients.address;
   const known = nodes.map((node) => node.name);
   throw new FailureError({
     reason: "not-found",

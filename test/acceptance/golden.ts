@@ -16,7 +16,7 @@ const BY_THE_CLOCK = /^sealwatch_(?:build_info|tokens|leases_expiring|lease_walk
  * Series of runbooks and their runs, which grow with every runbook, of parts, and of problems and outcomes, which are judged over several looks: they have tests
  * of their own (test/runs/metrics.test.ts, test/app/parts.test.ts, test/diagnosis).
  */
-const ELSEWHERE = /^sealwatch_(?:runs|run|runbook|part|problem|mount|requests_refused)(?:_|\{)/u;
+const ELSEWHERE = /^sealwatch_(?:runs|run|runbook|part|problem|expiry|mount|requests_refused)(?:_|\{)/u;
 
 /** Series that depend on the machine of the test, and on which node answered the others when they joined. */
 const BY_CHANCE = /^sealwatch_(?:host_|server_|logins_total|login_seconds_total)/u;

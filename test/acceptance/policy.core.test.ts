@@ -65,7 +65,11 @@ describeWith(["openbao", "openssl"], "the policy that sealwatch prints", () => {
       .split("\n")
       .filter((line) => line.startsWith("path "))
       // Optional, for namespaces and many mounts: test/deployments/namespaces.slow.test.ts runs with and without them.
-      .filter((line) => !/^path "(?:\+\/|sys\/(?:namespaces|leases\/lookup)\/")/u.test(line));
+      .filter((line) => !/^path "(?:\+\/|sys\/(?:namespaces|leases\/lookup)\/")/u.test(line))
+      // Optional, for expiry and evidence: the drill of clients-failing runs with exactly the printed policy.
+      .filter(
+        (line) => !/^path "(?:(?:sys\/mounts\/)?pki|auth\/\+\/config"|sys\/(?:locked-users|monitor)")/u.test(line),
+      );
     const lines = all.filter((line) => !ELSEWHERE.some((path) => line.startsWith(`path "${path}"`)));
     // Whatever stands here is in the policy, and this cluster is read whole without it.
     expect(all.length).toBe(lines.length + ELSEWHERE.length);
@@ -181,7 +185,7 @@ function runbookCalls(cluster: VaultCluster, { runbooks }: Settings, missing: st
   const steps = [...runbooks.values()].flatMap(({ runbook }) => allSteps({ runbook, included: {} }));
   const used = new Set(steps.flatMap(({ step }) => namesOf(step)));
   const reads = [...checks.values()]
-    .filter(({ name }) => used.has(name) && !name.startsWith("vault.database-"))
+    .filter(({ name }) => used.has(name) && !/^vault[.](?:database-|server-log)/u.test(name))
     .filter(({ policy }) => policy.length > 0 && concerns(policy))
     .map((check) => async () => await check.read(context, inputFor(check)));
   // A node that raft does not know is removed from nothing, but the server judges the policy before it looks.

@@ -94,6 +94,12 @@ export const PLAYS: readonly Play[] = [
         cluster.policy("unknown-so-far", [{ path: "*", capabilities: ["read", "list", "update", "sudo"] }]),
     },
   },
+  {
+    runbook: "clients-failing",
+    begin: { command: "runbook clients-failing prod" },
+    breakIt: ({ cluster }) => cluster.setPki("issuer too short"),
+    mend: { fix: ({ cluster }) => cluster.setPki("good") },
+  },
   { runbook: "first-look", begin: { command: "runbook first-look prod" } },
   { runbook: "high-latency", begin: { command: "runbook high-latency prod" } },
   { runbook: "irrevocable-leases", begin: { command: "runbook irrevocable-leases prod" } },

@@ -12,6 +12,7 @@ const ANSWERS: Readonly<Record<string, (question: Json | undefined) => unknown>>
       connection_details: { connection_url: "postgresql://{{username}}:{{password}}@db/orders", username: "vault" },
     },
   }),
+  "database/sealwatch-probe": () => ({ help: "" }),
   "database/static-roles": () => ({ data: { keys: ["app"] } }),
   "database/static-roles/app": () => ({ data: { username: "app", db_name: "orders" } }),
   "sys/ha-status": () => ({ data: { nodes: [] } }),
@@ -40,7 +41,7 @@ const ANSWERS: Readonly<Record<string, (question: Json | undefined) => unknown>>
     },
   }),
   "sys/namespaces": () => ({ data: { keys: [] } }),
-  "sys/mounts": () => ({ data: { "database/": { accessor: "database_1a2b3c4d" } } }),
+  "sys/mounts": () => ({ data: { "database/": { accessor: "database_1a2b3c4d", type: "database" } } }),
   "sys/auth": () => ({ data: { "userpass/": { accessor: "auth_userpass_1a2b3c4d" } } }),
   "sys/capabilities-self": (question) => ({
     data: Object.fromEntries((question as { paths: string[] }).paths.map((path) => [path, ["read"]])),
@@ -63,6 +64,7 @@ const ANSWERS: Readonly<Record<string, (question: Json | undefined) => unknown>>
 
 const STREAMS: Readonly<Record<string, string>> = {
   "sys/metrics": "# TYPE vault_expire_num_leases gauge\nvault_expire_num_leases 120\n",
+  "sys/monitor": "",
   "sys/leases/lookup/auth/userpass/": JSON.stringify({ data: { keys: ["login/"] } }),
   "sys/leases/lookup/auth/userpass/login/": JSON.stringify({ data: { keys: ["alice/"] } }),
   "sys/leases/lookup/database/": JSON.stringify({ data: { keys: ["creds/"] } }),

@@ -206,7 +206,7 @@ function nodeOf(held: FakeNode, world: World): VaultNode {
     const { path, token, signal, timeoutMs } = request;
     const changes = token === "operate" && path !== CAPABILITIES && path !== ANY_TOKEN_READS;
     const rule =
-      token === "none" || path === ANY_TOKEN_READS
+      token === "none" || path === ANY_TOKEN_READS || path.endsWith("/sealwatch-probe")
         ? {}
         : { [token === "read" ? "reads" : "operates"]: policyRuleOf(request) };
     const method = changes ? "change" : how === "stream" ? "stream" : "read";

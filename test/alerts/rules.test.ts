@@ -105,7 +105,13 @@ describe("the alerts", () => {
 
   it("have every label from which their runbook takes an input", async () => {
     for (const { name, says, runbook = "diagnose" } of PROBLEMS.filter(({ alert = "" }) => written.has(alert))) {
-      const labels = [undefined, "alertname", "vault_cluster", ...(says.includes("{node}") ? ["vault_node"] : [])];
+      const labels = [
+        undefined,
+        "alertname",
+        "vault_cluster",
+        "mount",
+        ...(says.includes("{node}") ? ["vault_node"] : []),
+      ];
       const missing = Object.values((await readRunbook(runbook)).inputs).filter(({ label }) => !labels.includes(label));
 
       expect({ name, missing }).toEqual({ name, missing: [] });

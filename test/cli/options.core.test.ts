@@ -58,6 +58,7 @@ const ANSWERS: Readonly<Record<string, string>> = {
 };
 const PRINTING: Readonly<Record<string, string>> = {
   status: "status",
+  expiry: "expiry",
   doctor: "doctor",
   "run verify": "run verify kept",
   "run export": "run export kept",

@@ -39,6 +39,8 @@ const EXAMPLES: Partial<Inputs> & Pick<Inputs, WithRequiredInput> = {
   "vault.database-rotate-root": { connection: "orders", mount: "database", user: "vault" },
   "vault.health": { node: TARGET },
   "vault.key-status": { node: TARGET },
+  "vault.mount-status": { mount: "database" },
+  "vault.server-log": { mount: "database", seconds: 2 },
   "vault.lease": { lease_id: "database/creds/readonly/1a2b3c4d" },
   "vault.lease-prefix": { prefix: "auth/userpass/login/alice" },
   "vault.leases": { prefix: "auth/userpass/login/alice/" },

@@ -75,5 +75,7 @@ export function isOnSuspicion({ path }: PolicyRule): boolean {
 }
 
 export function isUsedByFakes({ path }: PolicyRule): boolean {
+  // test/actions/checks/mount-status.test.ts has the other kinds of mount.
+  if (/^(?:sys\/mounts\/)?pki|^auth\/\+\/config$|^sys\/locked-users$/u.test(path)) return false;
   return !/^\+\/|^sys\/(?:namespaces|leases\/lookup)\/$/u.test(path);
 }

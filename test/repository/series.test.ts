@@ -46,7 +46,9 @@ describe("the series of the exporter", () => {
     // Only with runs, with schedules, with scheduled snapshots, with Slack, with a web configuration file and with something wrong: their tests are test/app/run-metrics.test.ts, test/app/schedules.test.ts, test/backup/take/agent.test.ts, test/slack/metrics, test/config/follow-web-config.test.ts and test/app/serve-faults.core.test.ts.
     const ofOthers =
       /^sealwatch_(?:slack_|part_|run_|runs_|runbook_|schedule_|snapshot_|approvals_|break_glass_|cluster_lock_)/u;
-    expect(elsewhere.filter((name) => !ofOthers.test(name)).toSorted()).toEqual([
+    // Only with a PKI or a canary: test/diagnosis/clients.
+    const ofClients = /^sealwatch_(?:canary|expiry)_/u;
+    expect(elsewhere.filter((name) => !ofOthers.test(name) && !ofClients.test(name)).toSorted()).toEqual([
       "sealwatch_misconfigured",
       // Only with clients: test/diagnosis/outcomes.
       "sealwatch_mount_failures_total",

@@ -47,6 +47,7 @@ function ruleOf(problem: Problem, takesNode: (runbook: string) => boolean): stri
   const { name, alert, severity, says, runbook = ANY_PROBLEM, settlesMs, needs } = problem;
   const link = `{{ $externalLabels.sealwatch_url }}/runbooks/${runbook}?cluster={{ $labels.vault_cluster | urlquery }}`;
   const node = `{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}`;
+  const mount = says.includes("{mount}") && runbook !== ANY_PROBLEM ? "&mount={{ $labels.mount | urlquery }}" : "";
   const labels = `vault_cluster, ${says.includes("{mount}") ? "mount" : "vault_node"}`;
   const isRecent = `
             and on (${labels}) max_over_time(sealwatch_problem{problem="${name}"}[1h])`;
@@ -63,7 +64,7 @@ function ruleOf(problem: Problem, takesNode: (runbook: string) => boolean): stri
         annotations:
           summary: ${quoted(inTemplate(says))}
           description: ${quoted(inTemplate(`Next: ${adviceOf(problem)}`))}
-          runbook_url: ${quoted(takesNode(runbook) ? link + node : link)}`;
+          runbook_url: ${quoted(takesNode(runbook) ? link + node : link + mount)}`;
 }
 
 /** `labels` is the template's variable for the labels of the problem's series. */

@@ -1,11 +1,9 @@
 import { z } from "zod";
+import { isCoreMount } from "../../diagnosis/clients/ask-mount.ts";
 import { defineCheck } from "../action.ts";
 import { counted } from "../sentence.ts";
 import { ALL_MOUNTS_POLICY, ALL_MOUNTS_WITHIN_MS, notChecked, readAllMounts } from "../shared/all-mounts.ts";
 import { nodeRead } from "../shared/calls.ts";
-
-/** A node cannot become active without these, and some of them report no version. */
-const CORE = /^(?:ns_)?(?:system|token|cubbyhole|identity|agent_registry)$/u;
 
 /** A server whose plugin is missing still becomes active and lists the mount, but every request to it fails. */
 export const mounts = defineCheck({
@@ -27,7 +25,7 @@ export const mounts = defineCheck({
     const { mounts: all, unread } = await readAllMounts(context, await context.cluster.activeNode(nodeRead(context)));
     const paths = (state: "none" | undefined): string[] =>
       all
-        .filter(({ type = "", running }) => running === state && !CORE.test(type))
+        .filter((mount) => mount.running === state && !isCoreMount(mount))
         .map(({ path }) => path)
         .sort();
     const [failed, untold] = [paths("none"), paths(undefined)];

@@ -3,6 +3,7 @@ import { Interval } from "../../runbook/schema.ts";
 import { Auth } from "./auth.ts";
 import { Backup } from "./backup/backup.ts";
 import { RestoreDrill } from "./backup/restore-drill.ts";
+import { Clients } from "./clients.ts";
 import { KmsKey } from "./kms-key.ts";
 import { Kubernetes } from "./kubernetes.ts";
 import { KeyHolders, ServerCommands } from "./site.ts";
@@ -154,6 +155,7 @@ export const Cluster = z.strictObject({
   keyHolders: KeyHolders.optional().describe(
     "Who holds key shares or recovery keys: names, or a group and how to reach it.",
   ),
+  clients: Clients.optional().describe("What clients depend on: their address, PKI mounts and tokens, and canaries."),
   backups: z.array(Backup).default([]),
   restoreDrill: RestoreDrill.optional().describe(
     "How `sealwatch drill restore` restores a backup into a scratch server.",

@@ -1,7 +1,9 @@
 import type { Fact } from "../fact.ts";
 import { auditDevices, auditing } from "./audit.ts";
 import { backups } from "./backups.ts";
+import { canaries } from "./canaries.ts";
 import { ceremonies } from "./ceremonies.ts";
+import { dependencies } from "./dependencies.ts";
 import { failingSeals, leaseQuotas, license, replication } from "./enterprise.ts";
 import { notForwarding } from "./forwarding.ts";
 import { kmsKeys } from "./kms-keys.ts";
@@ -29,7 +31,9 @@ export const FACTS = {
   auditing,
   backups,
   balancers,
+  canaries,
   ceremonies,
+  dependencies,
   failingSeals,
   gaugeNames,
   irrevocable,

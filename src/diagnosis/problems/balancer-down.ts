@@ -1,4 +1,5 @@
 import { isLed } from "../lead.ts";
+import { claimOf } from "../picture.ts";
 import { defineProblem } from "../problem.ts";
 
 export const balancerDown = defineProblem({
@@ -9,11 +10,14 @@ export const balancerDown = defineProblem({
   runbook: "diagnose",
   alert: "VaultBalancerDown",
   settlesMs: 60_000,
-  find: ({ last, lead }) =>
+  find: ({ last, lead, nodes }) =>
     (isLed(lead) ? (last.balancers?.value ?? []) : []).flatMap((view) => {
       if (view.contact !== "answers")
         return view.why.reason === "rate-limited" ? [] : [{ node: view.name, detail: view.why.message }];
       const { state } = view.word;
+      const ours = nodes.flatMap(({ kin, word }) => (kin === "ours" && word !== undefined ? [claimOf(word)] : []));
+      if (ours.length > 0 && ![undefined, ...ours].includes(claimOf(view.word)))
+        return [{ node: view.name, detail: "the node behind it belongs to another cluster" }];
       return ["sealed", "empty", "removed"].includes(state)
         ? [{ node: view.name, detail: `the node behind it is ${state}` }]
         : [];

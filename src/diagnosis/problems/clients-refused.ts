@@ -9,7 +9,7 @@ export const clientsRefused = defineProblem({
   says: "{cluster} refuses far more requests than usual, before they reach a mount.",
   helps:
     "Look for `permission denied` in the leader's audit log: it has the path and the client's address. Check that client for an expired token, a changed policy or a locked-out user.",
-  runbook: "diagnose",
+  runbook: "clients-failing",
   alert: "VaultClientsRefused",
   settlesMs: 60_000,
   needs: ["outcomes"],

@@ -4,6 +4,7 @@ import { auditDeviceFails } from "./audit-device-fails.ts";
 import { auditDeviceLeftOut } from "./audit-device-left-out.ts";
 import { balancerDown } from "./balancer-down.ts";
 import { brokenBackup } from "./broken-backup.ts";
+import { canaryFailing } from "./canary-failing.ts";
 import { certificateEnded } from "./certificate-ended.ts";
 import { certificateEndsSoon } from "./certificate-ends-soon.ts";
 import { certificateNotBegun } from "./certificate-not-begun.ts";
@@ -13,6 +14,7 @@ import { changedCluster } from "./changed-cluster.ts";
 import { clientCertificateRefused } from "./client-certificate-refused.ts";
 import { clientsRefused } from "./clients-refused.ts";
 import { clocksApart } from "./clocks-apart.ts";
+import { crlExpires } from "./crl-expires.ts";
 import { cutOffStandby } from "./cut-off-standby.ts";
 import { descriptorsLow } from "./descriptors-low.ts";
 import { diskFull } from "./disk-full.ts";
@@ -26,6 +28,7 @@ import { gaugesWithHost } from "./gauges-with-host.ts";
 import { hangingLeader } from "./hanging-leader.ts";
 import { hangingTakeover } from "./hanging-takeover.ts";
 import { irrevocableLeases } from "./irrevocable-leases.ts";
+import { issuerExpires } from "./issuer-expires.ts";
 import { keyServiceAway } from "./key-service-away.ts";
 import { keyringOld } from "./keyring-old.ts";
 import { kmsKeyDisabled } from "./kms-key-disabled.ts";
@@ -47,12 +50,14 @@ import { mixedVersions } from "./mixed-versions.ts";
 import { mountDegraded } from "./mount-degraded.ts";
 import { mountFailing } from "./mount-failing.ts";
 import { mountSlow } from "./mount-slow.ts";
+import { mountUnavailable } from "./mount-unavailable.ts";
 import { noAuditDeviceWrites } from "./no-audit-device-writes.ts";
 import { noLeader } from "./no-leader.ts";
 import { noStandby } from "./no-standby.ts";
 import { noTelemetry } from "./no-telemetry.ts";
 import { nodeWithoutStorage } from "./node-without-storage.ts";
 import { openCeremony } from "./open-ceremony.ts";
+import { pkiExpiryImminent } from "./pki-expiry-imminent.ts";
 import { quorumAtRisk } from "./quorum-at-risk.ts";
 import { refusingNode } from "./refusing-node.ts";
 import { rejectedShares } from "./rejected-shares.ts";
@@ -74,6 +79,8 @@ import { staleNode } from "./stale-node.ts";
 import { stalledStandby } from "./stalled-standby.ts";
 import { stoppedNode } from "./stopped-node.ts";
 import { storageDown } from "./storage-down.ts";
+import { tokenExpires } from "./token-expires.ts";
+import { tokenExpiryImminent } from "./token-expiry-imminent.ts";
 import { tooFewVoters } from "./too-few-voters.ts";
 import { twoLeaders } from "./two-leaders.ts";
 import { unaskedNode } from "./unasked-node.ts";
@@ -94,6 +101,7 @@ export const PROBLEMS: readonly Problem[] = [
   auditDeviceLeftOut,
   balancerDown,
   brokenBackup,
+  canaryFailing,
   certificateEnded,
   certificateEndsSoon,
   certificateNotBegun,
@@ -103,6 +111,7 @@ export const PROBLEMS: readonly Problem[] = [
   clientCertificateRefused,
   clientsRefused,
   clocksApart,
+  crlExpires,
   cutOffStandby,
   descriptorsLow,
   diskFull,
@@ -116,6 +125,7 @@ export const PROBLEMS: readonly Problem[] = [
   hangingLeader,
   hangingTakeover,
   irrevocableLeases,
+  issuerExpires,
   keyringOld,
   keyServiceAway,
   kmsKeyDisabled,
@@ -137,12 +147,14 @@ export const PROBLEMS: readonly Problem[] = [
   mountDegraded,
   mountFailing,
   mountSlow,
+  mountUnavailable,
   noAuditDeviceWrites,
   noLeader,
   noStandby,
   noTelemetry,
   nodeWithoutStorage,
   openCeremony,
+  pkiExpiryImminent,
   quorumAtRisk,
   refusingNode,
   rejectedShares,
@@ -164,6 +176,8 @@ export const PROBLEMS: readonly Problem[] = [
   stalledStandby,
   stoppedNode,
   storageDown,
+  tokenExpires,
+  tokenExpiryImminent,
   tooFewVoters,
   twoLeaders,
   unaskedNode,

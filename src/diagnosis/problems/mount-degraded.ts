@@ -9,7 +9,7 @@ export const mountDegraded = defineProblem({
   severity: "warning",
   says: "Far more requests than usual fail at {mount} of {cluster}.",
   helps: "Look for `error` at {mount} in the leader's audit log: it shows which role or client fails.",
-  runbook: "diagnose",
+  runbook: "clients-failing",
   alert: "VaultMountDegraded",
   settlesMs: 60_000,
   needs: ["outcomes"],

@@ -18,7 +18,7 @@ export const mountFailing = defineProblem({
   says: "Clients of {cluster} fail at {mount}: they keep trying, and nearly none succeeds.",
   helps:
     "Read the error that a client of {mount} gets. Then check what the mount depends on: its credentials, its backend, or its issuer. Do not restart a node for this.",
-  runbook: "diagnose",
+  runbook: "clients-failing",
   alert: "VaultMountFailing",
   // It is found only after 45 s of failures.
   settlesMs: 30_000,

@@ -16,7 +16,7 @@ export const mountSlow = defineProblem({
   helps:
     "Check that the leader reaches the backend of {mount}, such as its database or directory, and that it answers.",
   forbids: WHILE_HANGING,
-  runbook: "diagnose",
+  runbook: "clients-failing",
   alert: "VaultMountSlow",
   settlesMs: 60_000,
   needs: ["outcomes"],

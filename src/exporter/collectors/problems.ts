@@ -2,6 +2,7 @@ import { createDiagnosis, DIAGNOSIS_NATIVE, DIAGNOSIS_POLICY, type Diagnosis } f
 import type { Operation, Operations } from "../../diagnosis/facts/operations.ts";
 import { sealsInForce } from "../../diagnosis/on-purpose.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
+import { CLIENT_FAMILIES, clientFamilies } from "../client-families.ts";
 import { gauge, withSamples, type Collector, type Sample } from "../collector.ts";
 import { namespaceFamily, namespaceSealed } from "../namespace-family.ts";
 import { OUTCOME_FAMILIES, outcomeFamilies } from "../outcome-families.ts";
@@ -33,7 +34,16 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
   return {
     name: "problems",
     help: "What is wrong with the cluster, in the same words as everywhere in sealwatch.",
-    families: [problem, judged, withheld, operation, namespaceSealed, ...OUTCOME_FAMILIES, ...PROCESS_FAMILIES],
+    families: [
+      problem,
+      judged,
+      withheld,
+      operation,
+      namespaceSealed,
+      ...OUTCOME_FAMILIES,
+      ...PROCESS_FAMILIES,
+      ...CLIENT_FAMILIES,
+    ],
     policy: DIAGNOSIS_POLICY,
     native: DIAGNOSIS_NATIVE,
     async collect(context) {
@@ -66,6 +76,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
         namespaceFamily(judgement.namespaces),
         ...outcomeFamilies(judgement.outcomes),
         ...processFamilies(judgement.processes),
+        ...clientFamilies(judgement),
       ];
     },
   };

@@ -56,6 +56,8 @@ function changeTokens(world: World, change: Change, extra: ExtraFaults): void {
 function changeCredentials(world: World, change: Change): void {
   if (change.ceremony !== undefined) holdCeremony(world, change.ceremony);
   if (change.database !== undefined) world.state.system.database = change.database;
+  if (change.backend !== undefined) world.state.system.backend = change.backend;
+  if (change.pki !== undefined) world.state.system.pki = change.pki;
   if (change.keyring !== undefined) rotateKeyring(world.state, world.clock.now());
 }
 

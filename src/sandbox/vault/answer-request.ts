@@ -3,9 +3,11 @@ import { ANSWERS, errors, NO_CONTENT, type Route, type RouteContext, type Simula
 import { AUDIT_ROUTES } from "./routes/audit.ts";
 import { DATABASE_ROUTES } from "./routes/database.ts";
 import { KEY_ROUTES } from "./routes/keys.ts";
-import { LEASE_ROUTES } from "./routes/leases.ts";
+import { helpAnswer, LEASE_ROUTES } from "./routes/leases.ts";
 import { LOAD_ROUTES } from "./routes/load.ts";
+import { MONITOR_ROUTES } from "./routes/monitor.ts";
 import { NODE_ROUTES } from "./routes/node.ts";
+import { PKI_ROUTES } from "./routes/pki.ts";
 import { QUOTA_ROUTES } from "./routes/quotas.ts";
 import { RAFT_ROUTES } from "./routes/raft.ts";
 import { TOKEN_ROUTES } from "./routes/tokens.ts";
@@ -19,16 +21,22 @@ const ROUTES: readonly Route[] = [
   ...KEY_ROUTES,
   ...LEASE_ROUTES,
   ...LOAD_ROUTES,
+  ...MONITOR_ROUTES,
   ...NAMESPACE_ROUTES,
   ...NODE_ROUTES,
+  ...PKI_ROUTES,
   ...QUOTA_ROUTES,
   ...RAFT_ROUTES,
   ...TOKEN_ROUTES,
 ];
 
+/** Any valid token may ask for help. */
+const HELP: Route = { method: "GET", path: "*", needs: [], onStandby: "read", answer: helpAnswer };
+
 export function answerRequest(method: string, requested: string, asked: RouteContext): SimulatedAnswer {
   const place = answerWithoutStorage(requested, asked) ?? enterNamespace(asked, requested);
-  return "statusCode" in place ? place : answerFrom(ROUTES, method, place.path, { ...asked, ...place });
+  if ("statusCode" in place) return place;
+  return answerFrom(asked.query.has("help") ? [HELP] : ROUTES, method, place.path, { ...asked, ...place });
 }
 
 /** Checks the seal first, then the token, then which node has to answer, and then calls the route. */

@@ -81,6 +81,8 @@ type Controls = {
   readonly setKms: (available: boolean) => void;
   /** Makes the metrics show slow requests, or ends that. Requests really hang only in rehearsals. */
   readonly setSlowness: (slowness: Slowness) => void;
+  /** Mounts `pki/`, or changes its dates. */
+  readonly setPki: (pki: NonNullable<ClusterState["system"]["pki"]>) => void;
   readonly setLeases: (leases: ClusterState["leases"]) => void;
 };
 
@@ -168,7 +170,7 @@ export function createControls(world: World): Controls {
   return { ...nodeControls(world), ...clusterControls(world) };
 }
 
-type ClusterControl = "leader" | "setLatency" | "setStorage" | "setKms" | "setLeases" | "setSlowness";
+type ClusterControl = "leader" | "setLatency" | "setStorage" | "setKms" | "setLeases" | "setSlowness" | "setPki";
 
 function nodeControls(world: World): Omit<Controls, ClusterControl> {
   const { state } = world;
@@ -233,6 +235,9 @@ function clusterControls(world: World): Pick<Controls, ClusterControl> {
     },
     setSlowness: (slowness) => {
       state.system.slowness = slowness;
+    },
+    setPki: (pki) => {
+      state.system.pki = pki;
     },
     setLeases: (leases) => {
       state.leases = leases;

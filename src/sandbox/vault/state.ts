@@ -116,6 +116,10 @@ type SystemState = {
   keyring: { readonly term: number; readonly installedAt: Timestamp; readonly encryptions: number };
   /** What is wrong with the connection `database/config/orders`; default: nothing. */
   database?: (typeof DATABASE_FAULTS)[number];
+  /** With it, a PKI is mounted at `pki/`. */
+  pki?: (typeof PKI_STATES)[number];
+  /** What the database behind `database/` does to Vault's requests; default: it works. */
+  backend?: (typeof BACKEND_STATES)[number];
   rootGeneration: Ceremony | undefined;
   rekey: Ceremony | undefined;
   /** The servers' configuration lets key holders make a root token without logging in. */
@@ -128,6 +132,10 @@ type SystemState = {
 export type NamespaceState = { state: "unsealed" | "sealed" | "locked"; authMethods: readonly string[] };
 
 export const DATABASE_FAULTS = ["none", "down", "password in url", "user shared", "unverified"] as const;
+
+export const PKI_STATES = ["good", "issuer too short", "crl expired"] as const;
+
+export const BACKEND_STATES = ["works", "refuses", "hangs"] as const;
 
 /** A key ceremony in progress. */
 type Ceremony = { readonly nonce: string; readonly shares: number; readonly threshold: number; progress?: number };

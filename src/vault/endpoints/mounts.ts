@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { withChildNamespaces } from "../../lib/vault-policy.ts";
 import type { CallOptions } from "../call.ts";
-import { enveloped, type Endpoint } from "../endpoint.ts";
+import { enveloped, escapePath, PACE, type Endpoint } from "../endpoint.ts";
 import type { VaultNode } from "../node.ts";
 import { inNamespace } from "./namespaces.ts";
 
@@ -38,6 +38,9 @@ export const sysMounts = mountTable("sys/mounts", "");
  */
 export const sysAuthMethods = mountTable("sys/auth", "auth/");
 
+/** Both tables for the diagnosis. Checks, which must see a change at once, use those above. */
+export const pacedMountTables = [sysMounts, sysAuthMethods].map((table) => ({ ...table, pace: PACE.state }));
+
 function mountTable(path: string, prefix: string): Endpoint<readonly Mount[]> {
   // Vault repeats the table at the top of the answer, but there it is mixed with keys that are not mounts.
   const answer = enveloped(z.record(z.string(), MountEntry)).transform((table) =>
@@ -55,4 +58,13 @@ export const MOUNTS_POLICY = withChildNamespaces([
 export async function readMounts(node: VaultNode, namespace: string, call: CallOptions): Promise<readonly Mount[]> {
   const tables = [sysMounts, sysAuthMethods].map(async (table) => await node.read(inNamespace(namespace, table), call));
   return (await Promise.all(tables)).flat();
+}
+
+/**
+ * Asks a mount's plugin for help on a path that it does not have. Any valid token may do that, and it touches neither
+ * storage nor the plugin's backend. A plugin that runs answers 404, or 200 if it takes every path.
+ */
+export function mountHelp(mount: string): Endpoint<unknown> {
+  const path = escapePath(`${mount}sealwatch-probe`);
+  return { path, query: { help: "1" }, token: "read", pace: PACE.state, answer: z.object({ help: z.string() }) };
 }

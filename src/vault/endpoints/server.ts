@@ -150,3 +150,14 @@ export const sysHostInfo: Endpoint<HostInfo> = {
   pace: PACE.state,
   answer: enveloped(HostInfo),
 };
+
+/**
+ * `GET sys/monitor` (`read`): this very node's log from now on, one JSON object a line, until the caller leaves. It
+ * does not change the level of the server's own log. THE LINES MAY HOLD SECRETS.
+ */
+export const sysMonitor: StreamedEndpoint = {
+  path: "sys/monitor",
+  query: { log_level: "debug", log_format: "json" },
+  token: "read",
+  maxBytes: 4 * 1024 * 1024,
+};

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
+import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { parseAnswer, type CallOptions, type VaultTransport } from "../call.ts";
 import { enveloped, parseGoTime, PACE, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
 import { isRootOnly, namespacePath } from "./namespaces.ts";
@@ -184,11 +185,22 @@ const FoundToken = z
 export type FoundToken = Parsed<typeof FoundToken>;
 
 /**
- * `POST auth/token/lookup-accessor` (`update`); an unknown accessor is `not-found`. The policy for it shows every
- * token: DO NOT GRANT IT to a token that only monitors.
+ * `POST auth/token/lookup-accessor` (`update`); an unknown accessor is `not-found`. The policy for it shows any
+ * token whose accessor is known: a token that only monitors gets it only for `clients.tokens`.
  */
 export function tokenByAccessor(accessor: string): Endpoint<FoundToken> {
   return { path: "auth/token/lookup-accessor", token: "read", question: { accessor }, answer: enveloped(FoundToken) };
+}
+
+export const TOKEN_LOOKUP_POLICY: PolicyRule = {
+  path: "auth/token/lookup-accessor",
+  capabilities: ["update"],
+  isOptional: true,
+};
+
+/** The same path, read only for how long the token lives. For the tokens that the configuration names. */
+export function tokenLifeByAccessor(accessor: string): Endpoint<OwnToken> {
+  return { ...tokenByAccessor(accessor), pace: PACE.state, answer: enveloped(OwnToken) };
 }
 
 /** Leaves time for the revocation to arrive: Vault accepts none for a token that has expired. */

@@ -4,6 +4,7 @@ export type Machines = Readonly<
 > & {
   readonly slowDisk: (isSlow: boolean) => Promise<void> | void;
   readonly setKms?: (isAvailable: boolean) => void;
+  readonly setPki?: (state: "good" | "issuer too short") => void;
   readonly unsealed: () => Promise<readonly string[]>;
   readonly leader: string;
   readonly standby: string;
@@ -132,3 +133,12 @@ export const WITH_AUTO_UNSEAL: readonly Emergency[] = [
     limits: { messages: 5, words: 275, wordsBeforeFix: 190, clicks: 4, cardWords: 65 },
   },
 ];
+
+/** Held to the limits of high-latency. */
+export const OF_CLIENTS: Emergency = {
+  runbook: "clients-failing",
+  breakIt: ({ setPki }) => setPki?.("issuer too short"),
+  work: { fix: ({ setPki }) => setPki?.("good") },
+  fix: "fix",
+  limits: { messages: 4, words: 220, wordsBeforeFix: 100, clicks: 2, cardWords: 65 },
+};

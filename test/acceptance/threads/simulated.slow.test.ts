@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { expect, it } from "@jest/globals";
 import { openPage, PHONE, startChromium } from "../../web/browser.ts";
 import { startPlays, type PlaysWorld } from "../slack-plays-world.ts";
-import { FIVE, WITH_AUTO_UNSEAL, type Figures, type Machines } from "./five.ts";
+import { FIVE, OF_CLIENTS, WITH_AUTO_UNSEAL, type Figures, type Machines } from "./five.ts";
 import { browserHands, protocolHands } from "./hands.ts";
 import { measureThread } from "./measure.ts";
 
@@ -27,7 +27,7 @@ function machinesOf({ cluster }: PlaysWorld): Machines {
 }
 
 it.concurrent.each(
-  [...FIVE, ...WITH_AUTO_UNSEAL].map((each) => [`${each.runbook} ${each.variant ?? ""}`.trim(), each]),
+  [...FIVE, ...WITH_AUTO_UNSEAL, OF_CLIENTS].map((each) => [`${each.runbook} ${each.variant ?? ""}`.trim(), each]),
 )(
   "the thread of %s stays within its limits",
   async (name, emergency) => {

@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { ClusterExam, OperatorTrial } from "../../../src/cli/doctor/examine.ts";
 import { BY_RULE, type Rule } from "../../../src/cli/doctor/rule.ts";
 import * as backupRules from "../../../src/cli/doctor/rules/backups.ts";
+import * as clientRules from "../../../src/cli/doctor/rules/clients.ts";
 import * as clusterRules from "../../../src/cli/doctor/rules/cluster.ts";
 import { rules } from "../../../src/cli/doctor/rules/index.ts";
 import * as metricsRules from "../../../src/cli/doctor/rules/metrics.ts";
@@ -32,7 +33,9 @@ function said(name: string, judged: ClusterExam): readonly string[] {
 
 describe("rules", () => {
   it("are every rule of the folder, each with a name of its own", () => {
-    const defined = [backupRules, clusterRules, metricsRules, tokenRules].flatMap((file) => Object.values<Rule>(file));
+    const defined = [backupRules, clientRules, clusterRules, metricsRules, tokenRules].flatMap((file) =>
+      Object.values<Rule>(file),
+    );
     expect(rules.map(({ name }) => name).sort()).toEqual([...new Set(defined.map(({ name }) => name))].sort());
   });
 

@@ -41,6 +41,8 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
   "break-glass-root": (end) => lookUp(end, MADE_ROOT_TOKEN) === 403,
   "certificate-expiry": (end) =>
     known(end).every(({ name }) => ["good", "none"].includes(end.stage.cluster.certificateOf(name))),
+  "clients-failing": ({ state: { system } }) =>
+    (system.pki ?? "good") === "good" && (system.backend ?? "works") === "works",
   diagnose: isLed,
   // Vault's standbys do not report their disks, so there the run takes a person's word, and says so.
   "disk-full": (end) =>

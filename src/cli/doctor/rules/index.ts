@@ -1,5 +1,6 @@
 import type { Rule } from "../rule.ts";
 import { backups } from "./backups.ts";
+import { clients } from "./clients.ts";
 import { certificate, clock, identity, leader, members, problems, reachable, sealed, version } from "./cluster.ts";
 import { metricsAccess, telemetry } from "./metrics.ts";
 import { operator, permissions, token } from "./tokens.ts";
@@ -15,6 +16,7 @@ export const rules: readonly Rule[] = [
   clock,
   version,
   problems,
+  clients,
   backups,
   token,
   permissions,

@@ -39,7 +39,7 @@ export const LEASE_ROUTES: readonly Route[] = [
     path: "sys/mounts",
     needs: ["read"],
     onStandby: "read",
-    answer: (context) => tableAnswer(SECRETS_ENGINES, "", context),
+    answer: (context) => tableAnswer(enginesOf(context.state), "", context),
   },
   {
     method: "GET",
@@ -148,7 +148,21 @@ export function isMounted(state: ClusterState, whole: string): boolean {
   const { namespace, path } = splitNamespace(state, whole);
   const { authMethods } = tablesOf(state, namespace);
   const [root = "", method = ""] = path.split("/");
-  return root === "auth" ? authMethods.includes(method) : SECRETS_ENGINES.includes(root);
+  return root === "auth" ? authMethods.includes(method) : enginesOf(state).includes(root);
+}
+
+function enginesOf({ system }: ClusterState): readonly string[] {
+  return system.pki === undefined ? SECRETS_ENGINES : [...SECRETS_ENGINES, "pki"];
+}
+
+/** No simulated plugin has help on any path. */
+export function helpAnswer(context: RouteContext): SimulatedAnswer {
+  const { state, path, namespace = "" } = context;
+  const [root = "", method = ""] = path.split("/");
+  const runs = isMounted(state, namespace + path) && runningVersion(root === "auth" ? method : root, context) !== "";
+  return runs
+    ? ANSWERS.unsupported
+    : errors(404, `no handler for route "${path}". route entry found, but backend is nil.`);
 }
 
 /** Empty for a plugin that did not load. */

@@ -5,6 +5,10 @@ import { enveloped, raw, type Route, type RouteContext, type SimulatedAnswer } f
 /** How many requests a noisy client has in flight. */
 const CROWD = 20;
 
+/** The requests that wait for a database that does not answer. */
+const HANGING = Array.from({ length: 12 }, () => "database/creds/app");
+const HANGING_MS = 44_100;
+
 const OWN_PATH = "sys/in-flight-req";
 
 const GIB = 2 ** 30;
@@ -29,12 +33,13 @@ function metricsAnswer({ state, node, query, now }: RouteContext): SimulatedAnsw
 function inFlightAnswer({ state, node, token, now }: RouteContext): SimulatedAnswer {
   const crowded = state.system.slowness === "client" && state.leader === node.name;
   const paths = [OWN_PATH, ...Array.from({ length: crowded ? CROWD : 0 }, (_, index) => `secret/app/${index}`)];
+  const hanging = state.system.backend === "hangs" && state.leader === node.name ? HANGING : [];
   return raw(
     Object.fromEntries(
-      paths.map((path) => [
+      [...paths, ...hanging].map((path) => [
         randomUUID(),
         {
-          start_time: new Date(now - 100).toISOString(),
+          start_time: new Date(now - (hanging.includes(path) ? HANGING_MS : 100)).toISOString(),
           client_remote_address: "192.0.2.7:41000",
           request_path: `/v1/${path}`,
           request_method: "GET",

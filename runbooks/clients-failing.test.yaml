@@ -1,0 +1,106 @@
+# yaml-language-server: $schema=../docs/runbook-test.schema.json
+runbook: clients-failing
+inputs: { cluster: prod }
+tests:
+  - name: nothing fails, and no cause is made up
+    cluster: { faults: [{ pki: good }] }
+    expect:
+      neverReaches: [status, fix, fix_unwatched]
+      outcome: stopped
+      says: [start this runbook again with its path]
+
+  - name: a mount that works is not blamed
+    inputs: { mount: /pki }
+    cluster: { faults: [{ pki: good }, { backend: refuses }] }
+    expect:
+      reaches: [status, log, nothing]
+      outcome: stopped
+      says: ["No request to `pki/` hangs"]
+
+  - name: nobody leads because nodes are sealed
+    cluster: { faults: [{ seal: [vault-1, vault-2] }] }
+    expect:
+      reaches: [leaderless]
+      outcome: stopped
+      says: [Start the runbook sealed-node.]
+
+  - name: a role's TTL reaches past its issuer, and a new issuer ends that
+    cluster: { faults: [{ pki: issuer too short }] }
+    changes: [{ when: fix, after: 1m, do: [{ pki: good }] }]
+    expect:
+      neverReaches: [log, fix_unwatched]
+      outcome: resolved
+      says: ["role web of pki/ cannot issue since", "its TTL of 1d reaches past the issuer's expiry"]
+      commands: [bao write pki/config/issuers default=NEW_ISSUER]
+
+  - name: a published CRL has expired, and skipping the fix resolves nothing
+    cluster: { faults: [{ pki: crl expired }] }
+    people: [{ at: fix, skip: not my PKI }]
+    expect:
+      outcome: stopped
+      says: ["CRL of issuer root of pki/ expired on", Not fixed]
+      commands: [bao read pki/crl/rotate]
+
+  - name: a plugin did not load
+    cluster: { faults: [{ mount: ldap }] }
+    changes: [{ when: fix, after: 1m, do: [{ upgrade: { vault-1: 2.6.2 } }, { unseal: vault-1 }, { lead: vault-1 }] }]
+    expect:
+      outcome: resolved
+      says: ["auth/ldap/ fails: its plugin is not loaded.", Do not disable the mount]
+      commands: [bao plugin reload -mounts=auth/ldap/]
+
+  - name: the log says that the database refuses Vault's password
+    inputs: { mount: database/creds/app }
+    cluster: { faults: [{ backend: refuses }] }
+    changes: [{ when: fix_unwatched, after: 1m, do: [{ backend: works }] }]
+    people: [{ at: fix_unwatched, confirm: true, after: 2m }]
+    expect:
+      outcome: resolved
+      says: [password authentication failed for user]
+      commands: [bao write database/config/orders password=@FILE]
+
+  - name: a person's word does not count while the log still has the error
+    inputs: { mount: database }
+    cluster: { faults: [{ backend: refuses }] }
+    people: [{ at: fix_unwatched, confirm: true }]
+    expect:
+      outcome: stopped
+      says: [the log still has]
+
+  - name: requests hang at a mount that nobody named
+    cluster: { faults: [{ backend: hangs }] }
+    people: [{ at: fix_unwatched, skip: not my database }]
+    expect:
+      neverReaches: [log]
+      outcome: stopped
+      says: ["wait for orders (db.example:5432), the oldest for 44s", Do not step down, still hang]
+
+  - name: the path is no mount
+    inputs: { mount: databse }
+    people: [{ at: fix_unwatched, abort: a typing mistake }]
+    expect:
+      outcome: aborted
+      says: [Nothing is mounted at databse/.]
+
+  - name: the token may read nothing, so nothing is called healthy
+    inputs: { mount: database }
+    cluster: { faults: [{ backend: refuses }, { deny: reading }] }
+    expect:
+      reaches: [nothing]
+      outcome: stopped
+      says: [Not known whether clients fail]
+
+  - name: the evidence cannot be read, and the diagnosis still leads to the fix
+    cluster: { faults: [{ pki: issuer too short }] }
+    changes:
+      - { when: waiting, do: [{ audit: fails }] }
+      - { when: fix, after: 1m, do: [{ audit: works }, { pki: good }] }
+    expect:
+      failures:
+        [
+          { step: waiting, reason: server-error },
+          { step: status, reason: server-error },
+          { step: log, reason: server-error },
+        ]
+      outcome: resolved
+      says: [Create or import a new issuer]

@@ -1,0 +1,72 @@
+import { z } from "zod";
+import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
+import type { FoundProblem, Judgement } from "../../diagnosis/judge.ts";
+import { problemSentence } from "../../diagnosis/told-cluster.ts";
+import { defineCheck } from "../action.ts";
+import { requiredService } from "../services.ts";
+import { asPrefix, OptionalMount } from "../shared/clients/find-mount.ts";
+
+/** Failures that clients meet while the nodes may be healthy. Of several, the first is worked on. */
+const OF_CLIENTS: readonly string[] = [
+  "mount-failing",
+  "mount-slow",
+  "mount-unavailable",
+  "pki-expiry-imminent",
+  "token-expiry-imminent",
+  "canary-failing",
+  "mount-degraded",
+  "clients-refused",
+  "requests-fail",
+];
+
+export const clusterClientProblems = defineCheck({
+  name: "cluster.client-problems",
+  summary: "Say which clients fail, and at which mount",
+  input: z.strictObject({ mount: OptionalMount }),
+  output: z.object({
+    state: z.enum(["there", "not-there", "unknown"]).describe("Whether clients fail."),
+    problem: z.string().describe("The name of the first such problem; empty if there is none."),
+    mount: z.string().describe("The given mount, or else that problem's mount or its canary's path; may be empty."),
+    says: z.string().describe("That problem in a sentence, or why it is not known whether there is one."),
+    helps: z.string().describe("What helps against it."),
+    others: z.int().describe("How many more such problems there are."),
+  }),
+  sentence: ({ says }) => says,
+  policy: DIAGNOSIS_POLICY,
+  read: async ({ cluster, services, signal }, { mount: typed }) => {
+    const diagnose = requiredService(services.diagnose, {
+      task: "say which clients fail",
+      lack: "this program does not diagnose",
+      advice: "run sealwatch status",
+    });
+    const judgement = await diagnose(cluster, { signal });
+    const wanted = asPrefix(typed);
+    const found = OF_CLIENTS.flatMap((name) =>
+      [...judgement.problems, ...judgement.consequences].filter(
+        (each) => each.name === name && concerns(placeOf(each, judgement), wanted),
+      ),
+    );
+    const [first] = found;
+    if (first !== undefined) {
+      const told = { problem: first.name, says: problemSentence(first), helps: first.helps, others: found.length - 1 };
+      return { state: "there" as const, mount: wanted || placeOf(first, judgement), ...told };
+    }
+    const doubt = judgement.unknown.find(({ name, isNeverTold }) => OF_CLIENTS.includes(name) && isNeverTold !== true);
+    const says =
+      doubt === undefined
+        ? `sealwatch sees no failing clients${wanted && ` at ${wanted}`}.`
+        : `Not known whether clients fail: ${doubt.why}.`;
+    const state = doubt === undefined ? ("not-there" as const) : ("unknown" as const);
+    return { state, problem: "", mount: wanted, says, helps: "", others: 0 };
+  },
+});
+
+function placeOf({ name, node, mount }: FoundProblem, { clients }: Judgement): string {
+  const canary = name === "canary-failing" ? clients?.canaries.find((each) => each.name === node) : undefined;
+  return mount ?? asPrefix(canary?.path ?? "");
+}
+
+function concerns(place: string, wanted: string): boolean {
+  if (wanted === "" || place === "") return wanted === "";
+  return [wanted, `auth/${wanted}`].some((each) => place.startsWith(each) || each.startsWith(place));
+}

@@ -1,0 +1,94 @@
+import { z } from "zod";
+import { parseJson } from "../../../lib/json.ts";
+import { plain } from "../../../lib/plain-text.ts";
+import { redact } from "../../../lib/secret.ts";
+import type { Mount } from "../../../vault/endpoints/mounts.ts";
+
+/** Lines that differ only in ids and numbers. `text` is redacted. */
+export type LogGroup = { readonly text: string; readonly count: number; readonly isOfMount: boolean };
+
+const Line = z.looseObject({
+  "@level": z.string(),
+  "@message": z.string(),
+  "@module": z.string().default(""),
+  error: z.string().optional().catch(undefined),
+  err: z.string().optional().catch(undefined),
+});
+
+const MAX_LINE = 16_384;
+const MAX_TEXT = 200;
+const MAX_START = 50;
+
+/** Plugins report a refused login only at the level debug. */
+const FAILURE = /\b(?:error|fail(?:ed|ure)?|unauthorized|denied|refused|invalid|unable|cannot)\b/iu;
+
+/**
+ * Groups the failures in a server's log: those of the mount first, then the most frequent. Of a line, only message and
+ * error are kept, because its other fields name leases, users and paths of secrets.
+ */
+export function groupLog(log: string, mount: Pick<Mount, "path" | "accessor"> | undefined): readonly LogGroup[] {
+  const groups = new Map<string, LogGroup>();
+  for (const raw of log.split("\n")) {
+    const line = raw.length > MAX_LINE ? undefined : Line.safeParse(parseJson(raw)).data;
+    if (line === undefined) continue;
+    const said = [line["@message"], line.error ?? line.err].filter(Boolean).join(": ");
+    if (!["warn", "error"].includes(line["@level"]) && !FAILURE.test(said)) continue;
+    const isOfMount = mount !== undefined && Object.values(line).some((value) => names(value, mount));
+    const key = `${isOfMount} ${said.replaceAll(/\S*\d\S*/gu, "#")}`;
+    const { text = readable(said), count = 0 } = groups.get(key) ?? {};
+    groups.set(key, { text, count: count + 1, isOfMount });
+  }
+  return [...groups.values()].toSorted(
+    (left, right) => Number(right.isOfMount) - Number(left.isOfMount) || right.count - left.count,
+  );
+}
+
+/** A plugin's logger is named after its mount's accessor, and a lease after its path. */
+function names(value: unknown, { path, accessor }: Pick<Mount, "path" | "accessor">): boolean {
+  return typeof value === "string" && (value.startsWith(path) || (accessor !== "" && value.includes(accessor)));
+}
+
+const ASSIGNED =
+  /\b(\w*(?:pass(?:word|wd)?|pwd|token|secret|signature|credential|key|authorization)\w*\\?"?\s*[=:]\s*)(?:\\?"[^"]*"?|'[^']*'?|(?:bearer |basic )\S+|(?<==)[^\s&`"]+)/giu;
+/** A statement that a database quotes: `PASSWORD 'x'`, `IDENTIFIED BY "x"`. */
+const IN_STATEMENT = /\b(password|identified by)\s+(?:'[^']*'?|"[^"]*"?)/giu;
+/** The DSN of MySQL's driver, which has no scheme. */
+const IN_DSN = /(?<=:)[^\s:@]+(?=@\w*\()/gu;
+/** Long and mixed enough to be a key that no rule knows. */
+const RANDOM = /(?<![\w+=-])(?=[\w+=-]*\d)(?=[\w+=-]*[a-z])[\w+=-]{20,}/giu;
+
+/** Go wraps errors from the outside in, so a long text keeps its start and its end. Redacts before it cuts. */
+function readable(said: string): string {
+  const text = redact(plain(said).replaceAll(/\s+/gu, " "))
+    .replaceAll(ASSIGNED, "$1<redacted>")
+    .replaceAll(IN_STATEMENT, "$1 <redacted>")
+    .replaceAll(IN_DSN, "<redacted>")
+    .replaceAll(RANDOM, "<redacted>")
+    .replaceAll("`", "'")
+    .trim();
+  if (text.length <= MAX_TEXT) return text;
+  const start = text.slice(0, MAX_START).replace(/: .*|\s\S*$/u, "");
+  const end = text.slice(MAX_START + 4 - MAX_TEXT).replace(/^.{0,60}?: /u, "");
+  return `${start}: … ${end}`.toWellFormed();
+}
+
+export const LOG_CAUSES = ["descriptors", "tls", "credentials", "unreachable", "exhausted", "other"] as const;
+
+/** In the words of Go's network code, of databases, directories and cloud APIs. The first that fits counts. */
+const SIGNS: readonly (readonly [(typeof LOG_CAUSES)[number], RegExp])[] = [
+  ["descriptors", /too many open files/iu],
+  ["tls", /x509:|tls: /iu],
+  ["exhausted", /too many (?:connections|clients|requests)|connection slots|throttl|rate exceeded|limitexceeded/iu],
+  [
+    "credentials",
+    /authentication failed|(?<!login )unauthori[sz]ed|access ?denied|invalid credentials|login failed|forbidden|permission denied|expiredtoken|invalidclienttokenid|invalid_client/iu,
+  ],
+  [
+    "unreachable",
+    /connection re(?:fused|set)|no such host|no route|unreachable|i\/o timeout|timed out|deadline exceeded/iu,
+  ],
+];
+
+export function causeIn(text: string): (typeof LOG_CAUSES)[number] {
+  return SIGNS.find(([, sign]) => sign.test(text))?.[0] ?? "other";
+}

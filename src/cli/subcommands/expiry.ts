@@ -1,0 +1,85 @@
+import { loginDependencies, openClusters } from "../../app/clusters.ts";
+import { createTerminalDiagnosis } from "../../app/diagnose.ts";
+import type { ConfigSettings } from "../../app/load-settings.ts";
+import { expiryTitle, type Expiry } from "../../diagnosis/clients/expiry.ts";
+import type { Judgement } from "../../diagnosis/judge.ts";
+import { formatDuration } from "../../lib/duration.ts";
+import { formatIsoTime, formatMinute } from "../../lib/iso-time.ts";
+import { silentLogger } from "../../lib/logger.ts";
+import { whyNoCluster } from "../choose-cluster.ts";
+import { EXIT, table, type Io } from "../io.ts";
+import type { Env } from "../settings.ts";
+
+type ExpiryOptions = { readonly cluster: string | undefined; readonly env: Env; readonly json: boolean };
+
+type Row = Expiry & { readonly cluster: string; readonly now: number };
+
+export async function expiry(io: Io, settings: ConfigSettings, { cluster, env, json }: ExpiryOptions): Promise<number> {
+  const wanted = settings.config.clusters.filter(({ name }) => cluster === undefined || name === cluster);
+  if (wanted.length === 0) {
+    io.err(`sealwatch expiry: ${whyNoCluster(settings, cluster ?? "")}`);
+    return EXIT.badInput;
+  }
+  const judgements = await readClusters({ ...settings.config, clusters: wanted }, env);
+  const rows = judgements
+    .flatMap(({ cluster: name, at, clients }) =>
+      (clients?.expiries ?? []).map((each): Row => ({ ...each, cluster: name, now: at })),
+    )
+    .toSorted((left, right) => left.at - right.at);
+  const unread = judgements.flatMap((each) => gapsOf(each).map((why) => ({ cluster: each.cluster, why })));
+  if (json) io.out(JSON.stringify({ expiries: rows.map(toReport), unread }, undefined, 2));
+  else for (const line of [...render(rows), ...unread.map((each) => `${each.cluster}: ${each.why}`)]) io.out(line);
+  const isWhole = judgements.every(({ clients }) => clients?.unread === undefined);
+  return isWhole ? EXIT.fine : EXIT.failed;
+}
+
+async function readClusters(config: ConfigSettings["config"], env: Env): Promise<readonly Judgement[]> {
+  const { identityMemory, readAnew } = createTerminalDiagnosis(config, env);
+  const login = loginDependencies(env, silentLogger);
+  // A list must not make the canaries log in.
+  const entries = config.clusters.map(({ clients, ...rest }) => ({
+    ...rest,
+    clients: clients && { ...clients, canaries: [] },
+  }));
+  const clusters = openClusters(entries, { env, identityMemory, logger: silentLogger, login });
+  try {
+    await clusters.discover();
+    const { signal } = new AbortController();
+    return await Promise.all(clusters.all.map(async (each) => await readAnew(each, { signal })));
+  } finally {
+    await clusters.close();
+  }
+}
+
+function gapsOf({ clients }: Judgement): readonly string[] {
+  const gaps = (clients?.dependencies ?? []).flatMap(({ subject, found }) => {
+    if (found?.gap === undefined) return [];
+    return found.gap === "denied"
+      ? [`the roles of ${subject} are not checked; \`sealwatch doctor\` says what to add to the policy`]
+      : [`${subject} has more issuers or roles than are read`];
+  });
+  return [...(clients?.unread === undefined ? [] : [`the list is incomplete: ${clients.unread}`]), ...gaps];
+}
+
+function toReport({ cluster, kind, subject, name, at, note, isGone }: Row) {
+  return {
+    cluster,
+    dependency: kind,
+    subject,
+    item: name,
+    expires: formatIsoTime(at),
+    gone: isGone === true,
+    note: note ?? null,
+  };
+}
+
+function render(rows: readonly Row[]): readonly string[] {
+  if (rows.length === 0) return ["No expiry date was found."];
+  const cells = rows.map((row) => {
+    const { cluster, at, now, note, isGone } = row;
+    const left = at > now ? formatDuration(at - now) : "expired";
+    const title = `${expiryTitle(row)}${note === undefined ? "" : ` (${note})`}`;
+    return [isGone === true ? "-" : formatMinute(at), isGone === true ? "gone" : left, cluster, title];
+  });
+  return table([["EXPIRES (UTC)", "LEFT", "CLUSTER", "WHAT"], ...cells]);
+}

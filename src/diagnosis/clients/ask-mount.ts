@@ -1,0 +1,34 @@
+import { FailureError, statusCodeOf, toFailure } from "../../lib/failure.ts";
+import type { CallOptions } from "../../vault/call.ts";
+import { mountHelp, type Mount } from "../../vault/endpoints/mounts.ts";
+import type { VaultNode } from "../../vault/node.ts";
+
+/** A node cannot become active without these, and some of them report no version. */
+const CORE = /^(?:ns_)?(?:system|token|cubbyhole|identity|agent_registry)$/u;
+
+export function isCoreMount({ type = "" }: Pick<Mount, "type">): boolean {
+  return CORE.test(type);
+}
+
+/**
+ * Sends a harmless request to a mount's plugin. Returns why the mount fails it, or undefined if it answers. Throws if
+ * the failure is not the mount's.
+ */
+export async function askMount(
+  node: Pick<VaultNode, "read">,
+  mount: string,
+  call: CallOptions,
+): Promise<string | undefined> {
+  try {
+    await node.read(mountHelp(mount), call);
+    return undefined;
+  } catch (error) {
+    if (toFailure(error).message.includes("no handler for route")) return "its plugin is not loaded";
+    if (statusCodeOf(error) === 404) return undefined;
+    if (error instanceof FailureError && error.internalError !== undefined) {
+      if (error.internalError === "internal error") throw error;
+      return `its plugin answers "${error.internalError}"`;
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,57 @@
+import { cacheAge, type Timestamp } from "../../lib/clock.ts";
+import { refusal, toFailure } from "../../lib/failure.ts";
+import type { ClientCanary } from "../../vault/cluster.ts";
+import { callBudget } from "../call-budget.ts";
+import { defineFact, type FactReads } from "../fact.ts";
+
+/** The last try of a canary. `failures` counts those in a row. */
+export type CanaryResult = {
+  readonly name: string;
+  /** The path that it failed at, or else its last one. */
+  readonly path: string;
+  readonly at: Timestamp;
+  readonly tookMs: number;
+  readonly failure?: string;
+  readonly failures: number;
+};
+
+const SHARE = 0.55;
+
+/** Before the next try if a failure is to be confirmed, or a run waits for its end. */
+const SOON_MS = 2000;
+
+/** The share of an interval by which a scrape may be early. */
+const JITTER = 0.1;
+
+/** The canaries of `clusters[].clients`. Without a leader they are not tried: another problem says why. */
+export const canaries = defineFact<readonly CanaryResult[]>({
+  policy: [],
+  read: async (reads, before) => {
+    const configured = reads.cluster.clients?.canaries ?? [];
+    if (configured.length > 0) await reads.active();
+    const lastOf = ({ name }: ClientCanary) => before?.value.find((each) => each.name === name);
+    return await Promise.all(configured.map(async (canary) => await tryIfDue(reads, canary, lastOf(canary))));
+  },
+  isFirst: (results) => results.some(({ failures }) => failures === 1) && results.every(({ failures }) => failures < 2),
+});
+
+async function tryIfDue(reads: FactReads, canary: ClientCanary, last: CanaryResult | undefined): Promise<CanaryResult> {
+  const { clock, look, isFresh } = reads;
+  const failures = last?.failures ?? 0;
+  const everyMs = failures === 1 || (failures > 1 && isFresh === true) ? SOON_MS : canary.intervalMs;
+  if (last !== undefined && cacheAge(last.at, look.at) < everyMs * (1 - JITTER)) return last;
+  if (canary.ask === undefined) {
+    if (last !== undefined && cacheAge(last.at, look.at) < 2 * canary.intervalMs) return last;
+    throw refusal(`cannot try the canary ${canary.name}: this command does not log in; add --login`);
+  }
+  const { signal, timeoutMs } = callBudget(reads, SHARE);
+  const begunAt = clock.now();
+  const { path, error } = await canary.ask({
+    timeoutMs,
+    signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
+  });
+  const tried = { name: canary.name, path, at: look.at, tookMs: clock.now() - begunAt };
+  return error === undefined
+    ? { ...tried, failures: 0 }
+    : { ...tried, failure: toFailure(error).message, failures: failures + 1 };
+}

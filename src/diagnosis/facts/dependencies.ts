@@ -1,0 +1,212 @@
+import { ALERT_THRESHOLDS } from "../../lib/alert-thresholds.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import { toFailure } from "../../lib/failure.ts";
+import type { CallOptions } from "../../vault/call.ts";
+import { pacedMountTables } from "../../vault/endpoints/mounts.ts";
+import type { VaultNode } from "../../vault/node.ts";
+import { callBudget } from "../call-budget.ts";
+import { askMount, isCoreMount } from "../clients/ask-mount.ts";
+import { stageOf, type Expiry } from "../clients/expiry.ts";
+import { readPkiMount, type PkiMount } from "../clients/pki.ts";
+import { dueTurns, NEW_ROTA, payFor, type Rota, type Turn } from "../clients/rota.ts";
+import { readTokenExpiry } from "../clients/tokens.ts";
+import { defineFact, type FactReads } from "../fact.ts";
+import { viewOf } from "../lead.ts";
+
+/** What one read found. `fault` is why a mount fails a harmless request, and `faults` how often in a row. */
+type Found = Partial<PkiMount> & { readonly fault?: string | undefined; readonly faults?: number };
+
+/** One thing that is read in its turn: the dates of a PKI mount or of a token, or whether a mount answers. */
+export type Dependency = {
+  readonly kind: "pki" | "token" | "mount";
+  /** A mount's path, or a token's name. */
+  readonly subject: string;
+  /** Changes if another mount or token takes its place. */
+  readonly identity: string;
+  /** Since when it is new, or its reads fail. It is then read soon, and again after growing pauses. */
+  readonly changedAt?: Timestamp | undefined;
+  readonly triedAt?: Timestamp | undefined;
+  /** The last read that worked. */
+  readonly found?: (Found & { readonly at: Timestamp }) | undefined;
+  /** Why the last read failed. */
+  readonly unread?: string | undefined;
+};
+
+export type Dependencies = {
+  readonly all: readonly Dependency[];
+  readonly rota: Rota;
+  /** When the mounts were listed, and `signal` at that time. */
+  readonly listed: { readonly at: Timestamp; readonly signal: string };
+  /** The leader and its number of mounts at the last look. */
+  readonly signal: string;
+};
+
+type Reader = Pick<VaultNode, "read" | "stream">;
+
+const MOUNT_COUNT = "core_mount_table_num_entries";
+const SHARE = 0.4;
+const MINUTE_MS = 60_000;
+const EVERY_MS = { urgent: MINUTE_MS / 2, warned: 5 * MINUTE_MS, token: 10 * MINUTE_MS, usual: 60 * MINUTE_MS };
+
+/** What clients depend on. Its reads take turns (`rota.ts`), so most looks make no request. */
+export const dependencies = defineFact<Dependencies>({
+  policy: pacedMountTables.map(({ path }) => ({ path, capabilities: ["read"], isOptional: true })),
+  native: [MOUNT_COUNT],
+  read: async (reads, before) => {
+    const node = await reads.active();
+    const call = callBudget(reads, SHARE);
+    const endsAt = reads.clock.now() + call.timeoutMs;
+    // In parallel, so that metrics which hang do not delay the reads. A change is acted on at the next look.
+    const signalling = signalOf(reads, node.name, before?.value.signal);
+    const last = before?.value ?? (await listFirst(reads, node, call, signalling));
+    const known = { ...last, all: withTokens(reads, last.all) };
+    return { ...(await takeTurns(reads, known, { node, call }, endsAt)), signal: await signalling };
+  },
+  isOptional: () => true,
+});
+
+/** A new leader loads every plugin anew. */
+async function signalOf({ native, look }: FactReads, leader: string, before = ""): Promise<string> {
+  const counts = await native().then(
+    (samples) => samples.filter(({ name }) => name === MOUNT_COUNT).reduce((sum, { value }) => sum + value, 0),
+    () => before.split(" ")[0],
+  );
+  return `${counts} ${viewOf(look.nodes, leader)?.word?.leader?.activeTime ?? leader}`;
+}
+
+async function listFirst(reads: FactReads, node: Reader, call: CallOptions, signalling: Promise<string>) {
+  const { at } = reads.look;
+  const all = await listMounts({ node, call }, undefined, at);
+  const signal = await signalling;
+  return { all, rota: NEW_ROTA, listed: { at, signal }, signal };
+}
+
+type Asking = { readonly node: Reader; readonly call: CallOptions };
+
+async function listMounts({ node, call }: Asking, before: readonly Dependency[] | undefined, at: Timestamp) {
+  const tables = pacedMountTables.map(async (each) => await node.read(each, call));
+  const known = new Map(before?.map((each) => [keyOf(each), each]));
+  const mounts = (await Promise.all(tables)).flat().filter((mount) => !isCoreMount(mount));
+  return mounts.flatMap(({ path: subject, accessor, type, running }): Dependency[] => {
+    const identity = running === "none" ? `${accessor} unloaded` : accessor;
+    // Only a mount that may not have loaded is asked at once.
+    const mount: Dependency = { kind: "mount", subject, identity, triedAt: running === "none" ? undefined : at };
+    const pki: Dependency = { kind: "pki", subject, identity, changedAt: before && at };
+    return (type === "pki" ? [mount, pki] : [mount]).map((each) => known.get(keyOf(each)) ?? each);
+  });
+}
+
+function keyOf({ kind, subject, identity }: Dependency): string {
+  return `${kind} ${subject} ${identity}`;
+}
+
+/** The accessor itself is not stored. */
+function withTokens({ cluster }: FactReads, all: readonly Dependency[]): readonly Dependency[] {
+  const known = new Map(all.filter(({ kind }) => kind === "token").map((each) => [keyOf(each), each]));
+  const tokens = (cluster.clients?.tokens ?? []).map(({ name, accessor }): Dependency => {
+    const token = { kind: "token", subject: name, identity: accessor.slice(0, 4) } as const;
+    return known.get(keyOf(token)) ?? token;
+  });
+  return [...tokens, ...all.filter(({ kind }) => kind !== "token")];
+}
+
+async function takeTurns(
+  reads: FactReads,
+  known: Dependencies,
+  asking: Asking,
+  endsAt: Timestamp,
+): Promise<Dependencies> {
+  const { clock, look, isFresh = false } = reads;
+  const hasChanged = known.signal !== known.listed.signal;
+  const listing = { lastAt: known.listed.at, everyMs: hasChanged ? 1 : EVERY_MS.usual, isUrgent: hasChanged };
+  const turns = [listing, ...known.all.map((of) => ({ ...turnOf(reads, of), of }))];
+  const lastStart = endsAt - (asking.call.timeoutMs ?? 0) / 2;
+  let now = known;
+  for (const turn of dueTurns<Turn & { readonly of?: Dependency }>(turns, known.rota, look.at, isFresh)) {
+    if (clock.now() > lastStart) break;
+    const { node, requests } = metered(asking.node, () => endsAt - clock.now());
+    const read = turn.of && (await readOne(reads, turn.of, { ...asking, node }));
+    if (read === undefined) now = await listAgain(reads, now, { ...asking, node });
+    else now = { ...now, all: now.all.map((each) => (each === turn.of ? read : each)) };
+    now = { ...now, rota: payFor(now.rota, turn, requests(), look.at) };
+  }
+  return now;
+}
+
+async function listAgain(reads: FactReads, known: Dependencies, asking: Asking): Promise<Dependencies> {
+  const { at } = reads.look;
+  const tokens = known.all.filter(({ kind }) => kind === "token");
+  const all = [...tokens, ...(await listMounts(asking, known.all, at))];
+  return { ...known, all, listed: { at, signal: known.signal } };
+}
+
+function turnOf(reads: FactReads, dependency: Dependency): Turn {
+  const { kind, changedAt, triedAt: lastAt, found, unread } = dependency;
+  const usualMs = kind === "token" ? EVERY_MS.token : EVERY_MS.usual;
+  const settledMs = changedAt === undefined || lastAt === undefined ? usualMs : lastAt - changedAt;
+  if (settledMs < usualMs) return { lastAt, everyMs: Math.max(EVERY_MS.urgent, settledMs), isUrgent: true };
+  const concern = unread === undefined ? concernOf(reads, found) : "none";
+  if (concern === "urgent" || isSuspect(reads, dependency)) return { lastAt, everyMs: EVERY_MS.urgent, isUrgent: true };
+  if (concern === "warned") return { lastAt, everyMs: EVERY_MS.warned, isUrgent: reads.isFresh === true };
+  return { lastAt, everyMs: usualMs, isUrgent: false };
+}
+
+/** A date is read again before it counts as nearer: it may have been renewed since. */
+function concernOf({ look, thresholds }: FactReads, found: Dependency["found"]): "urgent" | "warned" | "none" {
+  if (found === undefined) return "none";
+  const days = thresholds?.clientExpiryDays ?? ALERT_THRESHOLDS.clientExpiryDays;
+  const stages = (found.expiries ?? []).map((each) => [stageOf(each, look.at, days), stageOf(each, found.at, days)]);
+  if (found.faults === 1 || stages.some(([now, then]) => now === "imminent" || now !== then)) return "urgent";
+  return found.fault !== undefined || stages.some(([now]) => now === "soon") ? "warned" : "none";
+}
+
+/** Clients have begun to fail since it was last read. */
+function isSuspect({ foundBefore = {} }: FactReads, { kind, subject, triedAt = 0 }: Dependency): boolean {
+  const since =
+    kind === "token"
+      ? Object.entries(foundBefore).find(([key]) => key.startsWith("clients-refused "))?.[1]
+      : foundBefore[`mount-failing ${subject}`];
+  return since !== undefined && triedAt <= since + EVERY_MS.urgent;
+}
+
+async function readOne(reads: FactReads, dependency: Dependency, asking: Asking): Promise<Dependency> {
+  const { at } = reads.look;
+  try {
+    const found = await find(reads, dependency, asking);
+    const changedAt = dependency.unread === undefined ? dependency.changedAt : undefined;
+    return { ...dependency, changedAt, triedAt: at, found: { ...found, at }, unread: undefined };
+  } catch (error) {
+    const changedAt = dependency.unread === undefined ? at : dependency.changedAt;
+    return { ...dependency, changedAt, triedAt: at, unread: toFailure(error).message };
+  }
+}
+
+async function find(
+  { cluster, look }: FactReads,
+  { kind, subject, found }: Dependency,
+  asking: Asking,
+): Promise<Found> {
+  if (kind === "pki") return await readPkiMount({ ...asking, mount: subject });
+  if (kind === "mount") {
+    const fault = await askMount(asking.node, subject, asking.call);
+    return fault === undefined ? {} : { fault, faults: (found?.faults ?? 0) + 1 };
+  }
+  const token = cluster.clients?.tokens.find(({ name }) => name === subject);
+  const expiries: readonly Expiry[] =
+    token === undefined ? [] : await readTokenExpiry({ ...asking, token, now: look.at }, found?.expiries);
+  return { expiries };
+}
+
+/** Counts the requests, and gives each only the time that is left. */
+function metered({ read, stream }: Reader, leftMs: () => number): { node: Reader; requests: () => number } {
+  let requests = 0;
+  const count = (call: CallOptions | undefined): CallOptions => {
+    requests += 1;
+    return { ...call, timeoutMs: Math.max(1, leftMs()) };
+  };
+  const node: Reader = {
+    read: async (endpoint, call) => await read(endpoint, count(call)),
+    stream: async (endpoint, call) => await stream(endpoint, count(call)),
+  };
+  return { node, requests: () => requests };
+}

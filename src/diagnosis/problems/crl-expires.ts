@@ -1,0 +1,15 @@
+import { doubtOfDates, findExpiring } from "../clients/expiring.ts";
+import { EXPIRY_HELP } from "../clients/expiry.ts";
+import { defineProblem } from "../problem.ts";
+
+export const crlExpires = defineProblem({
+  name: "crl-expires",
+  severity: "warning",
+  says: "A CRL of {mount} ({cluster}) expires soon or has expired. Clients that check it then reject every certificate.",
+  helps: EXPIRY_HELP.crl,
+  alert: "VaultCrlExpiresSoon",
+  settlesMs: 0,
+  needs: ["dependencies"],
+  doubt: (seen) => doubtOfDates(seen, ["pki"]),
+  find: (seen) => findExpiring(seen, ["crl"], "soon"),
+});

@@ -1,0 +1,15 @@
+import { doubtOfDates, findExpiring } from "../clients/expiring.ts";
+import { defineProblem } from "../problem.ts";
+
+export const pkiExpiryImminent = defineProblem({
+  name: "pki-expiry-imminent",
+  severity: "critical",
+  says: "Clients of {mount} ({cluster}) fail now or within a day: an issuer or its CRL runs out.",
+  helps: "Replace the issuer, or rebuild the CRL. `sealwatch status {cluster}` says which, with the command.",
+  runbook: "clients-failing",
+  alert: "VaultPkiExpiryImminent",
+  settlesMs: 0,
+  needs: ["dependencies"],
+  doubt: (seen) => doubtOfDates(seen, ["pki"]),
+  find: (seen) => findExpiring(seen, ["issuer", "role", "crl"], "imminent"),
+});

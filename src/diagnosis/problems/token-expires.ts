@@ -1,0 +1,16 @@
+import { doubtOfDates, findExpiring } from "../clients/expiring.ts";
+import { EXPIRY_HELP } from "../clients/expiry.ts";
+import { defineProblem } from "../problem.ts";
+
+/** For the tokens of `clusters[].clients.tokens`. */
+export const tokenExpires = defineProblem({
+  name: "token-expires",
+  severity: "warning",
+  says: "The token {node} ({cluster}) expires soon or is no longer valid.",
+  helps: EXPIRY_HELP.token,
+  alert: "VaultTokenExpiresSoon",
+  settlesMs: 0,
+  needs: ["dependencies"],
+  doubt: (seen) => doubtOfDates(seen, ["token"]),
+  find: (seen) => findExpiring(seen, ["token"], "soon"),
+});

@@ -1,0 +1,16 @@
+import { doubtOfDates, findExpiring } from "../clients/expiring.ts";
+import { EXPIRY_HELP } from "../clients/expiry.ts";
+import { defineProblem } from "../problem.ts";
+
+export const tokenExpiryImminent = defineProblem({
+  name: "token-expiry-imminent",
+  severity: "critical",
+  says: "The token {node} ({cluster}) expires within a day or has just become invalid: its application loses Vault.",
+  helps: EXPIRY_HELP.token,
+  runbook: "clients-failing",
+  alert: "VaultTokenExpiryImminent",
+  settlesMs: 0,
+  needs: ["dependencies"],
+  doubt: (seen) => doubtOfDates(seen, ["token"]),
+  find: (seen) => findExpiring(seen, ["token"], "imminent"),
+});

@@ -1,0 +1,100 @@
+import { addCanary, addToken, CANARY_POLICY, mountPki, reconfigure } from "../../diagnosis/clients/real-clients.ts";
+import { findBinary, requireBinary } from "../../support/binaries.ts";
+import { describeOnBoth, describeWith } from "../../support/real.ts";
+import { write } from "../../troubles/operator.ts";
+import { playScenes } from "./play-scenes.ts";
+
+function pkiScene(alert, how, settings, cure) {
+  const mount = alert.toLowerCase();
+  return {
+    alert,
+    how,
+    provoke: async (stage) => {
+      await reconfigure(stage, { pkiMounts: [mount] });
+      await mountPki(stage.cluster, mount, settings);
+      return async () => {
+        await write(stage.cluster, `${mount}/${cure.path}`, cure.body);
+        await stage.cluster.call(await stage.cluster.activeNode(), "GET", `${mount}/crl/rotate`);
+      };
+    },
+  };
+}
+
+function tokenScene(alert, how, left) {
+  return {
+    alert,
+    how,
+    provoke: async (stage) => {
+      const { accessor, renew } = await addToken(stage.cluster, "400h");
+      await renew(left);
+      await reconfigure(stage, { tokens: [{ name: "shop", accessor }] });
+      return async () => await renew("400h");
+    },
+  };
+}
+
+const SHORTER_TTL = { path: "roles/web", body: { ttl: "1m" } };
+
+const SCENES = [
+  {
+    alert: "VaultIssuerExpiresSoon",
+    how: "The default issuer has ten of its 40 days left",
+    provoke: async ({ cluster }) => {
+      await write(cluster, "sys/mounts/old", { type: "pki" });
+      const root = { common_name: "example.org", key_type: "ec", ttl: "240h", not_before_duration: "720h" };
+      await write(cluster, "old/root/generate/internal", root);
+      return async () => await cluster.call(await cluster.activeNode(), "DELETE", "old/root");
+    },
+  },
+  pkiScene(
+    "VaultPkiExpiryImminent",
+    "A role's TTL reaches past its issuer",
+    { ttl: "23h", roleTtl: "24h" },
+    SHORTER_TTL,
+  ),
+  pkiScene(
+    "VaultCrlExpiresSoon",
+    "A published CRL of two minutes is not rebuilt",
+    { ttl: "400h", roleTtl: "1h", crl: "2m" },
+    { path: "config/crl", body: { expiry: "72h", auto_rebuild: true } },
+  ),
+  tokenScene("VaultTokenExpiresSoon", "A named token is renewed for only 30 of its 400 hours", "30h"),
+  tokenScene("VaultTokenExpiryImminent", "A named token is renewed for only one hour", "1h"),
+  {
+    alert: "VaultCanaryFailing",
+    how: "The canary's policy loses its path",
+    provoke: async (stage) => {
+      await reconfigure(stage, { canaries: [await addCanary(stage)] });
+      const set = async (policy) => await write(stage.cluster, "sys/policies/acl/canary", { policy });
+      await set('path "none" { capabilities = ["read"] }');
+      return async () => await set(CANARY_POLICY);
+    },
+  },
+];
+
+const runbooks = ["first-look", "diagnose", "clients-failing"];
+
+describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "alerts of expiry", (product) => {
+  playScenes(product, SCENES, { cluster: { nodes: 1 }, runbooks });
+});
+
+const REMOVED_PLUGIN = {
+  alert: "VaultMountUnavailable",
+  how: "An upgrade removes the built-in LDAP plugin",
+  provoke: async ({ cluster }) => {
+    await write(cluster, "sys/auth/ldap", { type: "ldap" });
+    const restart = async (tool) => {
+      const [node] = cluster.nodes;
+      await node.kill();
+      node.useBinary(requireBinary(tool));
+      await node.start();
+      await node.unseal();
+    };
+    await restart("openbao");
+    return async () => await restart("openbao-previous");
+  },
+};
+
+describeWith(["openbao", "openbao-previous", "openssl", "prometheus", "alertmanager"], "a plugin of OpenBao", () => {
+  playScenes("openbao", [REMOVED_PLUGIN], { cluster: { nodes: 1, binary: findBinary("openbao-previous") }, runbooks });
+});
