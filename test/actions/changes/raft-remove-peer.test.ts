@@ -82,7 +82,7 @@ describe("the preconditions of vault.raft-remove-peer", () => {
     {
       name: "the target answers although autopilot calls it unhealthy",
       fake: () => withTarget(["active", "standby", "standby"], { healthy: false, silentMs: 60_000 }),
-      breaks: ["silent"],
+      breaks: ["silent", "diagnosis"],
     },
     {
       name: "a new leader calls the target unhealthy because it has not listened long enough",
