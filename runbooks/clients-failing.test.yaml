@@ -41,7 +41,7 @@ tests:
       says: ["CRL of issuer root of pki/ expired on", Not fixed]
       commands: [bao read pki/crl/rotate]
 
-  - name: a plugin did not load
+  - name: OpenBao 2.7 has no LDAP plugin to load
     cluster: { faults: [{ mount: ldap }] }
     changes: [{ when: fix, after: 1m, do: [{ upgrade: { vault-1: 2.6.2 } }, { unseal: vault-1 }, { lead: vault-1 }] }]
     expect:
