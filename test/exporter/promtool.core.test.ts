@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, it } from "@jest/globals";
+import { expose } from "../../src/exporter/expose.ts";
 import { SCRAPE_FAMILIES } from "../../src/exporter/scrape-families.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { describeWith } from "../support/real.ts";
@@ -24,10 +25,16 @@ describeWith(["promtool"], "promtool check metrics", () => {
     const page = await (await fetch(`${served.url}/metrics`)).text();
 
     const declared = [...world.collectors.flatMap(({ families }) => families), ...SCRAPE_FAMILIES];
-    const missing = declared.filter(({ name }) => !page.includes(`# TYPE ${name} `)).map(({ name }) => name);
-    // No advice is unsafe in this world. test/diagnosis/safe-advice.test.ts has that series.
-    expect(missing).toEqual(["sealwatch_problem_advice_withheld"]);
-    expect(await checkMetrics(page)).toEqual({ code: 0, complaints: "" });
+    const missing = declared.filter(({ name }) => !page.includes(`# TYPE ${name} `));
+    // This world has no clients, no server process and no unsafe advice. Those families get a sample here.
+    expect(
+      missing.filter(({ name }) => !/^sealwatch_(?:mount|expiry|canary|server|problem_advice)_/u.test(name)),
+    ).toEqual([]);
+    const rest = missing.map(({ labels, ...family }) => ({
+      ...family,
+      samples: [{ labels: Object.fromEntries(labels.map((label) => [label, "x"])), value: 1 }],
+    }));
+    expect(await checkMetrics(page + (await expose(rest)))).toEqual({ code: 0, complaints: "" });
     await world.stop();
   });
 
