@@ -3,6 +3,7 @@ import { definitionPath } from "../runbook/steps.ts";
 import { briefingOf } from "../runs/engine/briefing.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import type { Performance } from "./play.ts";
+import { inTodaysWords } from "./released-quotes.ts";
 import type { CrashPoint } from "./stage/stage.ts";
 import type { Expectation } from "./test-file.ts";
 
@@ -11,7 +12,7 @@ export function judgePlay(played: Performance, expected: Expectation): readonly 
   // A play that broke off differs in everything that follows, and those differences would hide the cause.
   if (problems.length > 0) return problems;
   const facts = factsOf(played);
-  const says = expected.says.filter((text) => !played.outputs.some((each) => oneLine(each).includes(oneLine(text))));
+  const says = expected.says.filter((quote) => !isQuoteOf(played.outputs.map(oneLine), quote));
   return [
     ...compareReached(expected, facts.path),
     ...compare({ ...expected, says }, { ...facts, path: pathToCompare(played, expected) }),
@@ -259,13 +260,19 @@ function compareLists(what: string, expected: readonly string[], got: readonly s
 }
 
 function said({ says, saysNot }: Expectation, { said: texts }: Facts): readonly Difference[] {
-  const missing = says.filter((wanted) => !texts.some((text) => text.includes(oneLine(wanted))));
+  const missing = says.filter((quote) => !isQuoteOf(texts, quote));
   const unwanted = saysNot.filter((text) => texts.some((each) => each.includes(oneLine(text))));
   const lines = missing.flatMap((wanted) => [`- ${wanted}`, ...mostLike(wanted, texts).map((text) => `+ ${text}`)]);
   return [
     ...(lines.length === 0 ? [] : [{ what: "says", lines }]),
     ...(unwanted.length === 0 ? [] : [{ what: "saysNot", lines: unwanted.map((line) => `+ ${line}`) }]),
   ];
+}
+
+/** Not for `saysNot`: a runbook's own text may have had today's phrase all along, and its test must keep passing. */
+function isQuoteOf(texts: readonly string[], quote: string): boolean {
+  const wordings = [oneLine(quote), oneLine(inTodaysWords(oneLine(quote)))];
+  return texts.some((text) => wordings.some((wording) => text.includes(wording)));
 }
 
 /** The text that shares the most words with the wanted one; empty if no text shares any. */

@@ -1,6 +1,6 @@
 /*
- * People have copied the released runbooks and examples with their tests. Those must take the same steps, make the same
- * calls and end the same way. Only the sentences of checks and actions, which `says` may quote, are free to change.
+ * People have copied the released runbooks and examples with their tests, so those must pass unchanged. If you reword a
+ * sentence that one quotes, add it to `src/rehearsal/released-quotes.ts`.
  */
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -40,9 +40,7 @@ describe.each(RELEASES)("the runbook tests of version %s", (version) => {
   it.each(Object.keys(files).filter((path) => path.endsWith(".test.yaml")))("%s plays as before", async (path) => {
     const { out, err } = await call(["runbook", "test", "--json", join(directory.path, path)]);
     const tests = (JSON.parse(out) as { results: SuiteResult[] }).results.flatMap((result) => result.tests);
-    const changed = tests.filter(({ flops }) =>
-      flops.some(({ differences }) => differences.some(({ what }) => what !== "says")),
-    );
+    const changed = tests.filter(({ flops }) => flops.length > 0);
 
     expect(err).toBe("");
     expect(tests.length).toBeGreaterThan(0);
