@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { askMount, HALF_DISABLED } from "../../diagnosis/clients/ask-mount.ts";
+import { askMount } from "../../diagnosis/clients/ask-mount.ts";
 import { expiryWords } from "../../diagnosis/clients/expiry.ts";
 import { readPkiMount } from "../../diagnosis/clients/pki.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
@@ -62,8 +62,7 @@ export const mountStatus = defineCheck({
     const known = { ...blank, mount: mount.path, type: mount.type ?? "", accessor: mount.accessor };
     const fault = await unlessFailed(context, async () => await askMount(active, mount.path, nodeRead(context)));
     if (fault === undefined) return { ...known, ...(await statusByType({ context, active, mount })) };
-    const cause = fault === HALF_DISABLED ? ("half-disabled" as const) : ("plugin" as const);
-    return { ...known, cause, finding: `${mount.path} fails: ${fault}.` };
+    return { ...known, cause: fault.kind, finding: `${mount.path} fails: ${fault.says}.` };
   },
 });
 

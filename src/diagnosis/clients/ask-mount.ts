@@ -6,8 +6,11 @@ import type { VaultNode } from "../../vault/node.ts";
 /** A node cannot become active without these, and some of them report no version. */
 const CORE = /^(?:ns_)?(?:system|token|cubbyhole|identity|agent_registry)$/u;
 
-/** A disable or move closes the mount first, and leaves it so if one of its leases cannot be revoked. */
-export const HALF_DISABLED = "it is being disabled or moved";
+export type MountFault = {
+  /** A disable or move closes the mount first, and leaves it `half-disabled` if one of its leases cannot be revoked. */
+  readonly kind: "half-disabled" | "plugin";
+  readonly says: string;
+};
 
 export function isCoreMount({ type = "" }: Pick<Mount, "type">): boolean {
   return CORE.test(type);
@@ -21,19 +24,19 @@ export async function askMount(
   node: Pick<VaultNode, "read">,
   mount: string,
   call: CallOptions,
-): Promise<string | undefined> {
+): Promise<MountFault | undefined> {
   try {
     await node.read(mountHelp(mount), call);
     return undefined;
   } catch (error) {
     const { message } = toFailure(error);
-    if (message.includes(" is tainted")) return HALF_DISABLED;
+    if (message.includes(" is tainted")) return { kind: "half-disabled", says: "it is being disabled or moved" };
     if (message.includes("no handler for route") && !message.includes("route entry not found"))
-      return "its plugin is not loaded";
+      return { kind: "plugin", says: "its plugin is not loaded" };
     if (statusCodeOf(error) === 404) return undefined;
     if (error instanceof FailureError && error.internalError !== undefined) {
       if (error.internalError === "internal error") throw error;
-      return `its plugin answers "${error.internalError}"`;
+      return { kind: "plugin", says: `its plugin answers "${error.internalError}"` };
     }
     throw error;
   }

@@ -5,7 +5,7 @@ import type { CallOptions } from "../../vault/call.ts";
 import { pacedMountTables } from "../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
-import { askMount, isCoreMount } from "../clients/ask-mount.ts";
+import { askMount, isCoreMount, type MountFault } from "../clients/ask-mount.ts";
 import { stageOf, type Expiry } from "../clients/expiry.ts";
 import { readPkiMount, type PkiMount } from "../clients/pki.ts";
 import { dueTurns, NEW_ROTA, payFor, type Rota, type Turn } from "../clients/rota.ts";
@@ -14,7 +14,7 @@ import { defineFact, type FactReads } from "../fact.ts";
 import { viewOf } from "../lead.ts";
 
 /** What one read found. `fault` is why a mount fails a harmless request, and `faults` how often in a row. */
-type Found = Partial<PkiMount> & { readonly fault?: string | undefined; readonly faults?: number };
+type Found = Partial<PkiMount> & { readonly fault?: MountFault | undefined; readonly faults?: number };
 
 /** One thing that is read in its turn: the dates of a PKI mount or of a token, or whether a mount answers. */
 export type Dependency = {

@@ -1,4 +1,3 @@
-import { HALF_DISABLED } from "../clients/ask-mount.ts";
 import { defineProblem } from "../problem.ts";
 
 /** Limits the alerts if a whole plugin directory is missing. */
@@ -26,7 +25,7 @@ export const mountUnavailable = defineProblem({
       .flatMap(({ subject, found }) =>
         found?.fault === undefined
           ? []
-          : [{ mount: subject, detail: found.fault, ...(found.fault === HALF_DISABLED && UNFINISHED) }],
+          : [{ mount: subject, detail: found.fault.says, ...(found.fault.kind === "half-disabled" && UNFINISHED) }],
       )
       .slice(0, MOST_FINDINGS),
 });

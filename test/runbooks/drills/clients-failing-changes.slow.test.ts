@@ -125,6 +125,8 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
     const restorePassword = await withDatabase.faults.databasePasswordChanged();
     await cluster.call(leader, "DELETE", "sys/mounts/database");
     await notice(/"mount-(?:failing|unavailable)".*"database\/"/u);
+    // The problem's advice sends people to this line.
+    expect(await leader.log()).toMatch(/unmount failed.*failed to revoke/u);
 
     const read = await drill("halfDisabled", async () => {
       await restorePassword();
