@@ -365,7 +365,7 @@ tests:
       gates: [{ step: step_down, outcome: expired }]
       failures: [{ step: step_down, reason: refused }, { step: step_down, reason: refused }]
       outcome: aborted
-      says: ["none more may be lost"]
+      says: ["failure tolerance 0"]
 
   - name: a follower is lost while people decide, which voids what they agreed to
     inputs: { leader_sick: true }

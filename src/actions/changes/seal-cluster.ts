@@ -76,7 +76,7 @@ export const sealCluster = defineAction({
       result,
       why:
         result === "not-sealed"
-          ? (failure?.message ?? "Vault seals the active node only, and nobody leads any more")
+          ? (failure?.message ?? "Vault seals the active node only, and there is no leader any more")
           : "",
     }));
     return { nodes, not_sealed: nodes.filter(({ result }) => result === "not-sealed").map(({ node }) => node) };

@@ -140,7 +140,7 @@ function followersFact(followers: readonly Seat[]): Precondition {
 
 function toleranceFact(topology: Topology): Precondition {
   const { voters, healthy, needed, tolerance: spare } = topology;
-  const words = spare > 0 ? `${spare} more may be lost` : "none more may be lost";
+  const words = `failure tolerance ${Math.max(0, spare)}`;
   return {
     name: "tolerance",
     ok: spare > 0,

@@ -39,7 +39,7 @@ export const kmsKeys = defineCheck({
     const sorted = reports.toSorted(worstFirst);
     const [worst] = sorted;
     if (worst === undefined) {
-      const says = `sealwatch asked no key service, because ${cluster.name} has no kmsKeys in its configuration.`;
+      const says = `sealwatch checked no KMS, because ${cluster.name} has no kmsKeys in its configuration.`;
       return { ...NO_KEY, says };
     }
     return {

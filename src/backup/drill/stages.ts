@@ -96,7 +96,7 @@ async function start(drill: Drill, bench: Bench, { metadata, seal }: FetchedSnap
   const needed = seal === undefined || ["shamir", "multiseal"].includes(seal.type) ? undefined : seal.type;
   if (bench.seal === "auto" && sealTypes.length === 0)
     throw refusal(
-      `only the cluster's ${needed ?? "key service's"} seal can open the snapshot, and no key share; ` +
+      `only the cluster's ${needed ?? "KMS"} seal can open the snapshot, and no key share; ` +
         `give the scratch server the cluster's seal stanza with ${names.seal}`,
     );
   if (needed !== undefined && !sealTypes.includes(needed))

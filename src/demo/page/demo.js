@@ -2,7 +2,7 @@
 import { guide } from "./guide.js";
 
 const PEOPLE = { alice: "responder", bob: "approver", carol: "approver" };
-const ABOUT = { prod: "unsealed with key shares", payments: "unsealed by a cloud's key service" };
+const ABOUT = { prod: "unsealed with key shares", payments: "auto-unsealed by a cloud KMS" };
 const byId = (id) => document.getElementById(id);
 const chat = byId("chat").contentWindow;
 

@@ -18,6 +18,6 @@ export const forwardingFails = defineProblem({
   needs: ["notForwarding"],
   find: ({ notForwarding, nodes, lead }) =>
     notForwarding.length >= 2 && notForwarding.length === nodes.filter(isOurStandby).length
-      ? [{ detail: `${leaderOf(lead) ?? "another node"} leads; tried through ${notForwarding.join(", ")}` }]
+      ? [{ detail: `${leaderOf(lead) ?? "another node"} is active; tried through ${notForwarding.join(", ")}` }]
       : [],
 });

@@ -27,7 +27,7 @@ export const hangingLeader = defineProblem({
   find: (seen) => {
     const { lead, nodes } = seen;
     if (lead.by === "itself" && hangsAtHealth(nodes, lead.node) && letsReadWait(seen))
-      return [{ node: lead.node, detail: "it says that it leads, and answers neither its health nor a read" }];
+      return [{ node: lead.node, detail: "it claims to be active, but answers neither sys/health nor a read" }];
     const silent = findSilentLeader(seen);
     if (silent?.does !== "hangs" || lead.by !== "others") return [];
     const { hearing, naming } = lead;

@@ -19,7 +19,7 @@ describe("the preconditions of vault.step-down", () => {
       { name: "permitted", ok: true, value: expect.anything() },
       { name: "diagnosis", ok: true, value: [] },
     ]);
-    expect((await stepDown.fact(well(), "tolerance")).text).toBe("3 voters, 3 healthy, 2 needed: 1 more may be lost");
+    expect((await stepDown.fact(well(), "tolerance")).text).toBe("3 voters, 3 healthy, 2 needed: failure tolerance 1");
   });
 
   const refusals: readonly { name: string; fake: () => FakeCluster; breaks: string[] }[] = [

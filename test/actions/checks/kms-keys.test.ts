@@ -22,7 +22,7 @@ describe("the check of the keys that unseal", () => {
     expect(await check({})).toMatchObject({
       configured: false,
       state: "",
-      says: "sealwatch asked no key service, because prod has no kmsKeys in its configuration.",
+      says: "sealwatch checked no KMS, because prod has no kmsKeys in its configuration.",
     });
   });
 
