@@ -1,5 +1,6 @@
 import { registryFor } from "../actions/registry.ts";
 import type { Config } from "../config/schema.ts";
+import { shortList } from "../lib/short-list.ts";
 import { possibleStarters } from "../people/access/team.ts";
 import type { RunbookWithIncludes } from "../runbook/steps.ts";
 import { shortagesIn } from "../runs/engine/shortage.ts";
@@ -16,7 +17,6 @@ export function impassableGates({ access, calls }: Config, books: Iterable<Runbo
   });
   return [...Map.groupBy(found, ({ why }) => why)].map(([why, gates]) => {
     const ids = [...new Set(gates.map(({ id }) => id))];
-    const more = ids.length > SHOWN ? ` and ${ids.length - SHOWN} more` : "";
-    return `a gate of ${ids.slice(0, SHOWN).join(", ")}${more} ${why}`;
+    return `a gate of ${shortList(ids, SHOWN)} ${why}`;
   });
 }

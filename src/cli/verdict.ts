@@ -1,4 +1,5 @@
 import { toFailure } from "../lib/failure.ts";
+import { shortList } from "../lib/short-list.ts";
 import { table } from "./io.ts";
 
 /** Only a problem causes exit code 1. A warning is something that misleads, or will break later. */
@@ -39,10 +40,9 @@ export function failed(error: unknown, otherwise: string): Verdict {
   return problem(...splitAdvice(toFailure(error).message, otherwise));
 }
 
-/** "a, b, c and 2 more". */
+/** Names each only once. */
 export function someOf(names: readonly string[]): string {
-  const all = [...new Set(names)];
-  return all.length <= 4 ? all.join(", ") : `${all.slice(0, 3).join(", ")} and ${all.length - 3} more`;
+  return shortList([...new Set(names)]);
 }
 
 type Row = {

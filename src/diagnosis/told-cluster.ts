@@ -1,5 +1,6 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
+import { shortList } from "../lib/short-list.ts";
 import { beyondEntry, isBeyondEntry } from "./beyond-entry.ts";
 import { conditionOf, MAINTENANCE, type Condition } from "./condition.ts";
 import { alertsBeyond, isBehind, type Firing } from "./firing.ts";
@@ -172,7 +173,7 @@ function gapsLine(judgement: Judgement, notKnown: readonly string[]): string | u
 }
 
 function fewOf(names: readonly string[]): string {
-  return names.length <= 3 ? names.join(", ") : `${names.slice(0, 2).join(", ")} and ${names.length - 2} more`;
+  return shortList(names, names.length > 3 ? 2 : 3);
 }
 
 function tellProblem(problem: FoundProblem, at: Timestamp): ToldProblem {

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { MOST_REVOKED } from "../../lib/revocation-list.ts";
+import { shortList } from "../../lib/short-list.ts";
 import { ownOrigin, tokenByAccessor, type FoundToken } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";
@@ -184,8 +185,8 @@ async function requireList(context: ActionContext, name: string): Promise<Revoca
 }
 
 function named(items: readonly ListedToken[]): string {
-  const shown = items.slice(0, SHOWN).map(({ id, displayName }) => `${id} "${displayName}"`);
-  return [...shown, ...(items.length > SHOWN ? [`and ${items.length - SHOWN} more`] : [])].join(", ");
+  const names = items.map(({ id, displayName }) => `${id} "${displayName}"`);
+  return shortList(names, SHOWN);
 }
 
 function count(number: number, word: string): string {

@@ -1,3 +1,4 @@
+import { shortList } from "../../lib/short-list.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { MOUNTS_POLICY, sysAuthMethods, sysMounts, type Mount } from "../../vault/endpoints/mounts.ts";
 import { inNamespace, NAMESPACES_POLICY } from "../../vault/endpoints/namespaces.ts";
@@ -48,6 +49,5 @@ export async function readAllMounts(context: ActionContext, active: VaultNode): 
 
 /** A further sentence, or nothing if all was read. */
 export function notChecked(unread: readonly string[]): string {
-  const more = unread.length > 5 ? ` and ${unread.length - 5} more` : "";
-  return unread.length === 0 ? "" : ` Not checked: ${unread.slice(0, 5).join(", ")}${more}.`;
+  return unread.length === 0 ? "" : ` Not checked: ${shortList(unread, 5)}.`;
 }

@@ -1,5 +1,6 @@
 import { toFailure, type Failure } from "../../lib/failure.ts";
 import { plain } from "../../lib/plain-text.ts";
+import { shortList } from "../../lib/short-list.ts";
 import type { Endpoint } from "../../vault/endpoint.ts";
 import { declaredAuditDevices, sysAudit } from "../../vault/endpoints/audit.ts";
 import { entityCount, policyNames } from "../../vault/endpoints/inventory.ts";
@@ -111,9 +112,7 @@ function without(names: Names, others: Names): Names {
 const MOST_NAMES = 10;
 
 export function listNames(names: Names): string {
-  const shown = names.toSorted().slice(0, MOST_NAMES);
-  const more = names.length - shown.length;
-  return plain(shown.join(", ")).replaceAll(/\s+/gu, " ") + (more === 0 ? "" : ` and ${more} more`);
+  return plain(shortList(names.toSorted(), MOST_NAMES)).replaceAll(/\s+/gu, " ");
 }
 
 async function attempt<T>(reading: Promise<T>): Promise<Reading<T>> {

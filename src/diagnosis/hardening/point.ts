@@ -1,5 +1,6 @@
 import type { LastDrill } from "../../backup/last-drill.ts";
 import type { Timestamp } from "../../lib/clock.ts";
+import { shortList } from "../../lib/short-list.ts";
 import type { BackupPlace } from "../facts/backups.ts";
 import type { NodeReading } from "./read-nodes.ts";
 import type { ClusterReading } from "./read.ts";
@@ -59,8 +60,7 @@ export function counted(count: number, one: string, many = `${one}s`): string {
 export const MOST_NAMED = 10;
 
 export function listed(items: readonly string[]): string {
-  const more = items.length - MOST_NAMED;
-  return [...items.slice(0, MOST_NAMED), ...(more > 0 ? [`and ${more} more`] : [])].join(", ");
+  return shortList(items, MOST_NAMED);
 }
 
 export type NodeAssessment = readonly [state: "good" | "bad" | "unknown", seen: string];

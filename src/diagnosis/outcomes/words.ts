@@ -5,8 +5,6 @@ import { failedShare, perSecond, type Baseline, type Streak } from "./baseline.t
 /** Limits alerts and series. A fault that hits more mounts than this is not theirs. */
 const MOST_MOUNTS = 20;
 
-const MOST_NAMED = 4;
-
 /** A streak is confirmed after 45 s at the earliest. */
 const WATCHED_ENOUGH_MS = 60_000;
 
@@ -31,12 +29,6 @@ export function shares(streak: Streak, { usual }: Baseline, what: string): strin
 
 export function usualRate({ usual }: Baseline): string {
   return rateWords(perSecond(usual.ok, usual.seconds));
-}
-
-/** "a, b, c and 4 more" */
-export function someOf(names: readonly string[]): string {
-  const more = names.length - MOST_NAMED;
-  return names.slice(0, MOST_NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
 
 /** "2/s", or "6/min" for less than one a second. */

@@ -1,7 +1,8 @@
+import { shortList } from "../../lib/short-list.ts";
 import { pathOf, type Outcomes } from "../facts/outcomes.ts";
 import { confirmed, perSecond } from "../outcomes/baseline.ts";
 import { confirmedLoss } from "../outcomes/flow.ts";
-import { rateWords, shares, someOf, tooEarly } from "../outcomes/words.ts";
+import { rateWords, shares, tooEarly } from "../outcomes/words.ts";
 import { defineProblem } from "../problem.ts";
 
 /** Such as a deleted secret, a KV store that was upgraded under its clients, or a transit key whose version was retired. */
@@ -42,5 +43,5 @@ function suspects(outcomes: Outcomes, failureRate: number): string {
         Number(leftKey === "sys") - Number(rightKey === "sys") || left.rate - right.rate,
     )
     .map(([key]) => pathOf(outcomes, key));
-  return paths.length === 0 ? "" : `; ${paths.length === 1 ? "at" : "at one of"} ${someOf(paths)}`;
+  return paths.length === 0 ? "" : `; ${paths.length === 1 ? "at" : "at one of"} ${shortList(paths)}`;
 }

@@ -1,7 +1,8 @@
+import { shortList } from "../../lib/short-list.ts";
 import { pathOf, type Outcomes } from "../facts/outcomes.ts";
 import { confirmed } from "../outcomes/baseline.ts";
 import { confirmedLoss, rateDuring } from "../outcomes/flow.ts";
-import { rateWords, shares, someOf, tooEarly } from "../outcomes/words.ts";
+import { rateWords, shares, tooEarly } from "../outcomes/words.ts";
 import { defineProblem } from "../problem.ts";
 
 const BY_QUOTA = {
@@ -29,10 +30,10 @@ export const clientsRefused = defineProblem({
     const [first] = losses;
     if (streak === undefined && first === undefined) return [];
     const details = [
-      ...(quotas.length === 0 ? [] : [`it is ${someOf(quotas)}`]),
+      ...(quotas.length === 0 ? [] : [`it is ${shortList(quotas)}`]),
       ...(streak === undefined ? [] : [shares(streak, refusals, "requests")]),
       ...(first === undefined ? [] : [`requests that reach ${first.mount} fell ${first.fall}`]),
-      ...(losses.length < 2 ? [] : [`also at ${someOf(losses.slice(1).map(({ mount }) => mount))}`]),
+      ...(losses.length < 2 ? [] : [`also at ${shortList(losses.slice(1).map(({ mount }) => mount))}`]),
     ];
     const mount = first && losses.length === 1 && { mount: first.mount };
     const words = quotas.length > 0 && BY_QUOTA;

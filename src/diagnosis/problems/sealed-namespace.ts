@@ -1,3 +1,4 @@
+import { shortList } from "../../lib/short-list.ts";
 import { defineProblem } from "../problem.ts";
 
 const MOST_NAMED = 5;
@@ -18,7 +19,6 @@ export const sealedNamespace = defineProblem({
       .filter(({ isSealed }) => isSealed === true)
       .map(({ path }) => path.slice(0, -1))
       .toSorted();
-    const more = names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : "";
-    return names.length === 0 ? [] : [{ detail: names.slice(0, MOST_NAMED).join(", ") + more }];
+    return names.length === 0 ? [] : [{ detail: shortList(names, MOST_NAMED) }];
   },
 });

@@ -1,4 +1,5 @@
 import { nearest } from "../../lib/nearest.ts";
+import { shortList } from "../../lib/short-list.ts";
 import type { Mistake } from "./read-inputs.ts";
 
 /** How a surface shows a name, and other text that it did not write. */
@@ -15,6 +16,5 @@ export function mistakeWords(mistake: Mistake, { quote, escape }: Markup): strin
   const none = `${kind === "input" ? "The runbook has" : "There is"} no ${kind} ${quote(word)}${within === undefined ? "" : ` in ${quote(within)}`}.`;
   const near = word.length > LONGEST_NAME ? undefined : nearest(word, known);
   if (near !== undefined) return `${none} Did you mean ${quote(near)}?`;
-  const more = known.length > MOST_KNOWN ? ` and ${known.length - MOST_KNOWN} more` : "";
-  return known.length === 0 ? none : `${none} Known: ${known.slice(0, MOST_KNOWN).map(quote).join(", ")}${more}.`;
+  return known.length === 0 ? none : `${none} Known: ${shortList(known.map(quote), MOST_KNOWN)}.`;
 }

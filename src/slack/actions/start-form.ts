@@ -1,4 +1,5 @@
 import type { types } from "@slack/bolt";
+import { shortList } from "../../lib/short-list.ts";
 import { missingInputs, withDefaults } from "../../runbook/request/defaults.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import { DRILL_WARNING } from "../../runs/engine/drill-warning.ts";
@@ -102,8 +103,7 @@ function choiceWords(name: string, { withoutRun, withRun }: Choice): Block {
     ...withoutRun.map((value) => code(value, 60)),
     ...withRun.map((value) => `${code(value, 60)} (has a run)`),
   ];
-  const more = all.length > MOST_NAMED ? ` and ${all.length - MOST_NAMED} more` : "";
-  return section(`Which *${escape(name)}*? The alerts name ${all.slice(0, MOST_NAMED).join(", ")}${more}.`);
+  return section(`Which *${escape(name)}*? The alerts name ${shortList(all, MOST_NAMED)}.`);
 }
 
 /** Nodes that an alert names come first, and among them those without a run. */

@@ -1,4 +1,5 @@
 import { nearest } from "../../lib/nearest.ts";
+import { shortList } from "../../lib/short-list.ts";
 import type { Actor } from "../../people/access/person.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { StartRunForm } from "../actions/start-form.ts";
@@ -62,11 +63,8 @@ export function meant(word: string, known: readonly string[], otherwise = ""): s
 }
 
 export function names(all: readonly string[], most = 10): string {
-  const rest = all.length - most;
-  return `${all
-    .slice(0, most)
-    .map((name) => code(name, 80))
-    .join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
+  const quoted = all.map((name) => code(name, 80));
+  return shortList(quoted, most);
 }
 
 /** Slack allows 3,000 characters in a section, and about 12,000 in a whole message. */

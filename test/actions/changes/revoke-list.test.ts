@@ -42,7 +42,7 @@ describe("what people approve of vault.revoke-list", () => {
       value: { digest: `sha256:${"ab".repeat(32)}`, cluster: "prod", tokens: 12 },
       text: `the list leaked-ci (sha256:abababab…) belongs to prod and has 12 tokens: ${items(10)
         .map(({ id }) => `${id} "token-${id}"`)
-        .join(", ")}, and 2 more`,
+        .join(", ")} and 2 more`,
     });
     expect(JSON.stringify(facts)).not.toContain("accessor1");
   });
