@@ -54,7 +54,7 @@ function cardUntruths(run: AnyRun, byKey: ByKey): readonly string[] {
   const words = run.status === "finished" ? outcomeLine(run) : nowWords(run);
   if (card === undefined) return [`${run.id} has no card: ${words}`];
   const isTold = saysText(card, words);
-  const hasButtons = buttonsOf(card).length > 0;
+  const hasButtons = buttonsOf(card).some(({ action }) => action !== ACTIONS.details);
   return [
     ...(isTold ? [] : [`the card of ${run.id} does not say "${words}"`]),
     ...(run.status === "finished" && hasButtons ? [`the card of ${run.id} has buttons although it ended`] : []),
@@ -67,8 +67,10 @@ function gateUntruths(run: AnyRun, record: GateRecord, byKey: ByKey): readonly s
   const [message] = byKey.get(key) ?? [];
   if (message === undefined) return [`there is no message of ${key}`];
   const live = buttonsOf(message).filter(({ action }) => ANSWERS.includes(action));
-  const unnamed = gate.votes.filter(({ by }) => !saysText(message, by.name)).map(({ by }) => by.name);
   const asks = isAsked(run, record);
+  // A gate that closed without passing gives its reason instead, because its votes count for nothing.
+  const votes = asks || record.outcome === "agreed" ? gate.votes : [];
+  const unnamed = votes.filter(({ by }) => !saysText(message, by.name)).map(({ by }) => by.name);
   return [
     ...(asks && !live.some(({ value }) => value === writeValue(run.id, gate.id)) ? [`${key} has no buttons`] : []),
     ...(!asks && live.length > 0 ? [`${key} is ${record.outcome} and has live buttons`] : []),
