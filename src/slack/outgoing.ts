@@ -55,7 +55,7 @@ export type Outgoing = {
   ) => Promise<{ id: string }>;
   /** `chat.getPermalink` */
   readonly permalink: (channel: string, ts: string) => Promise<string>;
-  /** The newest ts for each key among our messages in a thread, or in a channel since a Unix time. */
+  /** The newest ts for each key among our messages in a thread or channel, since a Unix time by their sender's clock. */
   readonly findKeys: (place: Place, sinceSeconds: number) => Promise<ReadonlyMap<string, string>>;
   /** `chat.delete` with an admin's token, for another person's message; undefined if no such token is configured. */
   readonly deleteAsUser: ((channel: string, ts: string) => Promise<void>) | undefined;

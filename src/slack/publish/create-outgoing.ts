@@ -1,5 +1,4 @@
 import type { webApi } from "@slack/bolt";
-import { z } from "zod";
 import type { Clock } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
@@ -7,11 +6,11 @@ import type { Secret } from "../../lib/secret.ts";
 import type { Block, Content } from "../draw/content.ts";
 import { fitHome, fitMessage, fitView, MAX } from "../draw/limits.ts";
 import { clean, cut } from "../draw/mrkdwn.ts";
-import { METADATA_TYPE } from "../ids.ts";
 import { silentObserver, type CallResult, type SlackObserver } from "../observer.ts";
 import type { Outgoing, Place, Upload } from "../outgoing.ts";
 import { createSlackFetch, createWebClient, sortSlackError, type SlackFetch, type SlackRoute } from "../web-client.ts";
 import { createBlockFallback, type WithFallback } from "./block-fallback.ts";
+import { findKeys, metadataOf, type ReadPage } from "./message-keys.ts";
 
 export type OutgoingOptions = SlackRoute & {
   readonly botToken: Secret;
@@ -39,11 +38,11 @@ export function createOutgoing(options: OutgoingOptions): Outgoing {
   const admin = deletionToken === undefined ? undefined : client(deletionToken, INTERACTIVE_MS);
   const withFallback = createBlockFallback(options.logger);
   return {
-    ...messageCalls(background, counted, withFallback),
+    ...messageCalls(background, counted, withFallback, clock),
     ...answerCalls(interactive, counted, fetch, withFallback),
     ...viewCalls({ interactive, background, counted, withFallback }),
     ...fileCalls(background, counted, fetch),
-    findKeys: async (place, since) => await findKeys({ client: background, counted, place, sinceSeconds: since }),
+    findKeys: async (place, since) => await findKeys(pagesOf(background, counted, place), place, since),
     deleteAsUser:
       admin &&
       (async (channel, ts) =>
@@ -87,11 +86,12 @@ function messageCalls(
   client: webApi.WebClient,
   counted: Counted,
   withFallback: WithFallback,
+  clock: Clock,
 ): Pick<Outgoing, "post" | "update" | "direct" | "whoAmI"> {
   return {
     post: async ({ channel, threadTs }, keys, content, broadcast) => {
       const thread = threadTs === undefined ? {} : { thread_ts: threadTs, reply_broadcast: broadcast };
-      const metadata = { event_type: METADATA_TYPE, event_payload: payloadOf(keys) };
+      const metadata = metadataOf(keys, clock.now());
       const answer = await withFallback(content, async (form) => {
         const message = { channel, ...fitted(form), ...QUIET, ...(thread as { thread_ts: string }), metadata };
         return await counted("chat.postMessage", async () => await client.chat.postMessage(message));
@@ -118,12 +118,6 @@ function messageCalls(
       };
     },
   };
-}
-
-/** A post may combine several of our messages. Slack's metadata accepts lists of objects, but not of strings. */
-function payloadOf(keys: readonly string[]): { [name: string]: string | { key: string }[] } {
-  const [key] = keys;
-  return keys.length === 1 && key !== undefined ? { key } : { keys: keys.map((each) => ({ key: each })) };
 }
 
 const RESPOND_TIMEOUT_MS = 5000;
@@ -259,61 +253,11 @@ async function send(fetch: SlackFetch, address: string, { name, bytes }: Upload)
   throw new FailureError({ reason: "server-error", message, retryable: true });
 }
 
-type Search = {
-  readonly client: webApi.WebClient;
-  readonly counted: Counted;
-  readonly place: Place;
-  readonly sinceSeconds: number;
-};
-
-const PAGES = 5;
-const PAGE = 200;
-
-type History = Awaited<ReturnType<webApi.WebClient["conversations"]["history"]>>;
-
-/** Finds our messages in a thread or channel: the newest ts for each key. Reads at most 1,000 messages. */
-async function findKeys(search: Search): Promise<ReadonlyMap<string, string>> {
-  const found = new Map<string, string>();
-  let cursor: string | undefined;
-  for (let page = 0; page < PAGES; page++) {
-    const answer = await readPage(search, cursor);
-    const ours = (answer.messages ?? []).flatMap(({ ts = "", metadata }) =>
-      keysOf(metadata).map((key) => ({ key, ts })),
-    );
-    for (const { key, ts } of ours) if (ts > (found.get(key) ?? "")) found.set(key, ts);
-    cursor = answer.response_metadata?.next_cursor;
-    if (cursor === undefined || cursor === "") break;
-  }
-  return found;
-}
-
-async function readPage(
-  { client, counted, place: { channel, threadTs }, sinceSeconds }: Search,
-  cursor: string | undefined,
-): Promise<Pick<History, "messages" | "response_metadata">> {
-  const common = {
-    channel,
-    include_all_metadata: true,
-    limit: PAGE,
-    // The messages that we look for cannot be older than this.
-    oldest: String(sinceSeconds),
-    ...(cursor === undefined ? {} : { cursor }),
+function pagesOf(client: webApi.WebClient, counted: Counted, { channel, threadTs: ts }: Place): ReadPage {
+  return async (page) => {
+    const asked = { channel, include_all_metadata: true, ...page };
+    return ts === undefined
+      ? await counted("conversations.history", async () => await client.conversations.history(asked))
+      : await counted("conversations.replies", async () => await client.conversations.replies({ ...asked, ts }));
   };
-  if (threadTs === undefined)
-    return await counted("conversations.history", async () => await client.conversations.history(common));
-  return await counted(
-    "conversations.replies",
-    async () => await client.conversations.replies({ ...common, ts: threadTs }),
-  );
-}
-
-const One = z.object({ key: z.string() });
-/** The reverse of `payloadOf`. */
-const Payload = z.union([One, z.object({ keys: z.array(One) })]);
-
-function keysOf(metadata: { event_type?: string; event_payload?: unknown } | undefined): readonly string[] {
-  if (metadata?.event_type !== METADATA_TYPE) return [];
-  const payload = Payload.safeParse(metadata.event_payload).data;
-  if (payload === undefined) return [];
-  return "keys" in payload ? payload.keys.map(({ key }) => key) : [payload.key];
 }

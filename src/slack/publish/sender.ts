@@ -72,7 +72,7 @@ function minimal(content: Content): Content {
   return { text, blocks: [section(text), ...content.blocks.filter((block) => block.type === "actions")] };
 }
 
-/** How far Slack's clock and ours may differ. */
+/** For a post that only Slack's clock dates, and for a clock that is corrected just before the post. */
 const MARGIN_MS = 5 * 60_000;
 
 /**

@@ -71,7 +71,7 @@ export async function openPress(change: PressOptions = {}): Promise<Press> {
   const real = createOutgoing({
     botToken: new Secret(BOT_TOKEN),
     apiUrl: slack.apiUrl,
-    clock,
+    clock: change.publisher?.clock ?? clock,
     logger,
     backgroundMs: 400,
   });
