@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { holds } from "../acceptance/night-world.ts";
 import { loadRun, untruthsOf } from "../acceptance/rolling/truth.ts";
 import { CHANGES } from "./configuration.ts";
 import { PASTED } from "./crowd.ts";
@@ -157,7 +156,8 @@ async function untrueRuns({ store, slack }: World): Promise<readonly string[]> {
 function lostAlerts({ slack }: World, flooded: readonly string[]): readonly string[] {
   const cards = slack.messages().filter(({ threadTs }) => threadTs === undefined);
   return flooded.flatMap((name) => {
-    const { length } = cards.filter((card) => holds(card, name));
+    // By its title, because the card of a run names the firing alerts too.
+    const { length } = cards.filter((card) => JSON.stringify(card.blocks).includes(`"text":"${name}"`));
     return length === 1 ? [] : [`P6: the alert ${name} has ${length} cards`];
   });
 }
