@@ -24,14 +24,21 @@ export async function readTopology(context: ActionContext, readings: readonly No
   return await topologyFrom(context, readings, { storage, members, isCurrent: false });
 }
 
+/** A node without data is asked last: a wrong `storage` stanza may be why it has none. */
 export async function readStorage(
   context: ActionContext,
   readings: readonly NodeReading[],
 ): Promise<string | undefined> {
-  const node = readings.find(({ state }) => state === "unsealed" || state === "sealed")?.node;
-  const told = await unlessFailed(context, async () => await node?.sealStatus(unauditedRead(context)));
-  if (told !== undefined && told.storageType !== "") return told.storageType;
-  return (await context.services.lastLayout?.(context.cluster.name))?.layout?.value.storage;
+  const ask = async (...states: readonly NodeReading["state"][]): Promise<string | undefined> => {
+    const node = readings.find(({ state }) => states.includes(state))?.node;
+    const told = await unlessFailed(context, async () => await node?.sealStatus(unauditedRead(context)));
+    return told?.storageType === "" ? undefined : told?.storageType;
+  };
+  return (
+    (await ask("unsealed", "sealed")) ??
+    (await context.services.lastLayout?.(context.cluster.name))?.layout?.value.storage ??
+    (await ask("uninitialized", "removed"))
+  );
 }
 
 async function readCurrentMembers(

@@ -107,3 +107,22 @@ it("counts every node as a voter when it has no token", async () => {
     voters_assumed: true,
   });
 });
+
+it("names the storage of a cluster that it first sees with every node empty", async () => {
+  await using simulated = await startSimulatedCluster({ clock: systemClock, storage: "postgresql" });
+  for (const { name } of simulated.nodes) {
+    await simulated.stop(name);
+    simulated.removeData(name);
+    await simulated.start(name);
+  }
+  const cluster = createVaultCluster(
+    { name: "prod", product: "auto", nodes: [...simulated.nodes], tls: {} },
+    { identityMemory: { load: () => undefined, save: () => {} } },
+  );
+  const context = { cluster, clock: systemClock, services: {}, signal: new AbortController().signal };
+
+  const nodes = await clusterNodes.read(context, {});
+  await cluster.close();
+
+  expect(nodes).toMatchObject({ uninitialized: 3, storage: "postgresql" });
+});
