@@ -5,6 +5,7 @@ import { html, type Html, type Page } from "../../lib/html.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import type { Formatted } from "../../runbook/formatting.ts";
 import { listedSteps } from "../../runs/engine/finish.ts";
+import { CONFIRMED } from "../../runs/engine/guard.ts";
 import { viewPrinted, type PrintedView } from "../../runs/engine/printed.ts";
 import { showValue } from "../../runs/engine/program.ts";
 import type { Evidence, FinishedRun, GateRecord, OpenRun, Origin, StepRecord } from "../../runs/engine/run.ts";
@@ -50,6 +51,7 @@ export function runPage(loaded: LoadedRun, around: Around): Page {
     ${remarkList(run, above)}
     ${offerLinks(run, screen)}
     ${run.status === "open" ? waitPanels(run, around, said) : html`<p><a class="button go" href="/runs/${encodeURIComponent(run.id)}/postmortem.md">Draft the post-mortem</a></p>`}
+    ${run.status === "open" && latestNote(run)}
     ${remarkList(run, below)}
     ${runCharts(run, around.vitals, now)}
     <details id="trace" class="choice"><summary id="trace-summary">Details: every step, the timeline and the export</summary>
@@ -74,6 +76,14 @@ export function briefRunPage(loaded: LoadedRun, now: Timestamp): Page {
     <p>${runChip(state)} on cluster ${run.cluster}, started ${distance(run.startedAt, now)}</p>
     <p><a href="/runbooks/${encodeURIComponent(run.runbook.id)}?${query({ cluster: run.cluster })}">The runbook, and the cluster now</a></p>`;
   return { title: `${state}: ${title}`, body, ...liveness(loaded) };
+}
+
+/** Without Slack, notes are how the people on a run talk to each other. The timeline has the earlier ones. */
+function latestNote({ notes, startedAt }: OpenRun): Html | undefined {
+  // A confirmation repeats its instruction, which may have been withdrawn since.
+  const note = notes.findLast(({ by, text }) => by !== undefined && !text.startsWith(CONFIRMED));
+  if (note?.by === undefined) return undefined;
+  return html`<section><p class="soft">Latest note, by <b>${note.by.name}</b> at ${clockTag(note.at, startedAt)}</p>${prose(note.text)}</section>`;
 }
 
 function liveness({ run, version }: LoadedRun): Pick<Page, "live"> {
