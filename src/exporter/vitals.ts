@@ -43,7 +43,7 @@ const gauge = (metric: string) => (outcome: Outcome) => samplesOf(outcome, metri
 const RULES = [
   {
     name: "margin",
-    title: "Margin",
+    title: "Failure tolerance",
     unit: "",
     collector: "raft",
     worst: Math.min,

@@ -44,7 +44,7 @@ async function expectProblems(watching: Watch, ...wanted: string[]) {
 const sharedStorage: Row["play"] = async (deployment, subject) => {
   await using watching = await watch(deployment);
   expect(await expectQuiet(watching, subject, 3)).toEqual([]);
-  expect(await (await fetch(watching.app.address)).text()).not.toContain("Margin");
+  expect(await (await fetch(watching.app.address)).text()).not.toContain("Failure tolerance");
 
   await deployment.setStorage("slow");
   expect(await expectProblems(watching, "slow-storage")).toMatch(/(?:postgresql|consul): a write takes \d{3} ms/u);

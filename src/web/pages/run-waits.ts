@@ -68,7 +68,7 @@ function gatePanel(run: OpenRun, open: Gate, offer: Offer): Html {
     ${approveForm(run, open, offer)}
     ${meanwhile !== undefined && html`<p><b>Meanwhile</b></p>${prose(formatRunText(run, meanwhile, gate.step))}`}
     <dl><dt>Action</dt><dd>${inline(gate.ask)} <span class="soft">${gate.danger}</span></dd>
-      <dt>What holds now</dt><dd>${list(gate.facts)}</dd>
+      <dt>Preconditions</dt><dd>${list(gate.facts)}</dd>
       <dt>Proof</dt><dd>${inline(gate.proof)}</dd>
       <dt>Approvals</dt><dd><b>${gate.approvedBy.length} of ${gate.approvals}</b>${gate.approvedBy.length > 0 && ` (${gate.approvedBy.join(", ")})`}${gate.notTheStarter && ", not from the person who started the run or is in charge of it"}${gate.groups.length > 0 && html`, from ${gate.groups.join(" or ")}`}</dd>
       ${onCall.length > 0 && html`<dt>On call, and may approve</dt><dd>${onCall.map(({ name }) => name).join(", ")}</dd>`}
