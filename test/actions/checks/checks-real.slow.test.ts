@@ -487,6 +487,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
       lost_names: [],
       voters: 3,
       healthy_voters: 3,
+      health: "3 voters, 3 healthy",
       quorum: 2,
       margin: 1,
       stable_seconds: whole(0, 600),

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { startWholeApp } from "../../../src/app/app.ts";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { packageRoot } from "../../../src/lib/package/files.ts";
 import { writeSettings } from "../../app/settings-files.ts";
@@ -118,6 +119,12 @@ describeOnBoth(["vault", "openbao"], "the filters of the rules for Loki, on a re
     async ({ caller, call, status, counted, body }) => {
       // A standby does not pass a snapshot on, and OpenBao's cannot enable an audit device.
       const node = cluster.nodes.find((each) => each !== active && !/snapshot|sys\/audit/u.test(call)) ?? active;
+      // OpenBao's standby looks the mount up in its own table, which lags behind the leader's.
+      if (call.endsWith("/tune"))
+        await waitFor(
+          "the mount on the standby",
+          async () => (await ask(node, caller, "GET sys/auth/cert/tune")) === 200 || undefined,
+        );
 
       const lines = await loggedDuring(cluster, async () => expect(await ask(node, caller, call, body)).toBe(status));
 
