@@ -10,6 +10,9 @@ import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { call } from "../captured-io.ts";
 
+/** The lines that the policy of 1.0.0 lacks. A token with that policy must still pass. */
+const OPTIONAL = /pki|sys\/namespaces|sys\/in-flight-req/u;
+
 describeWith(["openbao", "openssl"], "sealwatch doctor on a real OpenBao", () => {
   let bao: OpenBaoCluster;
   let directory: Awaited<ReturnType<typeof temporaryDirectory>>;
@@ -66,12 +69,13 @@ describeWith(["openbao", "openssl"], "sealwatch doctor on a real OpenBao", () =>
     );
   });
 
-  it("names each line that is taken out of that policy, and no other", async () => {
+  it("names each required line that is taken out of that policy, and no other", async () => {
     // Every token may look itself up: that line is in the default policy too.
     const lines = (await policy())
       .split("\n")
-      .filter((line) => line.startsWith("path ") && !line.includes("lookup-self"));
+      .filter((line) => line.startsWith("path ") && !line.includes("lookup-self") && !OPTIONAL.test(line));
     expect(lines.length).toBeGreaterThan(5);
+    expect(await examine(await tokenWith(lines.join("\n")))).toMatchObject({ code: 0 });
     for (const line of lines) {
       const { code, rows } = await examine(await tokenWith(lines.filter((other) => other !== line).join("\n")));
       expect({ line, code }).toEqual({ line, code: 1 });
