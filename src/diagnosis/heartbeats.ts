@@ -35,7 +35,12 @@ type Named = Extract<Lead, { readonly by: "others" }>;
 /** A leader without free file descriptors accepts no connection, and goes on serving those of its standbys. */
 async function askThroughStandbys(reads: Reads, { nodes }: Look, lead: Named): Promise<Lead> {
   const standbys = lead.naming.filter((name) => viewOf(nodes, name)?.kin === "ours");
-  const told = await Promise.all(standbys.map(async (name) => await askThrough(reads, reads.cluster.node(name))));
+  const ask = async (name: string): Promise<Named["throughStandby"]> => {
+    const standby = reads.cluster.node(name);
+    const answer = await askThrough(reads, standby);
+    return answer === undefined || (await hasNewLeader(reads, standby, viewOf(nodes, name))) ? undefined : answer;
+  };
+  const told = await Promise.all(standbys.map(ask));
   const serving = standbys.filter((_name, index) => told[index] === "serves");
   if (serving.length > 0) return { ...lead, hearing: serving, throughStandby: "serves" };
   return told.includes("answers") ? { ...lead, throughStandby: "answers" } : lead;
@@ -48,4 +53,13 @@ async function askThrough(reads: Reads, standby: VaultNode): Promise<Named["thro
     () => "serves" as const,
     () => "answers" as const,
   );
+}
+
+/** A frozen leader can be replaced while we wait for it. The answer through a standby is then its successor's. */
+async function hasNewLeader(reads: Reads, standby: VaultNode, before: NodeView | undefined): Promise<boolean> {
+  const now = await standby.leader(callBudget(reads, 0.1)).catch(() => undefined);
+  const named = before?.word?.leader;
+  if (now === undefined || named === undefined) return false;
+  // All nodes may share one `api_addr`, that of their load balancer.
+  return now.leaderAddress !== named.leaderAddress || now.leaderClusterAddress !== named.leaderClusterAddress;
 }

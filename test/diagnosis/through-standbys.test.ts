@@ -34,14 +34,17 @@ describe.each([
   ["OpenBao", OPENBAO],
 ])("a leader of %s that stops answering sealwatch", (_product, health) => {
   /** Looks every 10 s, first at a healthy cluster. */
-  async function follow(answered: readonly string[], indexes: readonly number[]) {
+  async function follow(answered: readonly string[], indexes: readonly number[], meanwhile = {}) {
     let before: Memory | undefined;
     let told;
     for (const [turn, raftCommittedIndex] of [100, ...indexes].entries()) {
       const standby = { health, leader: { raftCommittedIndex } };
       const nodes = { "vault-0": turn === 0 ? {} : "silent", "vault-1": standby, "vault-2": standby } as const;
       const sketch = { at: NOW + turn * 10_000, nodes, last: before?.last ?? {} };
-      const { lead } = await withLead(readsOf(answered), seen(sketch));
+      const [reads, look] = [readsOf(answered), seen(sketch)];
+      const leader = async () => ({ ...look.nodes[1].word.leader, ...meanwhile });
+      const cluster = { node: (name: string) => ({ ...reads.cluster.node(name), leader }) };
+      const { lead } = await withLead({ ...reads, cluster }, look);
       ({ judgement: told, memory: before } = judge(PROBLEMS, seen({ ...sketch, lead }), before));
     }
     return { names: told.problems.filter(hasAlert).map(({ name }) => name), condition: tellCluster(told).condition };
@@ -56,6 +59,15 @@ describe.each([
   it("nor, without a token, while it answers through a standby and commits writes", async () => {
     expect((await follow(["sys/step-down"], [120, 140, 140])).names).toEqual(["unreachable-leader"]);
   });
+
+  it.each(["leaderAddress", "leaderClusterAddress"])(
+    "does not serve if the standbys name another %s by then",
+    async (field) => {
+      const told = await follow(["sys/step-down", "sys/ha-status"], [100], { [field]: "https://vault-1" });
+
+      expect(told.names).toEqual(["hanging-leader"]);
+    },
+  );
 
   it("hangs if it only refuses what needs neither storage nor audit, and commits nothing", async () => {
     expect((await follow(["sys/step-down"], [120, 120])).names).toEqual(["hanging-leader"]);
