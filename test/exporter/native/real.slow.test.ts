@@ -148,7 +148,9 @@ describeWith(
       expect(page.families).toContain(
         `sealwatch_passthrough_success{vault_cluster="prod",vault_node="${sealed?.name}"} 0\n`,
       );
-      expect(nodesOf(familyOf(page, "vault_core_unsealed"))).toHaveLength(2);
+      expect(nodesOf(familyOf(page, "vault_runtime_alloc_bytes"))).toHaveLength(2);
+      // From its health, so that the common rule on this gauge can fire.
+      expect(nodesOf(familyOf(page, "vault_core_unsealed"))).toContain(sealed?.name);
       await sealed?.unseal();
     });
 
