@@ -7,9 +7,9 @@ import { createDiagnosis, createDiagnosisMemory, type DiagnosisMemory } from "..
 import type { Memory } from "../../../src/diagnosis/judge.ts";
 import { readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
-import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
+import { readNodesWithoutToken } from "./nodes-without-token.ts";
 
 const CLASSES = ["unsealed", "sealed", "uninitialized", "removed", "unreachable", "unknown"] as const;
 
@@ -92,14 +92,8 @@ describe("vault.cluster-nodes", () => {
 
 it("counts every node as a voter when it has no token", async () => {
   await using simulated = await startSimulatedCluster({ clock: systemClock });
-  const cluster = createVaultCluster(
-    { name: "prod", product: "auto", nodes: [...simulated.nodes], tls: {} },
-    { identityMemory: { load: () => undefined, save: () => {} } },
-  );
-  const context = { cluster, clock: systemClock, services: {}, signal: new AbortController().signal };
 
-  const nodes = await clusterNodes.read(context, {});
-  await cluster.close();
+  const nodes = await readNodesWithoutToken(simulated.nodes);
 
   expect(nodes).toMatchObject({
     unsealed: 3,
@@ -115,14 +109,8 @@ it("names the storage of a cluster that it first sees with every node empty", as
     simulated.removeData(name);
     await simulated.start(name);
   }
-  const cluster = createVaultCluster(
-    { name: "prod", product: "auto", nodes: [...simulated.nodes], tls: {} },
-    { identityMemory: { load: () => undefined, save: () => {} } },
-  );
-  const context = { cluster, clock: systemClock, services: {}, signal: new AbortController().signal };
 
-  const nodes = await clusterNodes.read(context, {});
-  await cluster.close();
+  const nodes = await readNodesWithoutToken(simulated.nodes);
 
   expect(nodes).toMatchObject({ uninitialized: 3, storage: "postgresql" });
 });
