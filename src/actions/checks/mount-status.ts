@@ -3,6 +3,7 @@ import { askMount } from "../../diagnosis/clients/ask-mount.ts";
 import { expiryWords } from "../../diagnosis/clients/expiry.ts";
 import { readPkiMount } from "../../diagnosis/clients/pki.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
+import { shortList } from "../../lib/short-list.ts";
 import { USUAL_PKI_MOUNTS } from "../../lib/vault-policy.ts";
 import { authBackend, sysLockedUsers } from "../../vault/endpoints/auth-methods.ts";
 import { databaseConnection, databaseNames } from "../../vault/endpoints/database.ts";
@@ -108,8 +109,8 @@ async function databaseStatus({ context, active, mount: { path } }: Asking): Pro
         return /^[a-z\d.-]+:\d+$/u.test(server) ? `${connection} (${server})` : connection;
       }),
     );
-    const more = names.length > MOST_CONNECTIONS ? ` and ${names.length - MOST_CONNECTIONS} more` : "";
-    return { backend: servers.join(", ") + more, connection: names.length === 1 ? (names[0] ?? "") : "" };
+    const backend = shortList([...servers, ...names.slice(MOST_CONNECTIONS)], MOST_CONNECTIONS);
+    return { backend, connection: names.length === 1 ? (names[0] ?? "") : "" };
   });
 }
 
