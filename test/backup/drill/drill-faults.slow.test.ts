@@ -2,7 +2,8 @@ import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { copyFile, readdir, readFile, stat, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { tmpdir } from "node:os";
+import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { PutObjectCommand } from "@aws-sdk/client-s3";
 import { afterAll, beforeAll, describe, expect, it, jest } from "@jest/globals";
@@ -40,7 +41,8 @@ async function processesUsing(directory: string): Promise<readonly string[]> {
   const mounts = await Promise.all(
     ids.map(async (id) => await readFile(`/proc/${id}/mountinfo`, "utf8").catch(() => "")),
   );
-  return ids.filter((_id, at) => mounts[at]?.includes(directory.replace(/^\/tmp/u, "")));
+  // A mount names its source from the root of its file system, and the temporary directory may be such a root.
+  return ids.filter((_id, at) => mounts[at]?.includes(relative(tmpdir(), directory)));
 }
 
 describe("restore drills", () => {
