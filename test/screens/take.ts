@@ -5,6 +5,7 @@
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
 import { startDemoWorld, PEOPLE } from "../../src/demo/demo-world.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { ACTIONS } from "../../src/slack/ids.ts";
@@ -13,7 +14,9 @@ import { holds } from "../acceptance/night-world.ts";
 import { PHONE, startChromium } from "../web/browser.ts";
 
 async function take(name: string, shown: Page | Locator): Promise<void> {
-  await shown.screenshot({ path: join(packageRoot, "docs", "images", `${name}.png`) });
+  const path = join(packageRoot, "docs", "images", `${name}.png`);
+  // The chat replaces its messages at every change, which ends a screenshot of one.
+  await waitFor(`a picture of ${name}`, async () => await shown.screenshot({ path }));
   process.stdout.write(`docs/images/${name}.png\n`);
 }
 
@@ -28,7 +31,8 @@ await demo.untilSealedNodeIsResolved();
 await demo.untilGate();
 const gate = await slack.waitForMessage((message) => holds(message, ACTIONS.confirmGate));
 await app.slack?.idle();
-await demo.chat.getByRole("button", { name: "Approve" }).scrollIntoViewIfNeeded();
+const approve = demo.chat.getByRole("button", { name: "Approve" });
+await waitFor("the Approve button", async () => await approve.scrollIntoViewIfNeeded().then(() => true));
 await take("demo", desktop);
 
 // As wide as a phone, and so high that a whole message is seen.
