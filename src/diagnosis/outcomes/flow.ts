@@ -12,6 +12,9 @@ export type Loss = {
   readonly missing: number;
   /** Beyond the usual ones. */
   readonly failed: number;
+  /** The latest missing requests for which too few failures were seen. Later failures make up for them. */
+  readonly unexplained: number;
+  readonly isConfirmed: boolean;
 };
 
 /** Rates are per second, over the last minutes. They stand still during a loss. */
@@ -41,6 +44,11 @@ const LEAST_SECONDS = 25;
 const LEAST_DROP = 0.05;
 const LEAST_MISSING = 30;
 
+/** OpenBao's leader sees only its share of the refusals, which for so few requests may be none. */
+const MOST_UNEXPLAINED = 15;
+
+const NO_LOSS = { seconds: 0, missing: 0, failed: 0, unexplained: 0, isConfirmed: false };
+
 export const NO_FLOW: Flow = { rate: 0, lastRate: 0, jitter: 0, failureRate: 0, seconds: 0 };
 
 /** `leastFailed`: how many failures must be seen for each missing request. */
@@ -51,20 +59,26 @@ export function followFlow(before: Flow, step: Step, leastFailed: number): Flow 
   const missing = rate * seconds - step.ok;
   const failed = step.failed - failureRate * seconds;
   const chance = Math.max(CHANCE_JITTERS * jitter, LEAST_DROP * rate) * seconds;
+  const last = { ...NO_LOSS, since: step.from, ...loss };
   // A confirmed loss needs only half, so that it does not flap at the threshold.
-  const needed = confirmedLoss(before) === undefined ? 1 : 0.5;
-  const isLost = missing > needed * chance && failed >= needed * leastFailed * missing;
+  const needed = last.isConfirmed ? 0.5 : 1;
+  const unexplained = Math.max(0, last.unexplained + missing - failed / (needed * leastFailed));
+  const isLost = missing > needed * chance && unexplained <= MOST_UNEXPLAINED;
   // If they had stopped before the failures began, their clients had simply finished.
   const wasUsual = before.seconds >= LEAST_SECONDS && (rate - lastRate) * seconds <= chance;
   if (!isLost || !(wasUsual || loss !== undefined)) return learn(before, step, seconds);
-  const last = loss ?? { since: step.from, seconds: 0, missing: 0, failed: 0 };
   const sums = { seconds: last.seconds + seconds, missing: last.missing + missing, failed: last.failed + failed };
-  return { ...before, loss: { since: last.since, ...sums } };
+  const longer = { ...last, ...sums, unexplained };
+  return { ...before, loss: { ...longer, isConfirmed: last.isConfirmed || confirms(longer) } };
+}
+
+function confirms({ unexplained, missing, seconds }: Loss): boolean {
+  return unexplained === 0 && missing >= LEAST_MISSING && hasLasted(seconds * 1000);
 }
 
 /** The loss, if it is a problem. */
 export function confirmedLoss({ loss }: Flow): Loss | undefined {
-  return loss !== undefined && loss.missing >= LEAST_MISSING && hasLasted(loss.seconds * 1000) ? loss : undefined;
+  return loss?.isConfirmed === true ? loss : undefined;
 }
 
 /** Goes on after `gapMs` in which nothing was counted, as after an election. */

@@ -100,6 +100,36 @@ describe.each(["vault", "openbao"])("requests that reach no mount of %s", (produ
     expect(told(await play(4, { read: 900, jobLogin: 15, lockedOut: 15 }))).toEqual(["clients-refused auth/approle/"]);
   });
 
+  it("are told if the first requests go missing just before a reading, and their refusals come after it", async () => {
+    const { play, answer } = await watched();
+    await play(1, { read: 9000 }, () => answer("team_kv", 13));
+
+    expect(told(await play(3, { read: 9000, tokenExpires: 15 * share }))).toEqual(["clients-refused team-kv/"]);
+  });
+
+  it.each([0, 1, 2, 3, 4])("are told, and stay so, if the leader sees few of them in step %d", async (quiet) => {
+    const { play } = await watched();
+    const seen = [];
+    for (let step = 0; step < 8; step++)
+      seen.push(told(await play(1, { read: 9000, tokenExpires: step === quiet ? 1 : 15 * share })).join());
+
+    expect(new Set(seen.slice(3))).toEqual(new Set(["clients-refused team-kv/"]));
+  });
+
+  it("are not held against a mount whose job ends with one burst of them", async () => {
+    const { play } = await watched();
+    await play(1, { read: 9000, tokenExpires: 200 * share });
+
+    expect(told(await play(20, { read: 9000 }))).toEqual([]);
+  });
+
+  it("are no longer told once the clients have given up", async () => {
+    const { play } = await watched();
+    expect(told(await play(20, { read: 9000, tokenExpires: 15 * share }))).toEqual(["clients-refused team-kv/"]);
+
+    expect(told((await play(8, { read: 9000 })).slice(1))).toEqual([]);
+  });
+
   it("name the quota that rejects them", async () => {
     const { play, throttle } = await watched();
 
