@@ -500,6 +500,18 @@ tests:
       outcome: stopped
       says: ["Do not restart vault-2: prod would have no quorum"]
 
+  - name: after a failed migration, a node that is down is restarted before one that votes
+    cluster: { faults: *prepared }
+    changes: [{ when: failed, do: [{ stop: vault-2 }] }]
+    people: [*access, *present, *saved, *rejected, *skipped, *fixed, { at: "retries[0].again", abort: seen }]
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: *gates
+      failures: *stalled
+      outcome: aborted
+      says: [Keep its configuration.]
+      saysNot: [Do not restart vault-1]
+
   - name: a migration that ends late needs no retry, and on Kubernetes a restart deletes the pod
     cluster: { faults: *prepared, kubernetes: {} }
     changes: [{ when: failed, do: [{ lead: vault-1 }] }]

@@ -41,8 +41,8 @@ names:
   has_ended: result.migrated && result.leader != "" && result.prepared_names.size() == 0
   # In each round of `prepare`. The leader is last in the list, and is prepared only if it is the single node.
   standby: steps.next.old_names[0]
-  # Vault reports every node whose migration failed as unhealthy, so each would forbid the restart of the other.
-  only_stalled: "!steps.stalled.settled && steps.stalled.lost_names.size() == 0"
+  # A node whose migration failed still votes, but is reported as unhealthy, so each would forbid the other's restart.
+  only_stalled: "!steps.stalled.settled && steps.stalled.lost_names.all(name, name in steps.stalled.failed_names)"
   has_started: result.stage in ["new", "waiting"] || (to_shamir && result.stage == "sealed-new")
   final_if_single: 'steps.next.single ? "The last share migrates the seal, and the old configuration stops working." : ""'
   final_if_leaderless: >-
@@ -295,10 +295,18 @@ steps:
       Such a node may report unsealed, but cannot become active, so this run then restarts them.
     answer: { type: bool }
     labels: { "yes": Found and fixed, "no": Stop here }
+  - id: after_failure
+    title: Which nodes are down?
+    when: has(steps.failed) && steps.failed.answer
+    check: vault.seal-migration
+    with: *target
   - id: retries
     title: Restart the prepared nodes
-    when: has(steps.failed) && steps.failed.answer
-    forEach: steps.standing.prepared_names
+    when: has(steps.after_failure)
+    # Those that are down or have sealed themselves come first: until they are back, the cluster needs the others.
+    forEach: >-
+      steps.standing.prepared_names.filter(name, name in steps.after_failure.lost_names)
+      + steps.standing.prepared_names.filter(name, !(name in steps.after_failure.lost_names))
     as: node
     steps:
       - {
@@ -331,7 +339,7 @@ steps:
           check: vault.seal-migration
           with: *at_node
           every: 1s
-          until: has_started || (only_stalled && another_is_lost)
+          until: has_started || (only_stalled && !result.lost_names.all(name, name in result.failed_names))
       - {
           use: migration-unseal,
           when: has(steps.again) && steps.again.stage != "new" && steps.again.stage != steps.stalled.stage,

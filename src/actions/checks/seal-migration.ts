@@ -5,7 +5,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { ended } from "../sentence.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
-import { followsRaftWithoutHealth, readNodeStates, type NodeReading } from "../shared/nodes.ts";
+import { followsRaftWithoutHealth, lookAtNode, readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { readActiveIfLed } from "../shared/preconditions.ts";
 import { RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
 
@@ -48,6 +48,7 @@ export const sealMigration = defineCheck({
     new_names: Names.describe("Unsealed nodes that have the new seal and no migration pending, the leader last."),
     restart_names: Names.describe("All nodes in the order of their last restart: `new_names` come last."),
     lost_names: Names.describe("Nodes other than `node` that are not unsealed."),
+    failed_names: Names.describe("OpenBao nodes that sealed themselves when their migration failed. They still vote."),
     settled: z
       .boolean()
       .describe(
@@ -90,6 +91,7 @@ export const sealMigration = defineCheck({
       ...describeSeals(seals),
       ...describeCluster(raft, [...hindrances, ...untold.map(({ name }) => `${name} ${STAGE_WORDS.away}`)]),
       lost_names: told.filter(({ name, isUnsealed }) => name !== node && !isUnsealed).map(({ name }) => name),
+      failed_names: told.filter(({ hasFailed }) => hasFailed).map(({ name }) => name),
       single: readings.length === 1,
       stage: asked?.stage ?? ("" as const),
       address,
@@ -106,6 +108,7 @@ type ToldSeal = {
   readonly seal?: SysSealStatus | undefined;
   /** OpenBao does not say which seal such a node has. */
   readonly differsFromStorage?: boolean;
+  readonly hasFailed?: boolean;
 };
 
 /** A node without data, or of another cluster, is not asked: its seal says nothing about this cluster's storage. */
@@ -113,8 +116,16 @@ async function readSeal(context: ActionContext, reading: NodeReading): Promise<T
   const { node, state } = reading;
   const known = { name: node.name, reading, isUnsealed: state === "unsealed" };
   if (await followsRaftWithoutHealth(context, reading)) return { ...known, isUnsealed: true, differsFromStorage: true };
-  if (state !== "unsealed" && state !== "sealed") return known;
+  if (state !== "unsealed" && state !== "sealed")
+    return { ...known, hasFailed: await hasSealedItself(context, reading) };
   return { ...known, seal: await unlessFailed(context, async () => await node.sealStatus(nodeRead(context))) };
+}
+
+/** After a failed migration OpenBao 2.7 still fails `sys/health`, and says only at `sys/leader` that it is sealed. */
+async function hasSealedItself(context: ActionContext, { node, failure }: NodeReading): Promise<boolean> {
+  if (failure?.reason !== "server-error") return false;
+  const { refusals } = await lookAtNode(context, node, ["sys/leader"]);
+  return refusals.some(({ reason }) => reason === "sealed");
 }
 
 /** Older servers report the type `shamir` with auto-unseal too. */
@@ -161,7 +172,8 @@ function describeCluster(raft: RaftView | undefined, hindrances: readonly string
   };
 }
 
-function absence({ name, reading, isUnsealed }: ToldSeal): readonly string[] {
+function absence({ name, reading, isUnsealed, hasFailed }: ToldSeal): readonly string[] {
+  if (hasFailed === true) return [`${name} has sealed itself`];
   return isUnsealed ? [] : [`${name} is ${reading.state}`];
 }
 

@@ -1,6 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { describe, expect, it, jest } from "@jest/globals";
-import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { AUTO_UNSEALED, startKms } from "./auto-unsealed.ts";
@@ -60,6 +61,23 @@ async function bringBack(kms: OpenBaoCluster): Promise<void> {
   await node.start();
   await node.unseal();
   await kms.activeNode();
+}
+
+/** A node that has failed can win every further election, so it is frozen until the other standby has failed too. */
+async function stepDownUntilFailed(cluster: OpenBaoCluster, leader: OpenBaoNode, standbys: readonly OpenBaoNode[]) {
+  const haveFailed = async () => {
+    const logs = await Promise.all(standbys.map(async (node) => await node.log()));
+    const failed = standbys.filter((_node, index) => logs[index].includes("seal migration error"));
+    if (failed.length === standbys.length) return true;
+    for (const node of failed) node.suspend();
+    await cluster.call(leader, "PUT", "sys/step-down");
+    return undefined;
+  };
+  try {
+    await waitFor("a failed migration on every standby", haveFailed, { everyMs: 5000, timeoutMs: 120_000 });
+  } finally {
+    for (const node of standbys) node.resume();
+  }
 }
 
 describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluster", (product) => {
@@ -164,13 +182,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
       });
     });
 
-    it("restarts the prepared nodes after a KMS failure at the step-down, whichever node wins the election", async () => {
+    async function recoverFromKmsFailure({ onEveryStandby }: { readonly onEveryStandby: boolean }) {
       await using kms = await startKms(product);
       await using world = await startBefore("shamir", kms);
       const { cluster } = world;
       const hands = await handsFor(world, kms);
       const { old, migrating, final } = hands.stanzas("shamir");
       const script = hands.script("shamir");
+      const leader = await cluster.activeNode();
       const standbys = await standbysOf(cluster);
 
       const stepDownWithoutKms: Scene = async (moment) => {
@@ -194,6 +213,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
         failed: async (moment) => {
           const logs = await Promise.all(standbys.map(async (node) => await node.log()));
           expect(logs.join("")).toContain("seal migration error");
+          if (onEveryStandby) await stepDownUntilFailed(cluster, leader, standbys);
           await bringBack(kms);
           await answeredBy("alice", "yes")(moment);
         },
@@ -219,7 +239,16 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
         begun: "/vault runbook seal-migration",
         verified: VERIFIED,
       });
+    }
+
+    it("restarts the prepared nodes after a KMS failure at the step-down, whichever node wins the election", async () => {
+      await recoverFromKmsFailure({ onEveryStandby: false });
     });
+
+    if (product === "openbao")
+      it("restarts the prepared nodes when both have sealed themselves", async () => {
+        await recoverFromKmsFailure({ onEveryStandby: true });
+      });
 
     it("goes back as its rollback says before the step-down, and refuses while a node is stopped", async () => {
       await using kms = await startKms(product);
