@@ -46,7 +46,7 @@ describe("vault.seal-migration", () => {
     {
       name: "takes OpenBao's error for a prepared node before the migration",
       told: [SHAMIR, "server-error"],
-      gives: { stage: "prepared", settled: true },
+      gives: { stage: "prepared", settled: true, failed_names: [] },
     },
     {
       name: "takes the same error for the old leader after it, and restarts that node first",
@@ -57,7 +57,7 @@ describe("vault.seal-migration", () => {
       name: "does not take the error of a node that is sealed for a prepared one",
       states: ["active", "sealed", "standby"],
       told: [SHAMIR, "server-error"],
-      gives: { stage: "away", settled: false },
+      gives: { stage: "away", settled: false, failed_names: ["vault-1"], waits_for: "vault-1 has sealed itself" },
     },
     {
       name: "guesses no stage when the seal status times out",
