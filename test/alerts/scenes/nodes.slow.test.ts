@@ -1,7 +1,8 @@
 import { rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { dataDirectory } from "../../../src/demo/openbao/server-config.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
@@ -28,6 +29,13 @@ async function removeStandby(cluster: OpenBaoCluster) {
   const [node] = await standbysOf(cluster);
   await write(cluster, "sys/storage/raft/remove-peer", { server_id: node.name });
   return node;
+}
+
+async function waitUntilActive(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<void> {
+  await waitFor(`${node.name} active`, async () => {
+    if ((await cluster.call(node, "GET", "sys/health")).statusCode === 200) return true;
+    throw new Error(`its log ends with ${(await node.log()).slice(-5000)}`);
+  });
 }
 
 const WITHOUT_KEY: Scene = {
@@ -114,6 +122,7 @@ const ON_OPENBAO: readonly Scene[] = [
       const peers = [{ id: node.name, address: new URL(node.clusterAddress).host }];
       await writeFile(join(dataDirectory(node.directory), "raft", "peers.json"), JSON.stringify(peers));
       await restart(node);
+      await waitUntilActive(cluster, node);
       return async () => await joinAnew(node);
     },
   },
