@@ -53,6 +53,8 @@ export type NodeView = {
       readonly why: Failure;
       /** It reports its raft index but not its health, as OpenBao does during a seal migration. */
       readonly followsRaft?: true;
+      /** Only `sys/leader` says that it is sealed, as on OpenBao after a failed seal migration. It may still vote. */
+      readonly sealedItself?: true;
     }
 );
 
@@ -123,8 +125,10 @@ export function viewNode(probe: NodeProbe, kin: Kin): NodeView {
   const word = wordOf(probe);
   if (word !== undefined) return { ...seen, contact: "answers", word };
   const why = refusals[0] ?? { reason: "unreachable", retryable: true, message: `${name} was not asked` };
-  const followsRaft = why.reason === "server-error" && probe.leader?.raftAppliedIndex !== undefined;
-  return { ...seen, contact: silenceOf(probe), why, ...(followsRaft && { followsRaft }) };
+  const silent = { ...seen, contact: silenceOf(probe), why };
+  if (why.reason !== "server-error") return silent;
+  if (probe.leader?.raftAppliedIndex !== undefined) return { ...silent, followsRaft: true };
+  return refusals.some(({ reason }) => reason === "sealed") ? { ...silent, sealedItself: true } : silent;
 }
 
 function wordOf(probe: NodeProbe): Word | undefined {

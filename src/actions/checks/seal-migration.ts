@@ -5,7 +5,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { ended } from "../sentence.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
-import { followsRaftWithoutHealth, lookAtNode, readNodeStates, type NodeReading } from "../shared/nodes.ts";
+import { completeView, readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { readActiveIfLed } from "../shared/preconditions.ts";
 import { RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
 
@@ -115,17 +115,10 @@ type ToldSeal = {
 async function readSeal(context: ActionContext, reading: NodeReading): Promise<ToldSeal> {
   const { node, state } = reading;
   const known = { name: node.name, reading, isUnsealed: state === "unsealed" };
-  if (await followsRaftWithoutHealth(context, reading)) return { ...known, isUnsealed: true, differsFromStorage: true };
-  if (state !== "unsealed" && state !== "sealed")
-    return { ...known, hasFailed: await hasSealedItself(context, reading) };
+  const view = await completeView(context, reading);
+  if ("followsRaft" in view) return { ...known, isUnsealed: true, differsFromStorage: true };
+  if (state !== "unsealed" && state !== "sealed") return { ...known, hasFailed: "sealedItself" in view };
   return { ...known, seal: await unlessFailed(context, async () => await node.sealStatus(nodeRead(context))) };
-}
-
-/** After a failed migration OpenBao 2.7 still fails `sys/health`, and says only at `sys/leader` that it is sealed. */
-async function hasSealedItself(context: ActionContext, { node, failure }: NodeReading): Promise<boolean> {
-  if (failure?.reason !== "server-error") return false;
-  const { refusals } = await lookAtNode(context, node, ["sys/leader"]);
-  return refusals.some(({ reason }) => reason === "sealed");
 }
 
 /** Older servers report the type `shamir` with auto-unseal too. */

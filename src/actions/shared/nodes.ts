@@ -5,7 +5,7 @@ import { leaderNamed, waysToLeader } from "../../lib/leadership.ts";
 import type { SysHealth } from "../../vault/endpoints/health.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
-import { nodeRead, unauditedRead, unlessFailed } from "./calls.ts";
+import { nodeRead, unauditedRead } from "./calls.ts";
 
 /** A node's answers, and the diagnosis' interpretation of them. */
 export type SeenNode = NodeProbe & { readonly view: NodeView };
@@ -78,16 +78,13 @@ export async function readNodeStates(context: ActionContext): Promise<readonly N
 }
 
 /**
- * While an unsealed OpenBao 2.7 node has another seal than the storage, as in a seal migration, it answers `sys/health`
- * and `sys/seal-status` with 500. It still takes part in raft, and reports its index, which no sealed node does.
+ * Adds `sys/leader` to the view of a node whose `sys/health` failed with 500. OpenBao 2.7 answers so while it has another
+ * seal than the storage, as in a seal migration, and then says only there whether it is sealed or follows raft.
  */
-export async function followsRaftWithoutHealth(
-  context: ActionContext,
-  { node, failure }: NodeReading,
-): Promise<boolean> {
-  if (failure?.reason !== "server-error") return false;
-  const leader = await unlessFailed(context, async () => await node.leader(nodeRead(context)));
-  return leader?.raftAppliedIndex !== undefined;
+export async function completeView(context: ActionContext, { node, view, failure }: NodeReading): Promise<NodeView> {
+  if (failure?.reason !== "server-error") return view;
+  const probe = await ask(context, node, ["sys/leader"]);
+  return viewNode({ ...probe, refusals: [...view.refusals, ...probe.refusals] }, view.kin);
 }
 
 /** Maps the diagnosis' states to those in the checks' outputs. */

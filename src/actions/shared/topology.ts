@@ -3,12 +3,11 @@ import { toMembers } from "../../diagnosis/facts/members.ts";
 import type { Member } from "../../diagnosis/facts/members.ts";
 import { progressAt } from "../../diagnosis/facts/progress.ts";
 import { viewPlacement } from "../../diagnosis/picture.ts";
-import type { NodeView } from "../../diagnosis/picture.ts";
 import { findTopology } from "../../diagnosis/topology.ts";
 import type { Topology, TopologySources } from "../../diagnosis/topology.ts";
 import type { ActionContext } from "../action.ts";
 import { nodeRead, unauditedRead, unlessFailed } from "./calls.ts";
-import { followsRaftWithoutHealth, lookAtNode } from "./nodes.ts";
+import { completeView, lookAtNode } from "./nodes.ts";
 import type { NodeReading } from "./nodes.ts";
 
 /** Asks the leader for its members. Without a token or a leader it uses the standbys' list, or the remembered one. */
@@ -65,17 +64,10 @@ export async function topologyFrom(
   listed: Listed,
 ): Promise<Topology> {
   const [nodes, progress] = await Promise.all([
-    Promise.all(readings.map(async (reading) => await viewOf(context, reading))),
+    Promise.all(readings.map(async (reading) => await completeView(context, reading))),
     listed.isCurrent ? readProgressInDoubt(context, readings, listed.members) : {},
   ]);
   return findTopology({ ...listed, ...viewPlacement(context.cluster), nodes, progress, at: context.clock.now() });
-}
-
-async function viewOf(context: ActionContext, reading: NodeReading): Promise<NodeView> {
-  const { view } = reading;
-  return view.contact !== "answers" && (await followsRaftWithoutHealth(context, reading))
-    ? { ...view, followsRaft: true }
-    : view;
 }
 
 /** Reads a node's index only if its health is in doubt: autopilot sees it lag, or the diagnosis saw it stand still. */

@@ -232,7 +232,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       await expectMigrated(world, "shamir");
       await endDrill(world, carried, {
-        name: "seal-migration-key-service-away",
+        name: `seal-migration-${onEveryStandby ? "standbys-sealed" : "key-service-away"}`,
         fault:
           "the KMS was stopped when the leader stepped down, so the migration failed; later the old leader is started with the old configuration",
         cluster: AUTO_UNSEALED,
