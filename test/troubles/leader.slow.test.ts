@@ -77,7 +77,7 @@ const SCENES: readonly Scene[] = [
       const leader = await stage.cluster.activeNode();
       leader.link?.refuseIncoming();
       const [told] = await expectTold(stage, ["forwarding-fails"]);
-      expect(told.detail).toContain(`${leader.name} leads`);
+      expect(told.detail).toContain(`${leader.name} is active`);
       return () => leader.link?.mend();
     },
   },
