@@ -2,6 +2,7 @@ import type { ActionServices, LookAtCluster } from "../actions/services.ts";
 import type { Config } from "../config/schema.ts";
 import { DIAGNOSIS_NATIVE, type Diagnosis } from "../diagnosis/diagnosis.ts";
 import type { Judgement } from "../diagnosis/judge.ts";
+import { lookUntilDecided, SECOND_LOOK_AFTER_MS } from "../diagnosis/look-again.ts";
 import type { DiagnosisStore } from "../diagnosis/stored-memory.ts";
 import { createReads } from "../exporter/cluster-reads.ts";
 import { wait, type Clock } from "../lib/clock.ts";
@@ -44,7 +45,7 @@ export function diagnosisServices(
 type TerminalDiagnosis = {
   /** The cluster ids known to the store. New ones are kept in memory only. */
   readonly identityMemory: IdentityMemory;
-  /** Looks a second time if one look cannot decide and the store holds no earlier one. */
+  /** Looks again if one look cannot decide and the store holds no earlier one. */
   readonly look: LookAtCluster;
   /** Starts from no memory, and looks until every PKI mount and token has been read. */
   readonly readAnew: LookAtCluster;
@@ -52,7 +53,6 @@ type TerminalDiagnosis = {
 
 /** Gives each call 3 s, so that a node behind a slow link does not count as silent. */
 const TERMINAL_LOOK_MS = 5500;
-const SECOND_LOOK_AFTER_MS = 2000;
 
 /**
  * The diagnosis of `status` and `doctor`. It continues from what the server has stored, never writes to the store, and
@@ -68,10 +68,15 @@ export function createTerminalDiagnosis(
   const view = viewUnopened(config.store, options);
   const open = (memories: Pick<DiagnosisStore, "list">) =>
     openDiagnosis({ ...options, config: () => config, memories, view, askKeys });
-  const { forStatus } = open({ list });
+  const lookOnce = createLookAtCluster(open({ list }).forStatus, systemClock, TERMINAL_LOOK_MS);
   return {
     identityMemory,
-    look: twiceIf(needsSecondLook, createLookAtCluster(forStatus, systemClock, TERMINAL_LOOK_MS)),
+    look: async (cluster, call) =>
+      await lookUntilDecided(async () => await lookOnce(cluster, call), {
+        ...call,
+        clock: systemClock,
+        timers: systemTimers,
+      }),
     readAnew: async (cluster, call) => {
       const look = createLookAtCluster(open({ list: async () => [] }).forRuns, systemClock, TERMINAL_LOOK_MS);
       for (let before = Infinity; ;) {
@@ -123,14 +128,4 @@ export function twiceIf(isUndecided: (first: Judgement) => boolean, look: LookAt
     await wait(SECOND_LOOK_AFTER_MS, systemTimers, options.signal);
     return await look(cluster, options);
   };
-}
-
-/**
- * An election briefly looks like an outage, so a sudden critical problem is checked again. Not if a node is silent: the
- * second look would wait for it as long as the first.
- */
-function needsSecondLook({ problems, unknown, nodes }: Judgement): boolean {
-  const isQuick = nodes.every(({ contact }) => contact !== "silent" && contact !== "unreached");
-  const isSudden = problems.some(({ severity, isSettled }) => severity === "critical" && !isSettled);
-  return unknown.some((each) => each.needsSecondLook) || (isQuick && isSudden);
 }

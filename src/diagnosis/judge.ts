@@ -54,6 +54,7 @@ export function judge(
       unknown: unknown.filter(({ isOff }) => isOff !== true),
       unchecked: unknown.filter(({ isOff }) => isOff === true),
       clients: clientSideOf(seen),
+      auditing: seen.facts.auditing,
       namespaces: seen.facts.namespaces,
       outcomes: seen.facts.outcomes,
       processes: seen.facts.processes,

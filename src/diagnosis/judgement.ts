@@ -53,6 +53,7 @@ export type Judgement = {
   /** Only in looks that show the cluster's status to people. */
   readonly alerts?: FiringAlerts;
   readonly clients?: ClientSide;
+  readonly auditing?: Seen["facts"]["auditing"];
   readonly namespaces?: Seen["facts"]["namespaces"];
   readonly outcomes?: Seen["facts"]["outcomes"];
   readonly processes?: Seen["facts"]["processes"];

@@ -26,7 +26,7 @@ export type Auditing = {
 const SHARE = 0.4;
 
 /** HashiCorp's Vault waits 10 s for a device, once for the request and once for the response. A busy node is faster. */
-const DEVICE_MS = 8000;
+export const DEVICE_MS = 8000;
 
 const RECENT_MS = 60_000;
 

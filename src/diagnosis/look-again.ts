@@ -1,0 +1,39 @@
+import { wait, type Clock, type Timers } from "../lib/clock.ts";
+import { DEVICE_MS } from "./facts/audit.ts";
+import type { Judgement } from "./judgement.ts";
+import { auditDeviceBlocks } from "./problems/audit-device-blocks.ts";
+
+export const SECOND_LOOK_AFTER_MS = 2000;
+
+type Waiting = { readonly clock: Clock; readonly timers: Timers; readonly signal: AbortSignal };
+
+/** For a command that prints one result and exits, so that no later scrape corrects it. Looks at most three times. */
+export async function lookUntilDecided(
+  look: () => Promise<Judgement>,
+  { clock, timers, signal }: Waiting,
+): Promise<Judgement> {
+  let judgement = await look();
+  if (needsSecondLook(judgement) && !mayBeOnlySlow(judgement)) {
+    await wait(SECOND_LOOK_AFTER_MS, timers, signal);
+    judgement = await look();
+  }
+  if (!mayBeOnlySlow(judgement)) return judgement;
+  await wait(Math.max(0, judgement.at + DEVICE_MS - clock.now()), timers, signal);
+  return await look();
+}
+
+/**
+ * An election briefly looks like an outage, so a sudden critical problem is checked again. Not if a node is silent: the
+ * second look would wait for it as long as the first.
+ */
+function needsSecondLook({ problems, unknown, nodes }: Judgement): boolean {
+  const isQuick = nodes.every(({ contact }) => contact !== "silent" && contact !== "unreached");
+  const isSudden = problems.some(({ severity, isSettled }) => severity === "critical" && !isSettled);
+  return unknown.some((each) => each.needsSecondLook) || (isQuick && isSudden);
+}
+
+/** The read that tells a slow device from a blocked one is still under way. Only a blocked one justifies SIGKILL. */
+function mayBeOnlySlow({ problems, auditing }: Judgement): boolean {
+  const isWaiting = auditing !== undefined && "value" in auditing && auditing.value.answer === "waits";
+  return isWaiting && problems.some(({ name }) => name === auditDeviceBlocks.name);
+}
