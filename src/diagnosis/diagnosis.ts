@@ -1,4 +1,5 @@
 import { cacheAge, type Clock, type Timestamp } from "../lib/clock.ts";
+import { endsInTime } from "../lib/deadline.ts";
 import { toFailure, type Failure, type FailureReason } from "../lib/failure.ts";
 import { quorum } from "../lib/raft.ts";
 import type { PolicyRule } from "../lib/vault-policy.ts";
@@ -70,6 +71,12 @@ const ONE_LOOK: Failure = {
   message: "cannot tell it by one look: counters must be seen to move; look again in some seconds",
 };
 
+const NO_TIME_LEFT: Failure = {
+  reason: "timeout",
+  retryable: true,
+  message: "cannot read it: there was no time left; look again in some seconds",
+};
+
 const TAKES_NO_TOKEN: Failure = {
   reason: "refused",
   retryable: false,
@@ -128,8 +135,11 @@ type Remembered = {
   readonly denials: Map<string, Denial>;
 };
 
+/** A fact that is late is unknown. It must not take the others with it: time runs out exactly when a node hangs. */
 async function readFacts(reads: FactReads, remembered: Remembered): Promise<Seen["facts"]> {
-  const told = await Promise.all(NAMES.map(async (name) => [name, await readFact(name, reads, remembered)] as const));
+  const told = new Map<FactName, Told<unknown>>(NAMES.map((name) => [name, { untold: NO_TIME_LEFT }]));
+  const reading = NAMES.map(async (name) => told.set(name, await readFact(name, reads, remembered)));
+  await endsInTime(Promise.all(reading), { signal: reads.signal });
   return Object.fromEntries(told) as Seen["facts"];
 }
 

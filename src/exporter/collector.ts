@@ -57,6 +57,8 @@ export type Collector = {
   readonly families: readonly FamilyDeclaration[];
   /** The Vault policy that it needs; empty if it needs no token. */
   readonly policy: readonly PolicyRule[];
+  /** For a collector that stops reading at the deadline: how long it may then take to return what it has. */
+  readonly graceMs?: number;
   /** Names of Vault's own metrics, without the prefix, that it wants from `context.native`. */
   readonly native?: readonly string[];
   /**

@@ -1,13 +1,13 @@
 import type { Deadline } from "../diagnosis/call-budget.ts";
 import type { Clock, Timestamp } from "../lib/clock.ts";
-import { untilAborted } from "../lib/deadline.ts";
+import { endsInTime, untilAborted } from "../lib/deadline.ts";
 import { toFailure, type Failure, type FailureReason } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { isDrSecondary } from "../vault/endpoints/health.ts";
 import type { Reader } from "../vault/kept-answers.ts";
 import { createReads, type ClusterReads, type ReadOptions } from "./cluster-reads.ts";
-import type { Collector, Family, Outcome } from "./collector.ts";
+import type { CollectContext, Collector, Family, Outcome } from "./collector.ts";
 import type { PassthroughConfig } from "./native/family-rules.ts";
 import { createPassthrough, passthroughFamilies } from "./native/passthrough.ts";
 import { createRulesCache, type RulesCache } from "./native/rules-cache.ts";
@@ -134,7 +134,7 @@ export async function collect(
 }
 
 async function runCollector(collector: Collector, reads: ClusterReads): Promise<Outcome> {
-  const { cluster, clock, signal } = reads;
+  const { cluster, clock } = reads;
   const startedAt = clock.now();
   const failures: Failure[] = [];
   const unseen: Failure[] = [];
@@ -145,8 +145,7 @@ async function runCollector(collector: Collector, reads: ClusterReads): Promise<
   };
   let families: readonly Family[] = [];
   try {
-    const what = `cannot finish collector ${collector.name} on ${cluster.name}`;
-    families = await untilAborted(collector.collect({ ...reads, note }), signal, what);
+    families = await collectInTime(collector, { ...reads, note });
   } catch (error) {
     note(toFailure(error));
   }
@@ -159,6 +158,15 @@ async function runCollector(collector: Collector, reads: ClusterReads): Promise<
     failure: excused ? undefined : failures[0],
     outOfSight: excused ? failures[0] : unseen[0],
   };
+}
+
+async function collectInTime(collector: Collector, context: CollectContext): Promise<readonly Family[]> {
+  const { name, graceMs } = collector;
+  const { cluster, signal } = context;
+  const work = collector.collect(context);
+  const needsGrace = graceMs !== undefined && !(await endsInTime(work, { signal }));
+  const what = `cannot finish collector ${name} on ${cluster.name}`;
+  return await untilAborted(work, needsGrace ? AbortSignal.timeout(graceMs) : signal, what);
 }
 
 /**

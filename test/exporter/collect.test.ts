@@ -1,6 +1,7 @@
 import { setImmediate as immediately } from "node:timers/promises";
 import { describe, expect, it } from "@jest/globals";
 import { gauge, withValue, type Collector } from "../../src/exporter/collector.ts";
+import { createProblemsCollector } from "../../src/exporter/collectors/problems.ts";
 import { collect } from "../../src/exporter/scrape.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { fakeCluster } from "./fake-cluster.ts";
@@ -39,6 +40,26 @@ describe("collect", () => {
       { collector: "bad", failure: { reason: "server-error", message: "a bug" } },
       { collector: "good", failure: undefined },
     ]);
+  });
+
+  it("reports the problems that it can judge when one of the diagnosis' reads outlasts the deadline", async () => {
+    const deadline = new AbortController();
+    const troubled = fakeCluster({
+      nodes: [
+        { name: "vault-0", state: "active" },
+        { name: "vault-1", state: "standby" },
+        { name: "vault-2", state: "sealed" },
+      ],
+    });
+    const autopilotState = () => new Promise(() => setImmediate(() => deadline.abort()));
+    Object.assign(troubled.node("vault-0"), { autopilotState });
+
+    const [{ families }] = await scrape(troubled, [createProblemsCollector()], { signal: deadline.signal });
+
+    const valueOf = (metric: string, problem: string) =>
+      families.find(({ name }) => name === metric)?.samples.find(({ labels }) => labels["problem"] === problem)?.value;
+    expect(valueOf("sealwatch_problem", "sealed-node")).toBe(1);
+    expect(valueOf("sealwatch_problem_judged", "misplaced-member")).toBe(0);
   });
 
   it("keeps what the others gave when a collector never ends, whatever it does with its signal", async () => {

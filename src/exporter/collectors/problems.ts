@@ -46,6 +46,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
     ],
     policy: DIAGNOSIS_POLICY,
     native: DIAGNOSIS_NATIVE,
+    graceMs: 100,
     async collect(context) {
       const judgement = await diagnosis.look(context);
       // An outage on purpose still alerts, and the rules find it by these problems.
