@@ -50,6 +50,9 @@ names:
   is_anywhere: mount == "" && !is_refused
   from_status: reported != "" && cause == reported
   from_log: logged != "" && cause == logged
+  # Each of OpenBao's standbys counts failed logins itself. No unlock reaches it, and the leader does not see it refuse.
+  standbys_lock: cause == "lockout" && product != "vault" && steps.look.nodes.unsealed > 1
+  is_watched: is_seen && !standbys_lock
 goal:
   - check: cluster.client-problems
     with: &wanted { mount: "${inputs.mount}" }
@@ -117,7 +120,7 @@ steps:
   - id: fix
     phase: Fix
     title: Fix ${target}
-    when: is_seen
+    when: is_watched
     manual: &advice
       - when: from_status
         say: >
@@ -146,6 +149,10 @@ steps:
         say: "If it throttles a noisy client as intended, fix that client. Otherwise raise its `rate`, and write back every field:"
       - elseWhen: cause == "not-mounted"
         say: "It was disabled or moved, or the path is wrong. Compare it with the mounts:"
+      - elseWhen: standbys_lock
+        say: >-
+          Correct the client's credentials, then unlock it. Standbys may refuse it until the lockout ends (default: 15
+          minutes), so try its login on each node.
       - elseWhen: cause == "lockout"
         say: "Correct the client's credentials first, or it is locked out again. Then unlock it:"
       - elseWhen: cause in ["backend-ca", "tls"]
@@ -198,6 +205,11 @@ steps:
           sort | uniq -c | sort -rn | head
     help: &help
       - "Watch the log while a client tries: `${program} monitor -log-level=debug`."
+      - when: standbys_lock
+        say: >-
+          If it cannot wait, send its logins to `${steps.look.leader.node}`. Or run `${program} auth tune
+          -user-lockout-disable=true PATH`, without `auth/`. Anyone can then guess without limit, so set it to `false`
+          when the lockout has ended.
       - when: is_unexplained && mount != ""
         say: >-
           The audit log hashes most errors. To see them, run `${program} write sys/mounts/${mount}tune
@@ -216,11 +228,11 @@ steps:
         - { when: result.problem == found.problem && result.mount == found.mount, say: Still failing. }
         - else: ${result.says} ${result.helps}
       every: 5s
-  # sealwatch has no usual rate to compare with, so it cannot watch for the recovery.
+  # sealwatch cannot watch for the recovery: it has no usual rate to compare with, or standbys refuse unseen.
   - id: fix_unwatched
     phase: Fix
     title: Fix ${target}
-    when: "!is_seen"
+    when: "!is_watched"
     manual: *advice
     commands: *commands
     help: *help

@@ -5,8 +5,9 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { SignJWT } from "jose";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
+import { standbysOf } from "../runbooks/drills/seen.ts";
 import type { Fault, Request } from "./clients.ts";
-import { repeat, write } from "./operator.ts";
+import { write } from "./operator.ts";
 
 const READER = `path "settings/*" { capabilities = ["read"] }
 path "billing/*" { capabilities = ["read"] }
@@ -57,7 +58,9 @@ export async function startChangedClients(cluster: OpenBaoCluster) {
   const faults = {
     signingKeyRotated: issuer.rotate,
     roleLockedOut: async () => {
-      await repeat(6, async () => await roleLogin("deploy", "stale")(await cluster.activeNode()));
+      // The leader comes last: once it has stored the lockout, OpenBao's standbys count no more.
+      for (const node of [...(await standbysOf(cluster)), await cluster.activeNode()])
+        for (let tries = 0; tries < 6; tries++) await roleLogin("deploy", "stale")(node);
       return unlock;
     },
     policyOverwritten: async () => {

@@ -114,6 +114,9 @@ async function mountAppRole(cluster: OpenBaoCluster) {
     return async () => {
       await register();
       await write(cluster, `sys/locked-users/${(body as { data: { accessor: string } }).data.accessor}/unlock/job`);
+      // No unlock reaches OpenBao's standbys.
+      if (cluster.product === "openbao")
+        await write(cluster, "sys/auth/approle/tune", { user_lockout_config: { lockout_disable: true } });
     };
   };
   return { login, expire };

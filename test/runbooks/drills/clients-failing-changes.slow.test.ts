@@ -9,7 +9,7 @@ import { every } from "../../troubles/application.ts";
 import { startChangedClients } from "../../troubles/changed-clients.ts";
 import { startClients } from "../../troubles/clients.ts";
 import { write } from "../../troubles/operator.ts";
-import { carryOut } from "./carry-out.ts";
+import { carryOut, doneBy } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
 
@@ -62,6 +62,8 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
       everyMs: 2000,
     });
 
+  const logInAtEach = async () => await Promise.all(world.cluster.nodes.map(clients.requests.deployLogin));
+
   /** Gives the text of the step, its commands, and what those that search the audit log print. */
   async function readAndType({ phase: { text, commands } }) {
     const file = join(leader.directory, "audit-file-a.log");
@@ -78,7 +80,19 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
       read = await readAndType(run);
       await cure();
     };
-    const carried = await carryOut(world, { command: "runbook clients-failing prod" }, { fix });
+    const fixAtStandbys = async (moment) => {
+      await fix(moment);
+      expect(read).toContain("Standbys may refuse it");
+      expect((await logInAtEach()).toSorted((left, right) => left - right)).toEqual([200, 403, 403]);
+      await write(world.cluster, "sys/auth/ci/tune", { user_lockout_config: { lockout_disable: true } });
+      await waitFor(
+        "a login at each node",
+        async () => (await logInAtEach()).every((code) => code === 200) || undefined,
+      );
+      await doneBy("alice")(moment);
+    };
+    const script = { fix, fix_unwatched: fixAtStandbys };
+    const carried = await carryOut(world, { command: "runbook clients-failing prod" }, script);
     expect({ result: carried.ended.run.result, read }).toEqual({ result: "resolved", read });
     const story = { cluster: "3 nodes", begun: "/vault runbook", verified: "the client's request succeeds" };
     await endDrill(world, carried, { ...story, name: `clients-failing-${fault}`, fault });
