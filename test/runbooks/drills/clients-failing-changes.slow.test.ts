@@ -91,7 +91,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
       );
       await doneBy("alice")(moment);
     };
-    const script = { fix, fix_unwatched: fixAtStandbys };
+    const script = product === "openbao" && fault === "roleLockedOut" ? { fix_unwatched: fixAtStandbys } : { fix };
     const carried = await carryOut(world, { command: "runbook clients-failing prod" }, script);
     expect({ result: carried.ended.run.result, read }).toEqual({ result: "resolved", read });
     const story = { cluster: "3 nodes", begun: "/vault runbook", verified: "the client's request succeeds" };
