@@ -1,6 +1,7 @@
 /*
  * Lists the files, directories, programs and secrets that a configuration names. check-files.ts looks for them.
  */
+import { dirname } from "node:path";
 import type { DocumentPath } from "../lib/document/positions.ts";
 import { exhaustive } from "../lib/exhaustive.ts";
 import { readJsonSecret, readSecret, readToken } from "../lib/files/read-secret.ts";
@@ -153,7 +154,8 @@ export function directoriesOf({ clusters, exec, investigations }: Config): reado
   return [
     ...backups,
     ...exec.map(({ directory }, index) => ({ path: ["exec", index, "directory"], value: directory })),
-    { path: ["investigations", "directory"], value: investigations?.directory },
+    // The first list creates the directory itself.
+    { path: ["investigations", "directory"], value: investigations && dirname(investigations.directory) },
   ].map((place) => ({ ...place, severity: "warning" }));
 }
 

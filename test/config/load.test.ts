@@ -115,7 +115,7 @@ probes: [{ name: login, url: "https://login.example", caFile: /not/login.pem }]
 exec:
   - { name: restart, description: Restarts, argv: [/usr/bin/ssh, "{node}"], verify: { argv: [/not/there, "{node}"] } }
   - { name: reopen, description: Reopens, argv: [/not/here, "{node}"], directory: /not/mounted }
-investigations: { directory: /not/mounted/either }
+investigations: { directory: /not/mounted/either/lists }
 `);
     expect(loading.ok).toBe(true);
     expect(texts(loading).map((text) => text.replace(/^[\d:]+ /u, ""))).toEqual([

@@ -46,6 +46,7 @@ export function configurationOf(plan: Plan): Written {
         botToken: secret(plan, SECRETS.slackBot),
       },
     }),
+    investigations: { directory: helm === undefined ? "investigations" : "/var/lib/sealwatch/investigations" },
     signIn: { sessionKey: secret(plan, SECRETS.session) },
     access: accessOf(plan),
   };
@@ -117,6 +118,7 @@ const COMMENTS: Comments = {
   "clusters.0.auth": "This login only reads.",
   "clusters.0.operator": "This login mints a token for each approved call. None is kept.",
   exporter: `Adds the active node's own metrics to /metrics. Vault has none by default: each node needs\n${TELEMETRY_STANZA}`,
+  investigations: "`sealwatch audit-log search --list` saves stolen tokens here, for a runbook to revoke.",
   access: "Each person signs in with their token. An admin may also break a cluster's lock.",
   "access.starterMayApprove":
     "A destructive call needs two approvals, so the starter gives one. Remove this with a third approver.",
