@@ -86,7 +86,8 @@ tests:
     inputs: { alert: VaultKeyringOld }
     people: [{ at: follow, skip: a ticket is open for it }]
     expect:
-      outcome: resolved
+      outcome: stopped
+      says: [Not verified]
 
   - name: an alert whose problem cannot be checked is not resolved, whatever a person confirms
     inputs: { alert: VaultRequestsFail }

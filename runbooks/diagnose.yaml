@@ -37,6 +37,9 @@ goal:
         - when: result.count > 0
           say: ${result.says}
         - else: sealwatch cannot check ${count(result.unknown_names, "problem")}. `sealwatch status` says why.
+    unverified:
+      - when: unconfirmed && result.alert_is == "" && !has(steps.follow)
+        say: the task was skipped, and sealwatch cannot check `${inputs.alert}`.
 steps:
   - { id: look, phase: Check, title: Check the cluster, check: cluster.problems, with: *alert, fold: true }
   - id: nothing

@@ -254,6 +254,9 @@ export const GoalCheck = CheckStep.pick({ check: true, with: true }).extend({
       no: Text.describe('What is still wrong; it follows "Not fixed:".'),
     })
     .describe("The result in a sentence, under `yes` and `no`."),
+  unverified: Text.optional().describe(
+    'Conditional sentences on what the reading does not prove. If one applies, the run stops as "Not verified". Default: the check\'s `blind_spot`.',
+  ),
 });
 
 const Expressions = z

@@ -11,7 +11,7 @@ import type { GoalReading, OpenRun } from "./run.ts";
 /** A read that may succeed later is repeated this long, which outlasts an election. */
 const RETRY_FOR_MS = 20_000;
 
-/** The first check of the goal that does not hold, or cannot be read, ends the run as stopped. */
+/** The first check of the goal that does not hold, proves too little or cannot be read ends the run as stopped. */
 export function recordGoal(
   command: Command<"record-check">,
   run: OpenRun,
@@ -19,26 +19,29 @@ export function recordGoal(
   program: Program,
 ): Decision {
   const { step, at, outcome } = command;
-  const isEarly = at < goal.since + (goalSteps(run.runbook).find(({ id }) => id === step)?.timeout ?? -Infinity);
+  const check = goalSteps(run.runbook).find(({ id }) => id === step);
+  const isEarly = at < goal.since + (check?.timeout ?? -Infinity);
   if (!outcome.ok) {
     const { retryable, message } = outcome.failure;
     return retryable && (isEarly || at < goal.since + RETRY_FOR_MS) ? nothing : happened(notVerified(message, at));
   }
   const result = outcome.value;
   const judged = attemptEvaluation(() => {
-    const { condition, shows, showsNo } = stepProgram(program, step);
+    const { condition, shows, showsNo, text: unverified } = stepProgram(program, step);
     const scope = { ...valuesAt(run, step, at), result };
     const holds = condition(scope);
-    return { holds, text: (holds ? shows : showsNo)?.(scope) ?? showValues(result) };
+    const doubt = holds && (check?.otherwise === undefined ? result["blind_spot"] : unverified(scope));
+    if (typeof doubt === "string" && doubt !== "") return { holds: false, verdict: "Not verified", text: doubt };
+    return { holds, verdict: "Not fixed", text: (holds ? shows : showsNo)?.(scope) ?? showValues(result) };
   });
   if (!judged.ok) return happened(notVerified(judged.failure.message, at));
-  const { holds, text } = judged.value;
+  const { holds, verdict, text } = judged.value;
   if (!holds && isEarly) return nothing;
   const read = { type: "StepSucceeded", at, step, result, text, by: undefined } as const;
   if (holds) return happened(...followedBy(run, [read], (state) => goOn(state, { ...goal, since: at }, program)));
   return happened(
     { ...read, unexpected: true },
-    { type: "RunFinished", at, result: "stopped", text: `Not fixed: ${text}`, by: undefined },
+    { type: "RunFinished", at, result: "stopped", text: `${verdict}: ${text}`, by: undefined },
   );
 }
 
