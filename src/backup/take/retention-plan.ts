@@ -1,3 +1,4 @@
+import type { Keep } from "../../config/sections/backup/take.ts";
 import type { Rules, Turn } from "./job.ts";
 import { keptBy } from "./keep-rules.ts";
 import type { Ledger } from "./ledger.ts";
@@ -14,6 +15,9 @@ type Planning = Pick<Ledger, "ownerOf"> & {
   readonly isIntact: (held: Held) => Promise<boolean>;
 };
 
+/** Holds under every rule: a read right after the write does not show that the storage keeps a snapshot intact. */
+const MINIMUM: Keep = { last: 2 };
+
 /**
  * SAFETY (P16): gives up only this destination's own snapshots, and those without an owner that no destination in this
  * folder would keep. What is dated after `fresh` comes from a wrong clock: it stays, and counts for no rule.
@@ -29,7 +33,11 @@ export async function planRetention(turn: Turn, planning: Planning): Promise<rea
   const plan = async ({ destination: name, keep, everyMs }: Rules): Promise<ReadonlyMap<Held, readonly string[]>> => {
     const own = dated.filter((held) => owners.get(held) === name || owners.get(held) === NO_OWNER);
     if (keep === undefined) return new Map(own.map((held) => [held, ["no `keep`"]]));
-    return await keptBy(own, { keep, everyMs, isMixed: others.length > 0, isIntact });
+    const counting = { everyMs, isMixed: others.length > 0, isIntact };
+    const reasons = new Map(await keptBy(own, { ...counting, keep }));
+    for (const [held, needed] of await keptBy(own, { ...counting, keep: MINIMUM }))
+      if (needed.length > 0 && reasons.get(held)?.length === 0) reasons.set(held, ["fallback for the newest"]);
+    return reasons;
   };
   const kept = new Map(await plan(turn));
   for (const other of others) {

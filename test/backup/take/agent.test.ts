@@ -80,9 +80,12 @@ describe("the snapshot agent", () => {
       `sealwatch_snapshot_last_attempt_timestamp_seconds{prod,s3} ${midnight / 1000}`,
       "sealwatch_snapshot_last_attempt_duration_seconds{prod,s3} 0",
       "sealwatch_snapshot_taken_total{prod,s3} 2",
-      "sealwatch_snapshot_removed_total{prod,s3} 1",
+      "sealwatch_snapshot_removed_total{prod,s3} 0",
       "sealwatch_snapshot_retention_failures_total{prod,s3} 0",
     ]);
+    await on.time.advance(DAY);
+    await on.untilTurns(3);
+    expect(samplesOf(agent)).toContain("sealwatch_snapshot_removed_total{prod,s3} 1");
   });
 
   it("leaves the snapshot to the replica with the lock, and counts no attempt of its own", async () => {

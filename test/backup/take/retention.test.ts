@@ -84,6 +84,29 @@ describe("retention (P16)", () => {
     expect(snapshots().slice(0, 2)).toEqual(intact);
   });
 
+  describe.each([{ last: 1 }, { hourly: 1 }, { daily: 1 }, { weekly: 1 }, { monthly: 1 }, { yearly: 1 }, { days: 1 }])(
+    "with keep: %j",
+    (keep) => {
+      it.each(["directory", "bucket"])(
+        "keeps an intact snapshot in a %s that damages each after its read",
+        async (kind) => {
+          const { turn, inherit, snapshots, objects, storage } = world(HOURLY);
+          const readBack = () => ({ ...jobIn(storage).readBack(), readsTwice: kind === "directory" });
+          const rules = { ...HOURLY, everyMs: 2 * DAY, keep, readBack };
+          const [, intact] = await inherit(before(2, 2 * DAY));
+          for (const day of [0, 2, 4]) {
+            await turn(rules, day * DAY);
+            if (kind === "directory") objects.get(POINTER)?.fill(7, 900, 964);
+            else objects.set(snapshots().at(-1) ?? "", Buffer.alloc(2000));
+            expect(snapshots()[0]).toBe(intact);
+          }
+          for (const day of [6, 8]) await turn(rules, day * DAY);
+          expect(snapshots()).toHaveLength(2);
+        },
+      );
+    },
+  );
+
   it.each([{ last: 10 }, { days: 90 }, { daily: 10 }, undefined])(
     "leaves older files to a daily rule of %j",
     async (keep) => {

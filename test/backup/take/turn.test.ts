@@ -45,7 +45,9 @@ function world(keep?: Keep) {
 describe("a turn of the snapshot agent", () => {
   it("clears, writes the snapshot, its metadata and the pointer, and only then removes", async () => {
     const { turnAt, changes } = world({ last: 1 });
+    await turnAt(-DAY);
     await turnAt(0);
+    const expired = FIRST.replace("20260301", "20260228");
     changes.length = 0;
 
     await turnAt(6 * HOUR);
@@ -55,8 +57,8 @@ describe("a turn of the snapshot agent", () => {
       `write ${SECOND}`,
       `write ${SECOND}.json`,
       `point ${POINTER}`,
-      `remove ${FIRST}`,
-      `remove ${FIRST}.json`,
+      `remove ${expired}`,
+      `remove ${expired}.json`,
     ]);
   });
 
@@ -126,8 +128,8 @@ describe("a turn of the snapshot agent", () => {
     faults.before = (operation, key) => {
       if (operation === "remove" && key === FIRST) throw failure("denied", "it is locked");
     };
-    for (const day of [0, 1, 2]) await turnAt(day * DAY);
-    expect(snapshots()).toEqual([FIRST, expect.stringContaining("20260303")]);
+    for (const day of [0, 1, 2, 3]) await turnAt(day * DAY);
+    expect(snapshots()).toEqual([FIRST, expect.stringContaining("20260303"), expect.stringContaining("20260304")]);
     expect(counts).toEqual({ removed: 1, retentionFailures: 2 });
     expect(lines.at(-1)).toBe("cannot remove expired snapshots: it is locked");
   });
