@@ -138,6 +138,8 @@ function whyNotListen(value: string, { helm }: Answers): string | undefined {
 function whyNotApprover(value: string, { slackChannel }: Answers): string | undefined {
   const [name, member] = splitPair(value);
   if (!/[\p{L}\p{N}]/u.test(name)) return "write a person's name";
+  if (name.includes(","))
+    return 'a comma and a space between two names may mean one person or two; write one as "John Smith", and two as Alice,Bob';
   if (slackChannel === undefined) return member === "" ? undefined : "a Slack member id needs --slack-channel";
   return /^(?:[UW][A-Z0-9]+|none)$/u.test(member)
     ? undefined
@@ -193,8 +195,14 @@ function isRepeated(key: Question["key"]): boolean {
 }
 
 function valuesOf({ key }: Question, given: string | readonly string[]): readonly string[] {
-  const parts = [given].flat().flatMap((text) => (isRepeated(key) ? text.split(",") : text));
+  const parts = [given].flat().flatMap((text) => (isRepeated(key) && !mayBeOneName(text) ? text.split(",") : text));
   return parts.map((part) => part.trim()).filter((part) => part !== "");
+}
+
+/** "Smith, John" may be one person, who would get two votes. Logins, addresses and two full names are a list. */
+function mayBeOneName(text: string): boolean {
+  const parts = /^([^,=@]+),\s([^,=@]+)(?:=[^,]*)?$/u.exec(text)?.slice(1) ?? [];
+  return parts.every((part) => /\p{Lu}/u.test(part)) && parts.some((part) => !/\s/u.test(part.trim()));
 }
 
 /** Never repeats a value, which may be a secret. */

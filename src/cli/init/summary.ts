@@ -17,7 +17,15 @@ export function foundLine({ product, version, size }: Found): string {
 /** What was written, what to know, and what to do next. */
 export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags): readonly string[] {
   const rows = files.flatMap(({ path, purpose }) => (purpose === undefined ? [] : [[`  ${path}`, purpose]]));
-  const notes = [nodesNote(plan), telemetryNote(plan.found), teamNote(plan), listenNote(plan)];
+  const notes = [
+    nodesNote(plan),
+    telemetryNote(plan.found),
+    teamNote(plan),
+    listenNote(plan),
+    BACKUP_NOTE,
+    ...files.map(({ warning }) => warning),
+  ];
+  const names = plan.people.map(({ name }) => `"${name}"`).join(", ");
   const steps = [
     ...(flags.out === "." ? [] : [`Go there: \`cd ${shellWord(flags.out)}\``]),
     `Read ${SCRIPT_FILE}, then run it as Vault's administrator: \`sh ${SCRIPT_FILE}\``,
@@ -28,13 +36,16 @@ export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags)
   ];
   return [
     "Nothing was changed in Vault, and your token was not saved. Written:",
-    ...table([...rows, ["  secrets/", "keys, and a personal token for each approver"]]),
+    ...table([...rows, ["  secrets/", `keys, and a personal token for each approver: ${names}`]]),
     ...notes.flatMap((note) => (note === undefined ? [] : ["", note])),
     "",
     "Next:",
     ...steps.map((step, index) => `  ${index + 1}. ${step}`),
   ];
 }
+
+const BACKUP_NOTE =
+  "Backups are not watched, and runbooks cannot save snapshots, until you add a directory or a bucket to clusters[].backups.";
 
 const SLACK_STEP = `Create a Slack app from ${MANIFEST_FILE}, and invite it to the channel. Paste its tokens into secrets/${SECRETS.slackApp} and secrets/${SECRETS.slackBot}.`;
 

@@ -10,6 +10,8 @@ export type NewFile = {
   readonly isSecret?: boolean;
   /** Shown in the summary; undefined for a file that another's line covers. */
   readonly purpose?: string;
+  /** What to know before using the file. */
+  readonly warning?: string;
 };
 
 /** Throws `FailureError` if anything has one of these names, also a link that leads nowhere. */

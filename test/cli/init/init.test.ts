@@ -56,6 +56,18 @@ describe("sealwatch init", () => {
     ]);
   });
 
+  it.each(["alice, bob", "Alice,Bob", "Ann Lee, Bo Chen", "Al, Bo, Cy"])(
+    "reads %j as a list, and names each person",
+    async (team) => {
+      await using world = await startInitWorld();
+      const { out } = await world.init(["--approver", team]);
+      const names = team.split(/, ?/u);
+
+      expect((await world.config()).access.people.map(({ name }) => name)).toEqual(names);
+      for (const name of names) expect(out).toContain(`"${name}"`);
+    },
+  );
+
   it("gives one person break-glass, and says so", async () => {
     await using world = await startInitWorld();
 
@@ -93,6 +105,9 @@ describe("sealwatch init", () => {
   });
 
   it.each([
+    [["--approver", "Smith, John"], "one person or two"],
+    [["--approver", "bob", "--approver", "van der Berg, Élise"], "one person or two"],
+    [["--slack-channel", "C0VAULT", "--approver", "Smith, John=U01"], "one person or two"],
     [["--approver", "bob,Bob"], "same name twice"],
     [["--approver", "hvs.CAESIJ1234567890abcdefghijklmnop"], "looks like a Vault token"],
     [["--approver", "a\nb"], "line break"],
