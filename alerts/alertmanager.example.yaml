@@ -2,7 +2,7 @@
 # Give all Alertmanager replicas the same file. prometheus.example.yaml is the matching Prometheus configuration.
 #
 #   amtool check-config alertmanager.example.yaml
-#   amtool config routes test --config.file=YOURS runbook=sealed-node severity=critical   # sealwatch and your pager
+#   amtool config routes test --config.file=YOURS vault_cluster=prod runbook=sealed-node severity=critical
 route:
   receiver: pager
   # One page, ticket or card for one problem of one cluster, however many nodes have it.
@@ -12,9 +12,9 @@ route:
   group_interval: 5m
   repeat_interval: 4h
   routes:
-    # The first route: every alert that a runbook answers, and no other, whoever wrote its rule. The alerts about
-    # sealwatch itself have none, except those about its token; the routes below never depend on sealwatch.
-    - matchers: ['runbook != ""']
+    # The first route: every alert that names a Vault cluster and a runbook, whoever wrote its rule. The alerts about
+    # sealwatch itself have no runbook, except those about its token; the routes below never depend on sealwatch.
+    - matchers: ['runbook != ""', 'vault_cluster != ""']
       receiver: sealwatch
       group_by: [alertname, vault_cluster]
       group_wait: 30s
@@ -48,9 +48,10 @@ route:
       receiver: notes
       repeat_interval: 4d
 
-    # The last route, for any other severity. Alertmanager uses the receiver at the top only for an alert that no
-    # route matches, and the first route may have matched.
-    - receiver: pager
+    # The last route, with the matchers of the first. Alertmanager uses the receiver at the top only for an alert that
+    # no route matches, so without this one, these alerts could reach sealwatch alone.
+    - matchers: ['runbook != ""', 'vault_cluster != ""']
+      receiver: pager
 
 receivers:
   - name: pager
@@ -94,170 +95,173 @@ receivers:
 
 # Only consequences are inhibited, and a ticket never inhibits a page. A cluster outage never hides the nodes that
 # have to be brought back (VaultNodeSealed, VaultNodeUnreachable), or an independent risk: key, certificate, disk.
+# Two missing labels are equal, so each target must have vault_cluster: another team's alert may have the same name.
 inhibit_rules:
   # A cluster that is down is reported once, in this order: unreachable, sealed, no active node.
   - source_matchers: [alertname = "VaultClusterUnreachable"]
-    target_matchers: [alertname = "VaultClusterSealed"]
+    target_matchers: [alertname = "VaultClusterSealed", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultClusterUnreachable|VaultClusterSealed"]
-    target_matchers: [alertname = "VaultNoActiveNode"]
+    target_matchers: [alertname = "VaultNoActiveNode", vault_cluster != ""]
     equal: [vault_cluster]
   # Quorum is no longer just at risk, and no standby has a leader to follow.
   - source_matchers: &down [alertname =~ "VaultClusterUnreachable|VaultClusterSealed|VaultNoActiveNode"]
     target_matchers:
       - alertname =~ "VaultQuorumAtRisk|VaultStandbyCutOff|VaultStandbyStalled|VaultFollowerLagging|VaultNonVoterStuck"
+      - vault_cluster != ""
     equal: [vault_cluster]
   # Without an active node nothing is answered, replicated or backed up. These are sent when there is one again.
   - source_matchers: *down
     target_matchers:
       - alertname =~ "VaultRequestsFail|VaultRequestsSlow|VaultReplicationLagging|VaultBackupStale|VaultSnapshotFailing"
+      - vault_cluster != ""
     equal: [vault_cluster]
   # Nothing that needs a token can be read without an active node, or while it cannot audit. These three need none.
   - source_matchers: [alertname =~ "VaultClusterUnreachable|VaultClusterSealed|VaultNoActiveNode|VaultAuditBlocked"]
-    target_matchers: [alertname = "SealwatchCollectorFailing", collector !~ "node|backup|kms-key"]
+    target_matchers: [alertname = "SealwatchCollectorFailing", collector !~ "node|backup|kms-key", vault_cluster != ""]
     equal: [vault_cluster]
 
   # One key, one page: these name the cause, usually before the active node notices, and have the same runbook.
   # A silenced alert inhibits too, so remove a retired key from `kmsKeys` instead of silencing it.
   - source_matchers: [alertname =~ "VaultKmsKeyDisabled|VaultKmsKeyPendingDeletion"]
-    target_matchers: [alertname = "VaultKmsUnavailable"]
+    target_matchers: [alertname = "VaultKmsUnavailable", vault_cluster != ""]
     equal: [vault_cluster]
 
   # One node, one alert. A sealed node is a lost voter whose cause is known: its runbook is the one to open.
   - source_matchers: [alertname = "VaultNodeSealed"]
-    target_matchers: [alertname = "VaultQuorumAtRisk"]
+    target_matchers: [alertname = "VaultQuorumAtRisk", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
   # A lost voter that already puts quorum at risk: the page names the same node, and has the same runbook.
   - source_matchers: [alertname = "VaultQuorumAtRisk"]
-    target_matchers: [alertname = "VaultNodeUnreachable"]
+    target_matchers: [alertname = "VaultNodeUnreachable", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
   # A node that is unavailable, or gets no data at all, also falls behind.
   - source_matchers:
       - alertname =~ "VaultNodeSealed|VaultNodeUnreachable|VaultQuorumAtRisk|VaultStandbyCutOff|VaultStandbyStalled"
       - vault_node != ""
-    target_matchers: [alertname =~ "VaultFollowerLagging|VaultNonVoterStuck"]
+    target_matchers: [alertname =~ "VaultFollowerLagging|VaultNonVoterStuck", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
 
   # Escalation levels of one problem: only the highest is sent.
   - source_matchers: [alertname = "VaultCertificateEnded"]
-    target_matchers: [alertname = "VaultCertificateEndsInHours"]
+    target_matchers: [alertname = "VaultCertificateEndsInHours", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
   - source_matchers: [alertname =~ "VaultCertificateEnded|VaultCertificateEndsInHours"]
-    target_matchers: [alertname = "VaultCertificateEndsInDays"]
+    target_matchers: [alertname = "VaultCertificateEndsInDays", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
   - source_matchers: [alertname =~ "VaultCertificateEnded|VaultCertificateEndsInHours|VaultCertificateEndsInDays"]
-    target_matchers: [alertname = "VaultCertificateEndsSoon"]
+    target_matchers: [alertname = "VaultCertificateEndsSoon", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
   - source_matchers: [alertname = "VaultDiskFull"]
-    target_matchers: [alertname = "VaultDiskLow"]
+    target_matchers: [alertname = "VaultDiskLow", vault_cluster != ""]
     equal: [vault_cluster, vault_node, mountpoint]
   - source_matchers: [alertname = "VaultLicenseTerminates"]
-    target_matchers: [alertname = "VaultLicenseEndsSoon"]
+    target_matchers: [alertname = "VaultLicenseEndsSoon", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname = "VaultReplicationBroken"]
-    target_matchers: [alertname = "VaultReplicationLagging"]
+    target_matchers: [alertname = "VaultReplicationLagging", vault_cluster != ""]
     equal: [vault_cluster, replication]
   - source_matchers: [alertname = "VaultAuditBlocked"]
-    target_matchers: [alertname =~ "VaultAuditSlow|VaultRequestsSlow"]
+    target_matchers: [alertname =~ "VaultAuditSlow|VaultRequestsSlow", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname = "VaultBackupMissing"]
-    target_matchers: [alertname = "VaultBackupStale"]
+    target_matchers: [alertname = "VaultBackupStale", vault_cluster != ""]
     equal: [vault_cluster, destination]
   - source_matchers: [alertname =~ "VaultBackupMissing|VaultBackupStale"]
-    target_matchers: [alertname = "VaultSnapshotFailing"]
+    target_matchers: [alertname = "VaultSnapshotFailing", vault_cluster != ""]
     equal: [vault_cluster, destination]
   - source_matchers: [alertname =~ "VaultBackupMissing|VaultBackupStale|VaultSnapshotFailing"]
-    target_matchers: [alertname = "VaultBackupCopyBehind"]
+    target_matchers: [alertname = "VaultBackupCopyBehind", vault_cluster != ""]
     equal: [vault_cluster, destination]
   # A server cannot finish a snapshot without its KMS.
   - source_matchers: [alertname = "VaultKmsUnavailable"]
-    target_matchers: [alertname = "VaultSnapshotFailing"]
+    target_matchers: [alertname = "VaultSnapshotFailing", vault_cluster != ""]
     equal: [vault_cluster]
   # No drill passes without a backup or from a broken one, and a drill that keeps failing becomes overdue.
   - source_matchers: [alertname = "VaultBackupMissing"]
-    target_matchers: [alertname = "VaultRestoreDrillFailed"]
+    target_matchers: [alertname = "VaultRestoreDrillFailed", vault_cluster != ""]
     equal: [vault_cluster, destination]
   - source_matchers: [alertname = "VaultBackupBroken"]
-    target_matchers: [alertname = "VaultRestoreDrillFailed"]
+    target_matchers: [alertname = "VaultRestoreDrillFailed", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultBackupMissing|VaultRestoreDrillFailed"]
-    target_matchers: [alertname = "VaultRestoreDrillOverdue"]
+    target_matchers: [alertname = "VaultRestoreDrillOverdue", vault_cluster != ""]
     equal: [vault_cluster, destination]
   # A destination that cannot be listed is a stale backup, and that alert has a runbook.
   - source_matchers: [alertname = "VaultBackupStale"]
-    target_matchers: [alertname = "SealwatchCollectorFailing", collector = "backup"]
+    target_matchers: [alertname = "SealwatchCollectorFailing", collector = "backup", vault_cluster != ""]
     equal: [vault_cluster]
   # From the problems, by `npm run generate`: a cause silences the alerts that are only its consequence.
   - source_matchers:
       [
         alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultLeaderHangs|VaultLeaderUnreachable|VaultTakeoverHangs",
       ]
-    target_matchers: [alertname = "VaultNodeUnreachable"]
+    target_matchers: [alertname = "VaultNodeUnreachable", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
   - source_matchers:
       [
         alertname =~ "VaultLeaderWritesNothing|VaultMemberMisplaced|VaultNodeServesOldSecrets|VaultStandbyCutOff|VaultStandbyLacksKey",
       ]
-    target_matchers: [alertname = "VaultStandbyStalled"]
+    target_matchers: [alertname = "VaultStandbyStalled", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
   - source_matchers:
       [alertname =~ "VaultLeaderHangs|VaultSeveralClusters|VaultStorageDown|VaultTakeoverHangs|VaultTakeoversFail"]
-    target_matchers: [alertname = "VaultNoActiveNode"]
+    target_matchers: [alertname = "VaultNoActiveNode", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultStorageDown|VaultTakeoversFail"]
-    target_matchers: [alertname = "VaultTakeoverHangs"]
+    target_matchers: [alertname = "VaultTakeoverHangs", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultForeignNode|VaultLeaderWritesNothing|VaultStandbyLacksKey"]
-    target_matchers: [alertname = "VaultQuorumAtRisk"]
+    target_matchers: [alertname = "VaultQuorumAtRisk", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
   - source_matchers: [alertname =~ "VaultLeaderHangs"]
-    target_matchers: [alertname = "VaultLeaderWritesNothing"]
+    target_matchers: [alertname = "VaultLeaderWritesNothing", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
   - source_matchers: [alertname =~ "VaultLeaderHangs|VaultLeaderWritesNothing|VaultStorageDown"]
-    target_matchers: [alertname = "VaultAuditBlocked"]
+    target_matchers: [alertname = "VaultAuditBlocked", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultLeaderHangs|VaultLeaderWritesNothing"]
-    target_matchers: [alertname = "VaultRequestsFail"]
+    target_matchers: [alertname = "VaultRequestsFail", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
   - source_matchers: [alertname =~ "VaultLeaderWritesNothing|VaultStorageDown"]
-    target_matchers: [alertname = "VaultMountDegraded"]
+    target_matchers: [alertname = "VaultMountDegraded", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultLeaderWritesNothing|VaultStorageDown"]
-    target_matchers: [alertname = "VaultMountFailing"]
+    target_matchers: [alertname = "VaultMountFailing", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultLeaderWritesNothing|VaultStorageDown|VaultStorageSlow"]
-    target_matchers: [alertname = "VaultMountSlow"]
+    target_matchers: [alertname = "VaultMountSlow", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultManyTokensEnded|VaultRequestLimit"]
-    target_matchers: [alertname = "VaultClientsRefused"]
+    target_matchers: [alertname = "VaultClientsRefused", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers:
       [
         alertname =~ "VaultMemberMisplaced|VaultNodeWithoutStorage|VaultStandbyLacksKey|VaultStorageDown|VaultTwoLeaders",
       ]
-    target_matchers: [alertname = "VaultForwardingFails"]
+    target_matchers: [alertname = "VaultForwardingFails", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultStorageDown"]
-    target_matchers: [alertname = "VaultLeaderHangs"]
+    target_matchers: [alertname = "VaultLeaderHangs", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultStorageDown"]
-    target_matchers: [alertname = "VaultRequestsFail"]
+    target_matchers: [alertname = "VaultRequestsFail", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultStorageDown"]
-    target_matchers: [alertname = "VaultStorageSlow"]
+    target_matchers: [alertname = "VaultStorageSlow", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultTwoLeaders"]
-    target_matchers: [alertname = "VaultMemberMisplaced"]
+    target_matchers: [alertname = "VaultMemberMisplaced", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultTwoLeaders"]
-    target_matchers: [alertname = "VaultQuorumAtRisk"]
+    target_matchers: [alertname = "VaultQuorumAtRisk", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultTwoLeaders"]
-    target_matchers: [alertname = "VaultStandbyStalled"]
+    target_matchers: [alertname = "VaultStandbyStalled", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultTwoLeaders"]
-    target_matchers: [alertname = "VaultTooFewVoters"]
+    target_matchers: [alertname = "VaultTooFewVoters", vault_cluster != ""]
     equal: [vault_cluster]
   - source_matchers: [alertname =~ "VaultLeaderUnreachable"]
-    target_matchers: [alertname = "VaultDescriptorsLow"]
+    target_matchers: [alertname = "VaultDescriptorsLow", vault_cluster != ""]
     equal: [vault_cluster, vault_node]

@@ -43,6 +43,10 @@ describe("the inhibitions", () => {
     expect(pairs.filter(({ source, target }) => urgency(source) < urgency(target))).toEqual([]);
   });
 
+  it("never hide another team's alert of the same name", () => {
+    expect(example.inhibit_rules.filter((rule) => !rule.target_matchers.includes('vault_cluster != ""'))).toEqual([]);
+  });
+
   it("have no circle, in which every alert would be hidden", () => {
     expect([...rules.keys()].filter((alert) => above(alert).has(alert))).toEqual([]);
   });

@@ -365,7 +365,7 @@ describeWith(["amtool"], "alertmanager.example.yaml", () => {
       ([severity, receiver]) => [
         {
           name: `an alert of the severity ${severity} with a runbook`,
-          labels: ["alertname=VaultNodeSealed", "runbook=sealed-node", `severity=${severity}`],
+          labels: ["alertname=VaultNodeSealed", "vault_cluster=prod", "runbook=sealed-node", `severity=${severity}`],
           receivers: `sealwatch,${receiver}`,
         },
         {
@@ -377,10 +377,10 @@ describeWith(["amtool"], "alertmanager.example.yaml", () => {
     ),
     {
       name: "a sealed cluster",
-      labels: ["alertname=VaultClusterSealed", "runbook=no-leader", "severity=critical"],
+      labels: ["alertname=VaultClusterSealed", "vault_cluster=prod", "runbook=no-leader", "severity=critical"],
       receivers: "sealwatch,pager",
     },
-    { name: "another team's alert", labels: ["alertname=DiskFull"], receivers: "pager" },
+    { name: "another team's alert", labels: ["alertname=DiskFull", "runbook=disk-full"], receivers: "pager" },
   ])("sends $name to $receivers", async ({ labels, receivers }) => {
     const { code, said } = await run("amtool", "config", "routes", "test", `--config.file=${file}`, ...labels);
 

@@ -56,7 +56,7 @@ describeWith(["helm"], "what the chart adds on request", () => {
 
       expect(route).toMatchObject({ receiver: "sealwatch", repeatInterval: "1m", continue: true });
       expect(route).toMatchObject({ routes: [{ matchers: [{ value: "VaultClusterSealed" }], groupWait: "1s" }] });
-      expect(spelled(route.matchers)).toEqual(['runbook != ""']);
+      expect(spelled(route.matchers)).toEqual(['runbook != ""', 'vault_cluster != ""']);
       expect(
         inhibitRules.map(({ sourceMatch, targetMatch, equal }) => ({
           source_matchers: spelled(sourceMatch),
@@ -64,6 +64,18 @@ describeWith(["helm"], "what the chart adds on request", () => {
           equal,
         })),
       ).toEqual(example.inhibit_rules);
+    });
+
+    it("takes other matchers for the route", async () => {
+      const matchers = [{ name: "team", matchType: "=", value: "vault" }];
+      const alertmanagerConfig = {
+        enabled: true,
+        matchers,
+        httpConfig: { authorization: { credentials: { name: "a", key: "b" } } },
+      };
+      const rendered = await withWebhook({ token: { env: "TOKEN" } }, { alertmanagerConfig });
+
+      expect(specOf(rendered, "AlertmanagerConfig").route).toMatchObject({ matchers, continue: true });
     });
 
     it("sends the token from the Secret that sealwatch reads it from", () => {

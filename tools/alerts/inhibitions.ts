@@ -34,7 +34,7 @@ export function withInhibitions(example: string, problems: readonly Problem[]): 
     const sources = [...new Set(group.map(({ source }) => source))].toSorted().join("|");
     const [{ target, equal } = { target: "", equal: "" }] = group;
     return `${sourceLines(`alertname =~ "${sources}"`)}
-    target_matchers: [alertname = "${target}"]
+    target_matchers: [alertname = "${target}", vault_cluster != ""]
     equal: [${equal}]`;
   });
   return `${byHand.trimEnd()}\n${[INHIBITIONS, ...rules].join("\n")}\n`;

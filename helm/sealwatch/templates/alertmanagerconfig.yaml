@@ -12,6 +12,9 @@
   {{- $_ := set $http "authorization" (dict "type" "Bearer" "credentials" (dict "name" (base (dir $file)) "key" (base $file))) }}
 {{- end }}
 {{- $shipped := .Files.Get "files/alertmanager.json" | fromJson }}
+{{- with .Values.alertmanagerConfig.matchers }}
+  {{- $_ := set $shipped.route "matchers" . }}
+{{- end }}
 apiVersion: monitoring.coreos.com/v1alpha1
 kind: AlertmanagerConfig
 metadata:

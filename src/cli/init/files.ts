@@ -8,7 +8,7 @@ import { loginScript } from "../login-script.ts";
 import { rulesText } from "../subcommands/alerts.ts";
 import { manifestText } from "../subcommands/slack-manifest.ts";
 import { AUDIENCE, configurationText, helmValuesText, RELEASE, SECRETS } from "./configuration.ts";
-import { alertmanagerText, prometheusText, RULES_FILE, WEBHOOK_TOKEN_FILE } from "./monitoring.ts";
+import { alertmanagerFile, prometheusText, RULES_FILE, WEBHOOK_TOKEN_FILE } from "./monitoring.ts";
 import type { Plan } from "./plan.ts";
 import type { InitFlags } from "./questions.ts";
 import type { NewFile } from "./write-files.ts";
@@ -62,7 +62,7 @@ async function monitoringFiles(plan: Plan, flags: InitFlags, webhookToken: strin
     ...prometheus,
     {
       path: "alertmanager/alertmanager.yml",
-      text: await alertmanagerText(plan, alertmanagerConfig),
+      ...(await alertmanagerFile(plan, alertmanagerConfig)),
       ...ofProgram(alertmanagerConfig, "the route, the receiver and the inhibitions"),
     },
     { path: `alertmanager/${WEBHOOK_TOKEN_FILE}`, text: webhookToken, isSecret: true },

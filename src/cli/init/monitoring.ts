@@ -4,9 +4,11 @@ import { isMap, isNode, isSeq, parse, parseDocument, type Document, type Node } 
 import { z } from "zod";
 import { diskReaders } from "../../config/readers.ts";
 import { refusal, toFailure } from "../../lib/failure.ts";
+import { isRecord } from "../../lib/json.ts";
 import { packageRoot } from "../../lib/package/files.ts";
 import { commentedYaml } from "./commented-yaml.ts";
 import type { Plan } from "./plan.ts";
+import type { NewFile } from "./write-files.ts";
 
 export const RULES_FILE = "sealwatch.rules.yaml";
 export const WEBHOOK_TOKEN_FILE = "sealwatch-token";
@@ -74,7 +76,10 @@ function matches(glob: string, path: string): boolean {
 }
 
 /** The same for alertmanager.yml. */
-export async function alertmanagerText(plan: Plan, existing: string | undefined): Promise<string> {
+export async function alertmanagerFile(
+  plan: Pick<Plan, "target">,
+  existing: string | undefined,
+): Promise<Pick<NewFile, "text" | "warning">> {
   const example = AlertmanagerExample.parse(await readExample("alertmanager"));
   const webhook = {
     url: `http://${plan.target}/alertmanager`,
@@ -83,26 +88,39 @@ export async function alertmanagerText(plan: Plan, existing: string | undefined)
   };
   const receiver = { name: OURS, webhook_configs: [webhook] };
   if (existing === undefined)
-    return commentedYaml(
-      "Written by `sealwatch init`. Alertmanager runs with it as it is, but PAGES NO ONE until you fill in the receivers.\nFor an Alertmanager that you have, add the receiver sealwatch, its routes, the last route, and inhibit_rules.",
-      { ...example, receivers: example.receivers.map(({ name }) => (name === OURS ? receiver : { name })) },
-      {
-        "route.routes":
-          "The routes to sealwatch go before yours. The last route keeps alerts going to your default receiver.",
-      },
-    );
+    return {
+      text: commentedYaml(
+        "Written by `sealwatch init`. Alertmanager runs with it as it is, but PAGES NO ONE until you fill in the receivers.\nFor an Alertmanager that you have, add the receiver sealwatch, its routes, the last route, and inhibit_rules.",
+        { ...example, receivers: example.receivers.map(({ name }) => (name === OURS ? receiver : { name })) },
+        {
+          "route.routes":
+            "The routes to sealwatch go before yours. The last route keeps their alerts going to your default receiver.",
+        },
+      ),
+    };
   const document = await readExisting(existing, "--alertmanager-config", ["receivers", "name"]);
   const fallback = document.getIn(["route", "receiver"]);
   if (typeof fallback !== "string")
     throw refusal(`cannot use --alertmanager-config: ${existing} has no route.receiver; name Alertmanager's own file`);
+  const continues = itemsAt(document, ["route", "routes"]).some((route) => mayContinue(route));
   // An alert that our route matches would no longer reach the default receiver without a last route to it.
-  append(document, ["route", "routes"], [{ receiver: fallback }]);
+  append(document, ["route", "routes"], [{ ...example.route.routes.at(-1), receiver: fallback }]);
   const routes = document.getIn(["route", "routes"]);
   const ours = example.route.routes.filter((route) => route.receiver === OURS);
   if (isSeq(routes)) routes.items.unshift(...ours.map((route) => nodeOf(document, route)));
   append(document, ["receivers"], [receiver]);
   append(document, ["inhibit_rules"], example.inhibit_rules);
-  return document.toString({ lineWidth: 0 });
+  const warning = `A route in ${existing} has \`continue\`. An alert with the labels vault_cluster and runbook that matches only such routes will also go to your default receiver, ${fallback}. If your routes already cover those alerts, remove the last route of the copy.`;
+  return { text: document.toString({ lineWidth: 0 }), ...(continues && { warning }) };
+}
+
+/** Alertmanager reads YAML 1.1, which has more words for true, and merge keys. */
+function mayContinue(route: unknown): boolean {
+  if (!isRecord(route)) return false;
+  return (
+    /^(?:true|yes|y|on)$/iu.test(String(route["continue"])) ||
+    [route["<<"]].flat().some((merged) => mayContinue(merged))
+  );
 }
 
 /** Every scalar is read as text, so that each keeps its spelling, and so its meaning in YAML 1.1. */

@@ -54,7 +54,9 @@ describeWith(["promtool", "amtool"], "what init writes for Prometheus and Alertm
       /\d\d+ rules found/u,
     );
     const file = join(world.out, "alertmanager/alertmanager.yml");
-    expect(await routeOf(file, "runbook=sealed-node", "severity=critical")).toBe("sealwatch,pager");
+    expect(await routeOf(file, "vault_cluster=prod", "runbook=sealed-node", "severity=critical")).toBe(
+      "sealwatch,pager",
+    );
   });
 
   it("adds to existing files, and leaves their jobs, comments and pages as they are", async () => {
@@ -77,7 +79,9 @@ describeWith(["promtool", "amtool"], "what init writes for Prometheus and Alertm
     const merged = join(world.out, "alertmanager/alertmanager.yml");
     for (const labels of [["team=db"], ["team=web"], ["team=db", "runbook=x"], ["runbook=x"]]) {
       const ours = labels.includes("runbook=x") ? "sealwatch," : "";
-      expect(await routeOf(merged, ...labels)).toBe(ours + (await routeOf(alertmanager, ...labels)));
+      expect(await routeOf(merged, "vault_cluster=prod", ...labels)).toBe(
+        ours + (await routeOf(alertmanager, ...labels)),
+      );
     }
     expect(await routeOf(merged, "alertname=SealwatchTestAlert")).toBe("sealwatch");
     expect(await readFile(prometheus, "utf8")).toBe(PROMETHEUS);
