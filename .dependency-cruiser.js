@@ -59,6 +59,7 @@ export const parts = {
   config: edge(["lib/document", "lib/files", "runbook", "runbook/expression", "people/access"], ["croner", "zod"]),
   vault: edge(["lib/files", "lib/wire"], ["node-vault", "zod"]),
   "vault/discovery": edge(["lib/kubernetes"], ["@kubernetes/client-node"]),
+  "vault/telemetry": edge([]),
   cloud: edge(
     ["lib/wire"],
     [
@@ -83,8 +84,8 @@ export const parts = {
   kubernetes: edge(["lib/kubernetes"], ["@kubernetes/client-node", "zod"]),
   "audit-log": edge(["vault/endpoints"], ["zod"]),
   diagnosis: pure(["vault/endpoints"], ["zod"]),
-  exporter: edge(["lib/metrics", "vault/endpoints", "diagnosis"], ["express", "prom-client"]),
-  actions: pure(["lib/document", "runbook", "vault/endpoints", "diagnosis"], ["zod"]),
+  exporter: edge(["lib/metrics", "vault/endpoints", "vault/telemetry", "diagnosis"], ["express", "prom-client"]),
+  actions: pure(["lib/document", "runbook", "vault/endpoints", "vault/telemetry", "diagnosis"], ["zod"]),
   "actions/adapters": edge(["lib/files", "lib/wire", "vault", "vault/endpoints", "backup", "diagnosis"]),
   "actions/programs": edge([]),
   "runs/engine": pure(["runbook", "runbook/expression", "people/access"], ["@noble/hashes"]),

@@ -6,7 +6,7 @@
 import { createFamilyFilter, createFamilyRules } from "../../src/exporter/native/family-rules.ts";
 import { mergePages } from "../../src/exporter/native/merge-pages.ts";
 import { NodePage } from "../../src/exporter/native/node-page.ts";
-import { parseLines } from "../../src/exporter/native/parse-lines.ts";
+import { parseLines } from "../../src/vault/telemetry/parse-lines.ts";
 import { changingPages } from "./native-pages.ts";
 
 const PIECE = 64 * 1024;

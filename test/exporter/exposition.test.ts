@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { parseSample } from "../../src/exporter/native/text-format.ts";
+import { parseSample } from "../../src/vault/telemetry/text-format.ts";
 
 describe("parseSample", () => {
   it.each([
@@ -25,7 +25,6 @@ describe("parseSample", () => {
 
   it.each([
     { name: "a comment", line: "# HELP vault_expire_num_leases vault_expire_num_leases" },
-    { name: "NaN", line: "vault_expire_num_leases NaN" },
     { name: "a value that is no number", line: "a seven" },
     { name: "a line that was cut off", line: "vault_expire_num_leases" },
     { name: "labels that were cut off", line: `a{b="c` },

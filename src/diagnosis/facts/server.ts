@@ -19,16 +19,13 @@ type GaugeNames = {
 };
 
 const GAUGE = "expire_num_leases";
-/** Counter names never contain the host, so whatever appears there is part of a longer `metrics_prefix`. */
-const COUNTER = "raft_apply";
 
 /** Vault puts the host name into gauge names when, for example, its telemetry has a second sink. */
 export const gaugeNames = defineFact<GaugeNames>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
-  native: [GAUGE, COUNTER],
+  native: [GAUGE],
   read: async ({ active, native }) => {
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
-    const [gauge, counter] = [GAUGE, COUNTER].map((wanted) => samples.find(({ name }) => name === wanted)?.host);
-    return { leader, host: gauge === counter ? undefined : gauge };
+    return { leader, host: samples.find(({ name }) => name === GAUGE)?.host };
   },
 });

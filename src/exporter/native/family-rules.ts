@@ -1,5 +1,6 @@
 import type { Exporter } from "../../config/sections/exporter.ts";
-import { copyOf } from "./text-format.ts";
+import { WELL_KNOWN_METRICS } from "../../vault/telemetry/metric-names.ts";
+import { copyOf } from "../../vault/telemetry/text-format.ts";
 
 /** Why a sample of a node's page is not on ours. */
 export const DROP_REASONS = [
@@ -79,9 +80,10 @@ export function createFamilyRules({
   };
 }
 
-/** Tests whether a family may have samples with these names, which are without the prefix. */
+/** Tests whether a family may have samples with these names, which are without the prefix, or shows the prefix. */
 export function wantedFamilies(names: readonly string[]): (family: string) => boolean {
-  return fitsAny(names.flatMap((name) => [`*_${name}`, `*_${name.replace(/_(?:sum|count|bucket)$/u, "")}`]));
+  const families = names.flatMap((name) => [name, name.replace(/_(?:sum|count|bucket)$/u, "")]);
+  return fitsAny([...new Set([...families, ...WELL_KNOWN_METRICS])].map((name) => `*_${name}`));
 }
 
 export type PassthroughConfig = Exporter["passthrough"];

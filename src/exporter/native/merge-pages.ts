@@ -1,6 +1,6 @@
 import type { DropReason, FamilyRules } from "./family-rules.ts";
 import type { NodePage } from "./node-page.ts";
-import { belongsTo, type PageFamily } from "./text-format.ts";
+import { belongsTo, type PageFamily } from "../../vault/telemetry/text-format.ts";
 
 /** The merged page is yielded in chunks of whole lines, each at least this long except the last. */
 const CHUNK_BYTES = 16 * 1024;

@@ -1,9 +1,9 @@
 import { toFailure, type Failure } from "../../lib/failure.ts";
 import { DROP_REASONS, type DropReason, type FamilyRules } from "./family-rules.ts";
-import { readBlocks, type Block } from "./page-reader.ts";
+import { readBlocks, type Block } from "../../vault/telemetry/page-reader.ts";
 import type { NativeCapture } from "./samples.ts";
 import { SeenSeries } from "./seen-series.ts";
-import { escapeValue, type PageFamily } from "./text-format.ts";
+import { escapeValue, type PageFamily } from "../../vault/telemetry/text-format.ts";
 
 export type NodePageOptions = {
   readonly cluster: string;

@@ -4,9 +4,10 @@ import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { sysMetrics } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
+import { createMetricNames, type ShortName } from "../../vault/telemetry/metric-names.ts";
+import { readBlocks, type Block } from "../../vault/telemetry/page-reader.ts";
+import { NAME, parseSample, type PageFamily } from "../../vault/telemetry/text-format.ts";
 import { fitsAny, wantedFamilies } from "./family-rules.ts";
-import { readBlocks, type Block } from "./page-reader.ts";
-import { NAME, parseSample, type PageFamily } from "./text-format.ts";
 
 /** The share of the deadline that is still left after waiting for a frozen node. */
 const SHARE = 0.4;
@@ -41,39 +42,46 @@ export async function samplesWithin(
   return capture.samples;
 }
 
-/** Keeps those samples of a page that collectors want. */
+/** Keeps those samples of a page that collectors want. Read `samples` once, when the page has ended. */
 export type NativeCapture = { readonly samples: readonly NativeSample[]; readonly add: (block: Block) => void };
 
 /** The names are without the prefix, and `*` in them matches any text. */
 export function createNativeCapture(names: readonly string[]): NativeCapture {
-  const samples: NativeSample[] = [];
+  const blocks: Block[] = [];
   const isWanted = fitsAny(names);
+  const { learn, shorten } = createMetricNames();
 
-  /**
-   * Vault puts a prefix before each name (`vault_`, `openbao_`, `telemetry.metrics_prefix`), and for a gauge perhaps
-   * the host name after it. The parts of a summary never have a host, so their whole name must match:
-   * `vault_core_check_token_count` is how often a token was checked, not `token_count` on a host `core_check`.
-   */
-  const knownAs = (name: string, family: PageFamily): Pick<NativeSample, "name" | "host"> | undefined => {
-    const rest = name.slice(name.indexOf("_") + 1);
-    if (isWanted(rest)) return { name: rest };
+  const knownAs = (name: string, family: PageFamily): ShortName | undefined => {
+    const short = shorten(name, family.type) ?? { name: name.slice(name.indexOf("_") + 1) };
+    if (isWanted(short.name)) return short;
+    // A filter may have hidden the gauges that show the host name. The parts of a summary never have one:
+    // `vault_core_check_token_count` is how often a token was checked, not `token_count` on a host `core_check`.
     const mayHaveHost = name === family.name && family.type !== "summary";
-    const wanted = mayHaveHost ? names.find((each) => rest.endsWith(`_${each}`)) : undefined;
-    return wanted === undefined ? undefined : { name: wanted, host: rest.slice(0, -wanted.length - 1) };
+    const wanted = mayHaveHost ? names.find((each) => short.name.endsWith(`_${each}`)) : undefined;
+    return wanted === undefined ? undefined : { name: wanted, host: short.name.slice(0, -wanted.length - 1) };
+  };
+  const parse = ({ family, lines }: Block, samples: NativeSample[]): void => {
+    const own = knownAs(family.name, family);
+    for (const line of lines.split("\n")) {
+      // Each mount has five lines for each kind of request. Only the wanted ones are parsed.
+      const name = SAMPLE_NAME.exec(line)?.[0];
+      if (name === undefined) continue;
+      const known = name === family.name ? own : knownAs(name, family);
+      if (known === undefined) continue;
+      const sample = readPlain(line.slice(name.length)) ?? parseSample(line);
+      if (sample !== undefined && !Number.isNaN(sample.value))
+        samples.push({ labels: sample.labels, value: sample.value, ...known });
+    }
   };
   return {
-    samples,
-    add: ({ family, lines }) => {
-      const own = knownAs(family.name, family);
-      for (const line of lines.split("\n")) {
-        // Each mount has five lines for each kind of request. Only the wanted ones are parsed.
-        const name = SAMPLE_NAME.exec(line)?.[0];
-        if (name === undefined) continue;
-        const known = name === family.name ? own : knownAs(name, family);
-        if (known === undefined) continue;
-        const sample = readPlain(line.slice(name.length)) ?? parseSample(line);
-        if (sample !== undefined) samples.push({ labels: sample.labels, value: sample.value, ...known });
-      }
+    get samples() {
+      const samples: NativeSample[] = [];
+      for (const block of blocks) parse(block, samples);
+      return samples;
+    },
+    add: (block) => {
+      learn(block.family.name);
+      blocks.push(block);
     },
   };
 }

@@ -1,4 +1,4 @@
-import { copyOf } from "./text-format.ts";
+import { copyOf } from "../../vault/telemetry/text-format.ts";
 
 /** Most families have at most this many series, and comparing so few is faster than hashing them. */
 const FEW = 8;

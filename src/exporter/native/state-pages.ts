@@ -2,7 +2,7 @@ import { isUnsealed, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import type { ClusterReads } from "../cluster-reads.ts";
 import type { PassthroughConfig } from "./family-rules.ts";
 import { NodePage } from "./node-page.ts";
-import { escapeValue } from "./text-format.ts";
+import { escapeValue } from "../../vault/telemetry/text-format.ts";
 
 /**
  * `vault_core_active` and `vault_core_unsealed` from the probes, for the nodes that are not in `served`. With a token, a

@@ -43,7 +43,7 @@ describe("the totals of a page of metrics", () => {
   it.each([
     { name: "a page of somebody else", text: "<html>\nnot found\n</html>" },
     { name: "an empty page", text: "" },
-    { name: "a page with another prefix", text: "bao_core_active 1\n" },
+    { name: "a page on which a filter hides everything", text: "process_resident_memory_bytes 1\n" },
     { name: "a line that never ends", text: `vault_${"x".repeat(1024 * 1024 + 10)}` },
   ])("refuse $name", async ({ text }) => {
     const failure = await settle(readTotals(pieces(text, 65_536), "vault-0"));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { parseLine, parseLines, type LineReceiver } from "../../../src/exporter/native/parse-lines.ts";
-import { belongsTo } from "../../../src/exporter/native/text-format.ts";
+import { parseLine, parseLines, type LineReceiver } from "../../../src/vault/telemetry/parse-lines.ts";
+import { belongsTo } from "../../../src/vault/telemetry/text-format.ts";
 import { merge } from "./merge.ts";
 
 /** Mostly the first value, which Go would write, so that most lines differ from a usual one in at most one place. */

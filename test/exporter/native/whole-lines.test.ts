@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { wholeLines } from "../../../src/exporter/native/page-reader.ts";
+import { wholeLines } from "../../../src/vault/telemetry/page-reader.ts";
 import { inPieces } from "./merge.ts";
 
 async function linesOf(text: string, size: number): Promise<{ blocks: readonly string[]; tooLong: number }> {

@@ -94,12 +94,18 @@ export function belongsTo({ name, type }: PageFamily, sampleName: string): boole
   return fits && sampleName.slice(0, name.length) === name;
 }
 
-/** Reads a line as values; undefined if it is not a sample, and for NaN, which means that nothing was measured. */
-export function parseSample(line: string) {
+export type Sample = {
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly value: number;
+};
+
+/** Undefined if the line is not a sample. NaN means that nothing was measured. */
+export function parseSample(line: string): Sample | undefined {
   const sample = splitSample(line);
   const series = sample && parseSeries(sample.series);
-  const value = Number.parseFloat(sample?.value.replace(/inf(?:inity)?/iu, "Infinity") ?? "");
-  if (series === undefined || Number.isNaN(value)) return undefined;
+  if (sample === undefined || series === undefined) return undefined;
+  const value = Number.parseFloat(sample.value.replace(/inf(?:inity)?/iu, "Infinity"));
   const labels = [...series.labels].map(([name, text]) => [name, decodeLabel(text)] as const);
   return { name: series.name, labels: Object.fromEntries(labels), value };
 }
