@@ -39,7 +39,6 @@ const HELPERS = new Set([
   "isSameUser",
   "metadataPath",
   "restoreDrillPolicy",
-  "disksForData",
   "explainBrokenSnapshot",
   "inNamespace",
   "policyPrefix",

@@ -1,11 +1,10 @@
 import { z } from "zod";
+import type { HostReading } from "../../diagnosis/hosts.ts";
 import { formatBytes } from "../../lib/bytes.ts";
-import { FailureError } from "../../lib/failure.ts";
-import { disksForData, sysHostInfo, type HostInfo } from "../../vault/endpoints/server.ts";
-import { defineCheck, type ActionContext } from "../action.ts";
+import { sysHostInfo } from "../../vault/endpoints/server.ts";
+import { defineCheck } from "../action.ts";
 import { counted, naming } from "../sentence.ts";
-import { nodeRead } from "../shared/calls.ts";
-import { readNodeStates, type NodeReading } from "../shared/nodes.ts";
+import { openHosts } from "../shared/host.ts";
 
 const Disk = z.object({
   name: z.string().describe("Its name in the configuration."),
@@ -42,10 +41,8 @@ export const disks = defineCheck({
     `Read the disks of ${result.nodes.length - result.untold_names.length} of ${counted(result.nodes.length, "node")}.${naming("Full", result.full_names)}${naming("Unknown", result.untold_names)}`,
   policy: [{ path: sysHostInfo.path, capabilities: ["read"] }],
   read: async (context, input) => {
-    const readings = await readNodeStates(context);
-    const answers = await Promise.all(readings.map(async (reading) => await askForHost(context, reading)));
-    const leaderHost = answers.find(({ leads }) => leads)?.info?.hostname;
-    const nodes = answers.map((answer) => toDisk(answer, input, leaderHost));
+    const read = await openHosts(context);
+    const nodes = (await read()).map((host) => toDisk(host, input));
     const full = nodes.filter(({ state }) => state === "full").toSorted((left, right) => right.percent - left.percent);
     return {
       nodes,
@@ -55,39 +52,18 @@ export const disks = defineCheck({
   },
 });
 
-/** Without `info`, `why` says what kept it. */
-type Answer = Pick<Disk, "name" | "address" | "leads"> & {
-  readonly info?: HostInfo;
-  readonly why?: string;
-  readonly isFailing?: boolean;
-};
-
-async function askForHost(context: ActionContext, { node, state, health }: NodeReading): Promise<Answer> {
-  const leads = state === "unsealed" && health?.standby === false;
-  const asked = { name: node.name, address: node.address, leads };
-  if (state !== "unsealed") return { ...asked, why: `its state is ${state}` };
-  if (!leads && health?.performanceStandby === false) return { ...asked, why: "a standby of Vault does not tell" };
-  try {
-    return { ...asked, info: await node.read(sysHostInfo, nodeRead(context)) };
-  } catch (error) {
-    if (context.signal.aborted || !(error instanceof FailureError)) throw error;
-    return { ...asked, why: error.message, isFailing: leads && ["server-error", "timeout"].includes(error.reason) };
-  }
-}
-
-function toDisk({ info, why, isFailing, ...node }: Answer, input: Input, leaderHost: string | undefined): Disk {
+function toDisk({ node: { name, address }, isActive, info, why, failure }: HostReading, input: Input): Disk {
+  const node = { name, address, leads: isActive };
+  const isFailing = isActive && (failure?.reason === "server-error" || failure?.reason === "timeout");
   const without = (reason = ""): Disk => ({
     ...node,
-    state: isFailing === true ? "failing" : "untold",
+    state: isFailing ? "failing" : "untold",
     mountpoint: input.mountpoint,
     percent: 0,
     words: `${node.name}: unknown (${reason}).`,
   });
   if (info === undefined) return without(why);
-  // With `disable_standby_reads`, OpenBao passes the call on to the leader, and only the host name shows it.
-  if (!node.leads && leaderHost !== undefined && info.hostname === leaderHost)
-    return without("its answer describes the leader's machine");
-  const disk = disksForData(info).find(({ path }) => input.mountpoint === "" || path === input.mountpoint);
+  const disk = info.disks.find(({ path }) => input.mountpoint === "" || path === input.mountpoint);
   if (disk === undefined) return without("it reports no such disk, as for a network file system or a tmpfs");
   const percent = Math.round(disk.usedPercent * 10) / 10;
   const free = disk.free === undefined ? "" : `, ${formatBytes(disk.free)} free`;

@@ -1,11 +1,11 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
-import { sysHostInfo, type HostInfo } from "../../vault/endpoints/server.ts";
+import { sysHostInfo } from "../../vault/endpoints/server.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import { defineCheck, type ActionContext } from "../action.ts";
+import { defineCheck } from "../action.ts";
 import { naming } from "../sentence.ts";
-import { nodeRead, pause } from "../shared/calls.ts";
-import { hostBetween, type Host } from "../shared/host.ts";
+import { pause } from "../shared/calls.ts";
+import { hostBetween, openHosts, type Host } from "../shared/host.ts";
 
 const Names = z.array(z.string());
 const BETWEEN_MS = 2000;
@@ -34,7 +34,7 @@ export const host = defineCheck({
           disk_percent: z
             .number()
             .describe(
-              "How full its fullest file system is, 0 to 100; 0 if unknown. Network file systems are not reported.",
+              "How full its fullest file system is, 0 to 100; 0 if unknown. Network file systems and boot partitions are not reported.",
             ),
           disk_path: z.string().describe("Where that file system is mounted; empty if the node reports none."),
           memory_percent: z.number().describe("The share of its memory that is not available, 0 to 100; 0 if unknown."),
@@ -45,7 +45,9 @@ export const host = defineCheck({
         }),
       )
       .describe("One entry for each node that reported its machine's load."),
-    untold_names: Names.describe("Nodes that reported nothing: sealed, unreachable or redirecting."),
+    untold_names: Names.describe(
+      "Nodes that reported nothing: sealed, unreachable, redirecting, or with the leader's host name.",
+    ),
     disk_unknown_names: Names.describe("Nodes in `nodes` that reported no file system."),
     memory_unknown_names: Names.describe("Nodes in `nodes` that did not report their memory."),
     cpu_unknown_names: Names.describe("Nodes in `nodes` whose `cpu_percent` and `iowait_percent` are unknown."),
@@ -68,38 +70,22 @@ export const host = defineCheck({
   policy: [{ path: sysHostInfo.path, capabilities: ["read"] }],
   read: async (context) => {
     const { nodes } = context.cluster;
-    const before = await Promise.all(nodes.map(async (node) => await hostOf(context, node)));
-    const [told, denied] = [before.filter(isInfo), before.filter((each) => each instanceof FailureError)];
-    const forbidden = denied.find(({ reason }) => reason === "denied");
-    if (told.length === 0 && forbidden !== undefined) throw forbidden;
+    const read = await openHosts(context);
+    const before = await read();
+    const denied = before.find(({ failure }) => failure?.reason === "denied")?.failure;
+    if (denied !== undefined && before.every(({ info }) => info === undefined)) throw new FailureError(denied);
     await pause(context, BETWEEN_MS);
-    const after = await Promise.all(nodes.map(async (node) => await hostOf(context, node)));
-    const loads = nodes.flatMap(({ name }, at) => toLoads(name, before[at], after[at]));
+    const loads = (await read()).flatMap(({ node: { name }, info }, at): readonly Load[] => {
+      const first = before[at]?.info;
+      const load = first && info && hostBetween(first, info);
+      return load === undefined ? [] : [{ ...load, name }];
+    });
     return { ...judge(loads.map(toNumbers), nodes), ...unknownOf(loads), words: loads.map(toWords) };
   },
 });
 
-type Answer = HostInfo | FailureError;
 type Load = Host & { readonly name: string };
 type Numbers = ReturnType<typeof toNumbers>;
-
-async function hostOf(context: ActionContext, node: VaultNode): Promise<Answer> {
-  try {
-    return await node.read(sysHostInfo, nodeRead(context));
-  } catch (error) {
-    if (context.signal.aborted || !(error instanceof FailureError)) throw error;
-    return error;
-  }
-}
-
-function isInfo(answer: Answer | undefined): answer is HostInfo {
-  return answer !== undefined && !(answer instanceof FailureError);
-}
-
-function toLoads(name: string, before: Answer | undefined, after: Answer | undefined): readonly Load[] {
-  const did = isInfo(before) && isInfo(after) ? hostBetween(before, after) : undefined;
-  return did === undefined ? [] : [{ ...did, name }];
-}
 
 function toNumbers({ name, busyPercent, ioWaitPercent, availableMemoryPercent, fullestDisk }: Load) {
   return {

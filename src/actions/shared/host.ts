@@ -1,4 +1,21 @@
+import { readHosts, type HostReading } from "../../diagnosis/hosts.ts";
+import { maskForeignNodes } from "../../diagnosis/picture.ts";
+import { FailureError } from "../../lib/failure.ts";
 import type { HostInfo } from "../../vault/endpoints/server.ts";
+import type { ActionContext } from "../action.ts";
+import { nodeRead } from "./calls.ts";
+import { askWhoLeads } from "./nodes.ts";
+
+/** Finds the nodes' states once. Each call of the result reads their machines, in the configured order. */
+export async function openHosts(context: ActionContext): Promise<() => Promise<readonly HostReading[]>> {
+  const probes = maskForeignNodes(context.cluster, await askWhoLeads(context));
+  return async () => {
+    const hosts = await readHosts(probes, nodeRead(context));
+    const failure = hosts.find((host) => host.failure !== undefined)?.failure;
+    if (context.signal.aborted && failure !== undefined) throw new FailureError(failure);
+    return hosts;
+  };
+}
 
 /** A machine's load in percent; undefined where the server does not report it. */
 export type Host = {

@@ -1,8 +1,8 @@
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
-import { disksForData, sysHostInfo, type HostInfo } from "../../vault/endpoints/server.ts";
-import type { VaultNode } from "../../vault/node.ts";
+import type { HostInfo } from "../../vault/endpoints/server.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact } from "../fact.ts";
+import { readHosts } from "../hosts.ts";
 import { maskForeignNodes } from "../picture.ts";
 import type { NodeProbe } from "../probe-nodes.ts";
 import type { Reads } from "../reads.ts";
@@ -33,37 +33,21 @@ const asked = new WeakMap<readonly NodeProbe[], Promise<Machines>>();
 
 export async function readMachines(reads: Reads): Promise<Machines> {
   const probes = await reads.everyProbe();
-  const answer = asked.get(probes) ?? ask(reads, maskForeignNodes(reads.cluster, probes).filter(answersAsStandby));
+  const answer = asked.get(probes) ?? ask(reads, maskForeignNodes(reads.cluster, probes));
   asked.set(probes, answer);
   return await answer;
 }
 
-async function ask(reads: Reads, standbys: readonly NodeProbe[]): Promise<Machines> {
-  const readActive = async (): Promise<Machine> => await readMachine(reads, await reads.active());
-  const [first, ...others] = await Promise.all([
-    readActive().catch(toFailure),
-    ...standbys.map(async ({ node }) => await readMachine(reads, node).catch(() => undefined)),
-  ]);
-  const [active, failure] = "disks" in first ? [first, undefined] : [undefined, first];
-  // With `disable_standby_reads`, OpenBao passes the call on to the leader, and only the host name shows it.
-  const own = others.filter((machine, index) => {
-    const knowsNoLeader = standbys[index]?.leader?.leaderAddress === "";
-    return active === undefined ? knowsNoLeader : machine?.hostname !== active.hostname;
-  });
-  return { machines: [active, ...own].filter((machine) => machine !== undefined), failure };
-}
-
-/** A plain standby of HashiCorp's Vault would only redirect. */
-function answersAsStandby({ health }: NodeProbe): boolean {
-  return health !== undefined && health.standby && !health.sealed && health.performanceStandby !== false;
-}
-
-async function readMachine(reads: Reads, node: VaultNode): Promise<Machine> {
-  const info = await node.read(sysHostInfo, callBudget(reads, SHARE));
+async function ask(reads: Reads, probes: readonly NodeProbe[]): Promise<Machines> {
+  const active = await reads.active().catch(toFailure);
+  const leader = "reason" in active ? [] : [{ node: active, state: "active" } as const];
+  const standbys = probes.filter(({ state }) => state === "standby");
+  const hosts = await readHosts([...leader, ...standbys], callBudget(reads, SHARE));
   return {
-    ...info,
-    node: node.name,
-    disks: disksForData(info).slice(0, MAX_DISKS),
+    machines: hosts.flatMap(({ node, info }) =>
+      info === undefined ? [] : [{ ...info, node: node.name, disks: info.disks.slice(0, MAX_DISKS) }],
+    ),
+    failure: "reason" in active ? active : hosts[0]?.failure,
   };
 }
 

@@ -115,6 +115,16 @@ function isImage({ fstype, free }: z.infer<typeof Disk>): boolean {
   return IMAGE_TYPES.has(fstype ?? "") || (fstype === "" && free === 0);
 }
 
+/** Vault writes nothing there: boot partitions, and the single files that a container runtime mounts. */
+const NOT_FOR_DATA = /^\/(?:(?:boot|efi)(?:\/.*)?|etc\/(?:hosts|hostname|resolv[.]conf)|dev\/termination-log)$/u;
+
+function disksForData(disks: readonly z.infer<typeof Disk>[]): readonly z.infer<typeof Disk>[] {
+  // A path on which several file systems are mounted is listed once for each, with the numbers of the topmost.
+  return [...new Map(disks.map((disk) => [disk.path, disk])).values()]
+    .filter((disk) => !isImage(disk) && !NOT_FOR_DATA.test(disk.path))
+    .sort((left, right) => right.usedPercent - left.usedPercent);
+}
+
 const HostInfo = z
   .object({
     cpu_times: Cpu.nullish(),
@@ -124,24 +134,14 @@ const HostInfo = z
   })
   .transform(({ cpu_times, disk, host, memory }) => ({
     cpu: cpu_times ?? undefined,
-    disks: (disk ?? []).filter((each) => !isImage(each)),
+    /** The file systems on which the server may write, the fullest first. */
+    disks: disksForData(disk ?? []),
     ...(host?.hostname !== undefined && { hostname: host.hostname }),
     memory: memory ?? undefined,
   }));
 
 /** A part that the server could not read is undefined. */
 export type HostInfo = Parsed<typeof HostInfo>;
-
-/** Vault writes nothing there: boot partitions, and the single files that a container runtime mounts. */
-const NOT_FOR_DATA = /^\/(?:(?:boot|efi)(?:\/.*)?|etc\/(?:hosts|hostname|resolv[.]conf)|dev\/termination-log)$/u;
-
-/** The file systems on which the server may write, the fullest first. */
-export function disksForData(info: HostInfo): HostInfo["disks"] {
-  // A path on which several file systems are mounted is listed once for each, with the numbers of the topmost.
-  return [...new Map(info.disks.map((disk) => [disk.path, disk])).values()]
-    .filter(({ path }) => !NOT_FOR_DATA.test(path))
-    .sort((left, right) => right.usedPercent - left.usedPercent);
-}
 
 /** `GET sys/host-info` (`read`): the machine of this very node. A sealed node answers 503. */
 export const sysHostInfo: Endpoint<HostInfo> = {

@@ -1,0 +1,46 @@
+import { toFailure, type Failure } from "../lib/failure.ts";
+import type { CallOptions } from "../vault/call.ts";
+import { sysHostInfo, type HostInfo } from "../vault/endpoints/server.ts";
+import type { VaultNode } from "../vault/node.ts";
+import { isUnsealed, type NodeProbe } from "./probe-nodes.ts";
+
+type Target = Pick<NodeProbe, "node" | "state"> & Partial<Pick<NodeProbe, "health" | "leader">>;
+
+/** Without `info`, `why` has the reason. `failure` is set if the request was made and failed. */
+export type HostReading = {
+  readonly node: VaultNode;
+  readonly isActive: boolean;
+  readonly info?: HostInfo;
+  readonly why?: string;
+  readonly failure?: Failure;
+};
+
+/** Reads each node's own machine. Mask the nodes of other clusters first, or they get the token. Never throws. */
+export async function readHosts(targets: readonly Target[], call: CallOptions): Promise<readonly HostReading[]> {
+  const readings = await Promise.all(targets.map(async (target) => await readHost(target, call)));
+  const active = readings.find(({ isActive }) => isActive)?.info;
+  return readings.map((reading, index) => {
+    const { node, isActive, info } = reading;
+    if (isActive || info === undefined) return reading;
+    // With `disable_standby_reads`, OpenBao passes the call on to the leader, and only the host name shows it.
+    const isOwn =
+      active === undefined
+        ? targets[index]?.leader?.leaderAddress === ""
+        : info.hostname === undefined || info.hostname !== active.hostname;
+    return isOwn ? reading : { node, isActive, why: "its answer may describe the leader's machine" };
+  });
+}
+
+async function readHost({ node, state, health }: Target, call: CallOptions): Promise<HostReading> {
+  const target = { node, isActive: state === "active" };
+  if (!isUnsealed(state)) return { ...target, why: `its state is ${state}` };
+  if (!target.isActive && health === undefined) return { ...target, why: "it did not answer sys/health" };
+  if (!target.isActive && health?.performanceStandby === false)
+    return { ...target, why: "a standby of Vault does not tell" };
+  try {
+    return { ...target, info: await node.read(sysHostInfo, call) };
+  } catch (error) {
+    const failure = toFailure(error);
+    return { ...target, why: failure.message, failure };
+  }
+}
