@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import type { Actor } from "../people/access/person.ts";
 import { changeableAnswer } from "../runs/engine/rewind.ts";
 import type { FinishedRun, OpenRun } from "../runs/engine/run.ts";
-import { answerWords, viewRun } from "../runs/engine/view.ts";
+import { expectedAnswer, viewRun } from "../runs/engine/view.ts";
 import type { LoadedRun, RunRequest } from "../runs/runner/ports.ts";
 import {
   configOption,
@@ -21,6 +21,8 @@ export type Given = {
   readonly gate: string | undefined;
   /** Prefix of the hash of the plan that the user saw; undefined means the plan that was just shown. */
   readonly plan: string | undefined;
+  /** Id of the prompt that the user saw. */
+  readonly prompt?: string | undefined;
   readonly breakGlass: boolean;
   /** The words after the run id: an answer's value or a note. */
   readonly text: string;
@@ -168,6 +170,7 @@ type AnswerOptions = WithConfig & {
   readonly reason?: string;
   readonly phrase?: string;
   readonly plan?: string;
+  readonly prompt?: string;
   readonly breakGlass?: boolean;
 };
 
@@ -198,7 +201,19 @@ function addAnswer(program: Command, cli: Cli, answer: Answer): void {
   });
 }
 
-function addOptions(command: Command, { takes }: Answer): void {
+const ABOUT_A_STEP: ReadonlySet<string> = new Set([
+  "answer",
+  "change-answer",
+  "confirm",
+  "retry",
+  "reopen",
+  "skip",
+  "mark-done",
+]);
+
+function addOptions(command: Command, { name, takes }: Answer): void {
+  if (ABOUT_A_STEP.has(name))
+    command.option("--prompt <id>", "the id that was printed with the step; refused if the run has moved on since");
   if (takes === "reason") command.requiredOption("--reason <text>", "your reason, for the run's timeline");
   if (takes === "reason-if-unknown")
     command.option("--reason <text>", "your reason; required if the outcome of the step's call is unknown");
@@ -217,11 +232,12 @@ function addOptions(command: Command, { takes }: Answer): void {
     .option("--reason <text>", "why you cannot wait for the other approvals");
 }
 
-function givenBy({ reason, phrase, plan, breakGlass }: AnswerOptions, extra: unknown): Given {
+function givenBy({ reason, phrase, plan, prompt, breakGlass }: AnswerOptions, extra: unknown): Given {
   return {
     reason: reason ?? "",
     phrase,
     plan,
+    prompt,
     breakGlass: breakGlass === true,
     gate: typeof extra === "string" ? extra : undefined,
     text: Array.isArray(extra) ? extra.join(" ") : "",
@@ -237,12 +253,16 @@ async function complete(answer: Answer, { run, by, given }: Asked, cli: Cli): Pr
     const phrase = await showGate(cli, run, given);
     return phrase === false ? undefined : answer.request(run, by, { ...given, phrase });
   }
-  if (answer.name !== "answer" || given.text !== "" || !cli.io.interactive) return answer.request(run, by, given);
-  const { question } = viewRun(run);
-  if (question === undefined) return answer.request(run, by, given);
-  cli.io.err(`  ${question.text.trim()}`);
-  const text = (await cli.io.ask(`  answer (${answerWords(question.answer)})? `, cli.signal))?.trim();
-  return text === undefined || text === "" ? undefined : answer.request(run, by, { ...given, text });
+  const view = viewRun(run);
+  if (answer.name !== "answer" || given.text !== "" || !cli.io.interactive || view.question === undefined)
+    return withPrompt(answer.request(run, by, given), given.prompt);
+  cli.io.err(`  ${view.question.text.trim()}`);
+  const text = (await cli.io.ask(`  answer (${expectedAnswer(view)})? `, cli.signal))?.trim();
+  return text ? withPrompt(answer.request(run, by, { ...given, text }), given.prompt ?? view.prompt) : undefined;
+}
+
+function withPrompt(request: RunRequest, prompt: string | undefined): RunRequest {
+  return "step" in request && prompt !== undefined ? { ...request, prompt } : request;
 }
 
 function addHandOver(program: Command, cli: Cli): void {

@@ -23,3 +23,7 @@ export function prohibitionOf({ kind, nodes }: Instruction): string {
   if (kind === "peers.json") return "Do not recover with peers.json";
   return `Do not ${kind} ${nodes.length === 0 ? "any node" : nodes.join(", ")}`;
 }
+
+export function losesData(kind: ManualRemedy): boolean {
+  return kind === "wipe" || kind === "peers.json";
+}

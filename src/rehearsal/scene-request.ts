@@ -1,4 +1,5 @@
 import type { Actor } from "../people/access/person.ts";
+import { CONTINUE, requiredPhrase } from "../runs/engine/guard.ts";
 import type { OpenRun, Phase } from "../runs/engine/run.ts";
 import type { RunRequest } from "../runs/runner/ports.ts";
 import { personNamed } from "./cast.ts";
@@ -29,7 +30,7 @@ export function requestOf(scene: Scene, by: Actor, { run, cast }: Standing): Run
     case "confirm":
       return { ...common, type: "confirm-manual", step };
     case "answer":
-      return { ...common, type: "answer", step, value: words };
+      return { ...common, type: "answer", step, value: answerOf(scene, run) };
     case "retry":
       return { ...common, type: "retry", step, ...(scene.retry === true ? {} : { reason: words }) };
     case "reopen":
@@ -53,4 +54,9 @@ type Standing = { readonly run: OpenRun; readonly cast: ReadonlyMap<string, Acto
 
 function seen(phase: Phase): { readonly planHash?: string } {
   return phase.name === "gate" ? { planHash: phase.gate.planHash } : {};
+}
+
+/** `continue` passes every point of no return, because an included runbook may begin to ask for the cluster's name. */
+function answerOf({ answer, refused }: Scene, run: OpenRun): string {
+  return (answer === CONTINUE && refused === undefined && requiredPhrase(run)) || String(answer);
 }

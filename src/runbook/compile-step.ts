@@ -6,7 +6,7 @@ import type { Scope, ValueType } from "./expression/types.ts";
 import type { CompiledRemedy } from "./remedy.ts";
 import type { CausesStep, CheckStep, DoStep, ForEachStep, ManualStep, Runbook, Step, WaitStep } from "./schema.ts";
 import { calledBy, scopeOf, withResult, type Declarations, type ScopeSource } from "./scope.ts";
-import { ownGoalSteps, ownSteps, type OwnStep } from "./steps.ts";
+import { asidesOf, ownGoalSteps, ownSteps, type OwnStep } from "./steps.ts";
 
 /** A compiled step with its expressions and their problems. Do NOT run it if there are problems. */
 export type StepCompilation = OwnStep &
@@ -69,15 +69,14 @@ function withNames(text: string, names: Names): string {
 
 function compileStep(own: OwnStep, scopes: Scopes, names: Names): StepCompilation {
   const places = createPlaceCompiler(own.at, names);
-  const { id, title, when, onFailure, help } = own.step;
-  const meanwhile = "do" in own.step ? own.step.meanwhile : undefined;
+  const { id, title, when, onFailure } = own.step;
+  const asides = asidesOf(own.step).map(([key, text]) => [key, places.text([key], text, scopes.before)] as const);
   const common = {
     id,
     title: title === undefined ? undefined : places.template(["title"], title, scopes.before),
     when: when === undefined ? undefined : places.condition(["when"], when, scopes.before),
     onFailure,
-    ...(help !== undefined && { help: places.text(["help"], help, scopes.before) }),
-    ...(meanwhile !== undefined && { meanwhile: places.text(["meanwhile"], meanwhile, scopes.before) }),
+    ...(asides.length > 0 && { asides }),
   };
   const compiled = { ...common, ...compileKind(own.step, places, scopes) };
   return { ...own, compiled, places: places.places, lists: places.lists, problems: places.problems };
@@ -188,13 +187,14 @@ function compileManual(step: ManualStep, places: PlaceCompiler, { before, after 
 }
 
 function compileRemedy(remedy: NonNullable<ManualStep["remedy"]>, places: PlaceCompiler, scope: Scope): CompiledRemedy {
-  const { kind, when, node, outage = false, despite, irreversible } = remedy;
+  const { kind, when, node, outage = false, despite, irreversible, typed } = remedy;
   return {
     kind,
     when: when === undefined ? undefined : places.condition(["remedy", "when"], when, scope),
     node: node === undefined ? undefined : places.template(["remedy", "node"], node, scope),
     outage: typeof outage === "string" ? places.condition(["remedy", "outage"], outage, scope) : outage,
     despite,
+    typed: typeof typed === "string" ? places.condition(["remedy", "typed"], typed, scope) : typed,
     irreversible:
       typeof irreversible === "string"
         ? places.template(["remedy", "irreversible"], irreversible, scope)

@@ -6,6 +6,7 @@ import { renderValue, type Template } from "./expression/template.ts";
 import type { CompiledRemedy } from "./remedy.ts";
 import type { Chains, CompiledCauses, CompiledText } from "./render-text.ts";
 import type { Answer, Gate, Runbook } from "./schema.ts";
+import type { AsideKey } from "./steps.ts";
 
 /** A step's `with`: templates to render, and plain values. */
 export type CompiledWith = Readonly<Record<string, Template | number | boolean>>;
@@ -13,8 +14,7 @@ export type CompiledWith = Readonly<Record<string, Template | number | boolean>>
 type Common = {
   readonly id: string;
   readonly title: Template | undefined;
-  readonly help?: CompiledText;
-  readonly meanwhile?: CompiledText;
+  readonly asides?: readonly (readonly [AsideKey, CompiledText])[];
   readonly when: Expression | undefined;
   readonly onFailure: "ask" | "stop" | "continue";
 };

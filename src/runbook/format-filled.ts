@@ -2,7 +2,7 @@ import { plain } from "../lib/plain-text.ts";
 import { splitTemplate } from "./expression/split-template.ts";
 import { cleanText, formatPieces, SLOT, type Authored, type Formatted } from "./formatting.ts";
 import type { Step } from "./schema.ts";
-import { allSteps, stepAtPath, type RunbookWithIncludes } from "./steps.ts";
+import { allSteps, asidesOf, stepAtPath, type RunbookWithIncludes } from "./steps.ts";
 import { templatesOf, type Text } from "./text.ts";
 
 const MAY_HAVE_MARKUP = /```|https?:\/\//u;
@@ -20,7 +20,7 @@ export function formatRunText(book: RunbookWithIncludes, text: string, path?: st
 function templatesIn(step: Step): readonly string[] {
   // A row of causes is written on one line.
   const rows = "causes" in step ? step.causes.flatMap(({ sentences }) => templatesOf(sentences)) : [];
-  const texts = [...textsIn(step), step.help].filter((text) => text !== undefined);
+  const texts = [...textsIn(step), ...asidesOf(step).map(([, text]) => text)].filter((text) => text !== undefined);
   return [...rows.map((template) => template.replaceAll("\n", " ")), ...texts.flatMap((text) => templatesOf(text))];
 }
 
@@ -29,7 +29,7 @@ function textsIn(step: Step): readonly (Text | undefined)[] {
   if ("ask" in step) return [step.ask];
   if ("say" in step) return [step.say];
   if ("wait" in step) return [step.progress];
-  if ("do" in step) return [step.shows, step.meanwhile];
+  if ("do" in step) return [step.shows];
   if ("causes" in step) return [step.none];
   if (!("check" in step)) return [];
   const { shows, otherwise } = step;

@@ -17,6 +17,8 @@ export const shownStep = {
 };
 
 export const shownManual = {
+  rollback: Text.optional().describe("How to undo this step; shown in its help instead of the runbook's `rollback`."),
+  ifSkipped: Text.optional().describe("What follows if it is skipped; shown before a person confirms that."),
   labels: z
     .strictObject({
       done: Label.optional().describe('Replaces "Done".'),

@@ -19,10 +19,16 @@ export const Remedy = z.strictObject({
     .describe(
       "The problems whose prohibitions do not apply, because this is their cure. [all] is for an emergency stop.",
     ),
+  typed: z
+    .union([z.literal(true), Condition], "true or a condition")
+    .optional()
+    .describe(
+      "Only the cluster's name confirms the step, also from a script. While a condition is false, nothing is asked.",
+    ),
   irreversible: z
     .union([z.literal(false), Template], "what is lost, or false")
     .optional()
     .describe(
-      "What cannot be undone. A person confirms it before the instruction is shown. wipe and peers.json always ask, unless this is false.",
+      "What cannot be undone. A person confirms it before the instruction is shown. wipe and peers.json always ask, for the cluster's name, unless this is false.",
     ),
 });

@@ -9,27 +9,40 @@ export type CompiledRemedy = {
   readonly node: Template | undefined;
   readonly outage: Expression | boolean;
   readonly despite: readonly string[] | undefined;
+  readonly typed: Expression | true | undefined;
   readonly irreversible: Template | false | undefined;
 };
 
 /** `irreversible` says what is lost, if a person must confirm that first. */
-export type RenderedRemedy = Instruction & { readonly irreversible?: string };
+export type RenderedRemedy = Instruction & Confirmation;
+
+type Confirmation = { readonly irreversible?: string; readonly typed?: true };
 
 /** Undefined if it does not apply. Throws `FailureError` if an expression cannot be evaluated. */
 export function renderRemedy(remedy: CompiledRemedy, values: ExpressionValues): RenderedRemedy | undefined {
-  const { kind, when, node, outage, despite, irreversible } = remedy;
+  const { kind, when, node, outage, despite } = remedy;
   if (when !== undefined && !evaluateCondition(when, values)) return undefined;
   const named: readonly unknown[] = node === undefined ? [] : [renderValue(node, values)].flat();
   const nodes = named.map(String).filter((name) => name !== "");
-  const written = irreversible === undefined ? "" : irreversible && renderText(irreversible, values);
-  const loss = written === "" ? usualLoss(kind, nodes) : written;
   return {
     kind,
     nodes,
     outage: typeof outage === "boolean" ? outage : evaluateCondition(outage, values),
     ...(despite && { despite }),
-    ...(loss !== false && { irreversible: loss.trim() }),
+    ...confirmationOf(remedy, nodes, values),
   };
+}
+
+function confirmationOf(
+  { kind, irreversible, typed }: CompiledRemedy,
+  nodes: readonly string[],
+  values: ExpressionValues,
+): Confirmation {
+  if (typeof typed === "object" && !evaluateCondition(typed, values)) return {};
+  const written = irreversible === undefined ? "" : irreversible && renderText(irreversible, values);
+  const loss = written === "" ? usualLoss(kind, nodes) : written;
+  if (typed !== undefined) return { irreversible: (loss || "This cannot be undone.").trim(), typed: true };
+  return loss === false ? {} : { irreversible: loss.trim() };
 }
 
 function usualLoss(kind: ManualRemedy, nodes: readonly string[]): string | false {

@@ -1,6 +1,7 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
 import { goalSteps, isGoalPath } from "./goal.ts";
 import type { ForEachStep, IncludeStep, Runbook, Step } from "./schema.ts";
+import type { Text } from "./text.ts";
 
 /** The parent path of the `onCancel` steps. It is not a valid step id, so it cannot clash. */
 export const CANCEL = "$cancel";
@@ -46,6 +47,17 @@ export function stepsInside(step: Step, included: RunbookWithIncludes["included"
   if ("forEach" in step) return step.steps;
   if ("include" in step && Object.hasOwn(included, step.include)) return included[step.include]?.steps ?? [];
   return [];
+}
+
+/** The texts that a step may have beside its main one. They are filled in when it begins. */
+export const ASIDE_KEYS = ["help", "meanwhile", "rollback", "ifSkipped"] as const;
+export type AsideKey = (typeof ASIDE_KEYS)[number];
+
+export function asidesOf(step: { readonly [key in AsideKey]?: Text | undefined }): readonly (readonly [
+  AsideKey,
+  Text,
+])[] {
+  return ASIDE_KEYS.flatMap((key) => (step[key] === undefined ? [] : [[key, step[key]] as const]));
 }
 
 type PlacedStep = { readonly path: string; readonly step: Step };

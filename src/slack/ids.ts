@@ -1,3 +1,5 @@
+import type { StepTarget } from "../runs/engine/commands.ts";
+
 export const COMMAND = "/vault";
 
 /**
@@ -130,6 +132,17 @@ export function writeValue(runId: string, what: string): string {
 export function readValue(value: string): { readonly runId: string; readonly what: string } {
   const at = value.indexOf(":");
   return at === -1 ? { runId: value, what: "" } : { runId: value.slice(0, at), what: value.slice(at + 1) };
+}
+
+/** The `what` of a button or form that is about a step. */
+export function writeTarget({ step, prompt }: Required<StepTarget>): string {
+  return `${step}@${prompt}`;
+}
+
+/** Buttons that versions before 1.2 posted have no prompt. */
+export function readTarget(what: string): StepTarget {
+  const [step = "", prompt] = what.split("@");
+  return prompt === undefined ? { step } : { step, prompt };
 }
 
 /** Slack refuses a row in which two buttons have the same `action_id`. The number plays no part in the click. */

@@ -12,6 +12,7 @@ import { whyNot, type Actor } from "../people/access/person.ts";
 import { looksLikeSession } from "../people/identity/sessions.ts";
 import type { Offer } from "../runbook/request/read-request.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
+import { viewRun } from "../runs/engine/view.ts";
 import type { RunAnswer } from "../runs/runner/ports.ts";
 import { readRequest } from "./requests.ts";
 import type { WebOptions } from "./routes/web.ts";
@@ -122,7 +123,8 @@ function addRunRoutes(router: Router, { signIn, runs, events, exportRun }: ApiOp
     asViewer(async ({ params: { id }, query }, response) => {
       const loaded = await runs.get(id);
       if (loaded === undefined) return refuseUnknownRun(response);
-      return query["seen"] === String(loaded.version) ? response.status(204).end() : response.json(shownRun(loaded));
+      if (query["seen"] === String(loaded.version)) return response.status(204).end();
+      return response.json({ ...shownRun(loaded), prompt: viewRun(loaded.run).prompt });
     }),
   );
   router.post(

@@ -2,8 +2,9 @@
  * Keeps a page with `data-live` up to date. With `data-version` it polls the version and loads the page when that
  * changes, and every 15 s for the state of the cluster;
  * without, it loads the page every five seconds. It waits while text is selected, so that a command can be
- * copied. What a person has typed, opened or focused stays, by its id; a gate's fields have the gate in their ids, so
- * nothing is carried over to another plan. If polling fails it shows a banner, because a stale page that looks current
+ * copied. What a person has typed, opened or focused stays, by its id; a gate's fields have the gate in their ids, and
+ * a step's form names its prompt, so nothing is carried over to another plan or prompt.
+ * If polling fails it shows a banner, because a stale page that looks current
  * is worse than none.
  */
 export const LIVE_SCRIPT = `
@@ -22,17 +23,22 @@ function isBusy() {
   if (focused?.matches("input, textarea")) return false;
   return String(getSelection() ?? "") !== "" || document.querySelector("main :active, main select:focus") !== null;
 }
+function successor(old) {
+  const prompt = (element) => (element?.form ?? element?.querySelector("form"))?.elements.prompt?.value;
+  const now = document.getElementById(old.id);
+  return prompt(now) === prompt(old) ? now : null;
+}
 function replace(fresh) {
   const main = shown();
   const focused = document.activeElement;
   const link = focused?.getAttribute("href");
   main.replaceWith(document.adoptNode(fresh.querySelector("main")));
   for (const old of main.querySelectorAll("details[id], input[id], textarea[id], select[id]")) {
-    const now = document.getElementById(old.id);
+    const now = successor(old);
     if (now) Object.assign(now, old.matches("details") ? { open: old.open } : { value: old.value, checked: old.checked });
   }
   if (main.contains(focused)) {
-    const same = link ? [...shown().querySelectorAll("a")].find((a) => a.getAttribute("href") === link) : document.getElementById(focused.id);
+    const same = link ? [...shown().querySelectorAll("a")].find((a) => a.getAttribute("href") === link) : successor(focused);
     same?.focus({ preventScroll: true });
     if (typeof focused.selectionStart === "number") same?.setSelectionRange(focused.selectionStart, focused.selectionEnd);
   }

@@ -14,6 +14,8 @@ const Text = z
   .transform((text) => plain(text.replaceAll("\r\n", "\n")).trim())
   .pipe(z.string().max(LONGEST_TEXT, `is longer than ${LONGEST_TEXT} characters`));
 
+const TARGET = { step: Id, prompt: Id.exactOptional() };
+
 const Reason = Text.refine((text) => text !== "", "is empty");
 
 /**
@@ -29,13 +31,13 @@ const Asked = z.discriminatedUnion("type", [
     breakGlass: z.object({ reason: Text }).exactOptional(),
   }),
   z.object({ type: z.literal("reject"), gateId: Id, reason: Reason }),
-  z.object({ type: z.literal("confirm-manual"), step: Id }),
-  z.object({ type: z.literal("reopen"), step: Id }),
-  z.object({ type: z.literal("answer"), step: Id, value: Text }),
-  z.object({ type: z.literal("change-answer"), step: Id }),
-  z.object({ type: z.literal("retry"), step: Id, reason: Text.exactOptional() }),
-  z.object({ type: z.literal("skip"), step: Id, reason: Reason }),
-  z.object({ type: z.literal("mark-done"), step: Id, reason: Reason }),
+  z.object({ type: z.literal("confirm-manual"), ...TARGET }),
+  z.object({ type: z.literal("reopen"), ...TARGET }),
+  z.object({ type: z.literal("answer"), ...TARGET, value: Text }),
+  z.object({ type: z.literal("change-answer"), ...TARGET }),
+  z.object({ type: z.literal("retry"), ...TARGET, reason: Text.exactOptional() }),
+  z.object({ type: z.literal("skip"), ...TARGET, reason: Reason }),
+  z.object({ type: z.literal("mark-done"), ...TARGET, reason: Reason }),
   z.object({ type: z.literal("abort"), reason: Reason }),
   z.object({ type: z.literal("note"), text: Text }),
   z.object({ type: z.literal("assign"), to: z.object({ id: Id }).optional() }),

@@ -54,7 +54,11 @@ export const LISTED = ACCESS.map((person) => ({ ...person, oidc: person.name }))
 export type SignInWorld = Awaited<ReturnType<typeof startSignInWorld>>;
 
 /** The whole program with a simulated cluster and the stand-in for Slack. `more` replaces keys of its configuration. */
-export async function startSignInWorld(more: object = {}, userGroups: readonly StandInUserGroup[] = []) {
+export async function startSignInWorld(
+  more: object = {},
+  userGroups: readonly StandInUserGroup[] = [],
+  moreEnv: Readonly<Record<string, string>> = {},
+) {
   await using stack = new AsyncDisposableStack();
   const { path: directory } = stack.use(await temporaryDirectory());
   const cluster = await startSimulatedCluster({ clock: systemClock, clusterName: "prod" });
@@ -70,7 +74,7 @@ export async function startSignInWorld(more: object = {}, userGroups: readonly S
     slack: { appToken: { env: "APP" }, botToken: { env: "BOT" }, channel: channel.id, apiUrl: slack.apiUrl },
     ...more,
   });
-  const env = { ...SECRETS, VAULT: cluster.rootToken };
+  const env = { ...SECRETS, ...moreEnv, VAULT: cluster.rootToken };
   const lines: string[] = [];
   const logger = createLogger("debug", { write: (line: string) => void lines.push(line) });
   const app = await startWholeApp({ settings: await settingsOf(configFile, env), env, logger });

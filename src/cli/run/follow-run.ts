@@ -1,7 +1,7 @@
 import type { Actor } from "../../people/access/person.ts";
-import type { Answer } from "../../runbook/schema.ts";
+import { stepTarget } from "../../runs/engine/prompt.ts";
 import type { OpenRun } from "../../runs/engine/run.ts";
-import { answerWords, viewRun, type RunChoice } from "../../runs/engine/view.ts";
+import { expectedAnswer, viewRun, type RunChoice } from "../../runs/engine/view.ts";
 import type { LoadedRun, RunRequest, RunService } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
 import { EXIT, reportFailure, type Io } from "../io.ts";
@@ -78,10 +78,10 @@ async function ask({ run }: LoadedRun, { io, runs, who }: FollowOptions, signal:
     return;
   }
   const isUnknown = choices.includes("mark-done");
-  const asked: Asked = { io, signal, runId: run.id, step, who, choices, isUnknown, answer: view.question?.answer };
+  const asked: Asked = { io, signal, runId: run.id, step, who, choices, isUnknown, expected: expectedAnswer(view) };
   const request = await requestFor(answer.trim(), run, asked);
   if (request === undefined) return;
-  const told = await runs.ask(request);
+  const told = await runs.ask("step" in request ? { ...request, ...stepTarget(run, request.step) } : request);
   if (!told.ok) io.err(`  ${told.why}`);
 }
 
@@ -94,7 +94,7 @@ type Asked = {
   readonly choices: readonly RunChoice[];
   /** True if the outcome of the step's call is unknown; every decision then needs a reason. */
   readonly isUnknown: boolean;
-  readonly answer: Answer | undefined;
+  readonly expected: string;
 };
 
 async function requestFor(typed: string, run: OpenRun, asked: Asked): Promise<RunRequest | undefined> {
@@ -122,9 +122,8 @@ async function choiceRequest(choice: RunChoice, asked: Asked): Promise<RunReques
 }
 
 async function answerRequest(given: string, asked: Asked): Promise<RunRequest | undefined> {
-  const { runId, step, who, answer } = asked;
-  const words = answer === undefined ? "" : ` (${answerWords(answer)})`;
-  const value = given === "" ? await askText(`answer${words}`, asked) : given;
+  const { runId, step, who, expected } = asked;
+  const value = given === "" ? await askText(`answer (${expected})`, asked) : given;
   return value === undefined ? undefined : { type: "answer", runId, step, by: await who(), value };
 }
 

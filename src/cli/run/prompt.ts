@@ -1,4 +1,4 @@
-import { CONTINUE } from "../../runs/engine/guard.ts";
+import { CONTINUE, requiredPhrase } from "../../runs/engine/guard.ts";
 import { changeableAnswer } from "../../runs/engine/rewind.ts";
 import type { OpenRun } from "../../runs/engine/run.ts";
 import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
@@ -12,6 +12,7 @@ const DONE: ReadonlySet<string> = new Set(["y", "yes", "done", "confirm"]);
 export function promptFor(run: OpenRun, choices: readonly RunChoice[]): string {
   const options = answerOptions(run).map(({ value }) => value);
   const words = choices.flatMap((choice) => {
+    if (choice === "answer" && requiredPhrase(run) !== undefined) return "the cluster's name";
     if (choice === "answer" && options.length > 0) return options;
     return choice === "confirm-manual" ? "done" : choice;
   });
@@ -38,6 +39,7 @@ const SHORT = new Map([
 /** Free text needs the word `answer`, or a mistyped "abort" would become the answer. */
 function readAnswer(typed: string, run: OpenRun): Reply | undefined {
   if (/^answer(?:\s|$)/u.test(typed)) return { value: typed.slice("answer".length).trim() };
+  if (requiredPhrase(run) !== undefined) return { value: typed };
   const word = typed.toLowerCase();
   const options = answerOptions(run);
   const option =

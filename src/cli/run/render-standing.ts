@@ -1,10 +1,10 @@
 import { shellWord } from "../../lib/shell-word.ts";
 import { allSteps } from "../../runbook/steps.ts";
 import { LAST_LINES, printedNow, viewPrinted, type PrintedView } from "../../runs/engine/printed.ts";
-import type { Asking, FinishedRun, LockHolder, Manual, OpenRun } from "../../runs/engine/run.ts";
-import { answerWords, choiceCommand, viewRun } from "../../runs/engine/view.ts";
+import type { FinishedRun, LockHolder, Manual, OpenRun } from "../../runs/engine/run.ts";
+import { choiceCommand, expectedAnswer, viewRun } from "../../runs/engine/view.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
-import { answerOptions, exitLabels, taskOf } from "../../runs/screen/request.ts";
+import { answerOptions, exitLabels, skipConsequence, taskOf } from "../../runs/screen/request.ts";
 import { nextOf, outcomeOf, screenOf } from "../../runs/screen/screen.ts";
 
 /** `key` identifies the lines, so that they are printed only once. */
@@ -17,7 +17,8 @@ export type Draw = (text: string, step: string | undefined, indent?: string) => 
 export function standing(run: OpenRun | FinishedRun, draw: Draw): readonly RunLine[] {
   if (run.status === "finished") return [endLine(run, draw)];
   const { phase, cancelling } = run;
-  const { stateText } = viewRun(run);
+  const view = viewRun(run);
+  const { stateText } = view;
   if (cancelling !== undefined) return [{ key: `cancelling:${stateText}`, lines: [`  ! ${stateText}`] }];
   switch (phase.name) {
     case "manual":
@@ -25,14 +26,14 @@ export function standing(run: OpenRun | FinishedRun, draw: Draw): readonly RunLi
     case "asking":
       return [
         {
-          key: requestKey(run, phase),
+          key: `prompt:${view.prompt}`,
           lines: [
             ...titleLines(run, draw),
             ...draw(phase.text, phase.step, "    "),
             ...answerOptions(run).flatMap(({ value, label }) =>
               label.toLowerCase() === value.toLowerCase() ? [] : draw(`${value}: ${label}`, phase.step, "      "),
             ),
-            `    answer with ${answerWords(phase.answer)}: sealwatch answer ${run.id} VALUE`,
+            `    answer with ${expectedAnswer(view)}: ${choiceCommand("answer", view)}`,
           ],
         },
       ];
@@ -93,14 +94,19 @@ function manualLines(run: OpenRun, phase: Manual, draw: Draw): readonly RunLine[
   const text = draw(task.text, step, "    ");
   const commands = task.commands.map((command) => `    $ ${command}`);
   const { skip } = exitLabels(run);
+  const view = viewRun(run);
   const lines = [
     ...titleLines(run, draw),
     ...(task.textLeads ? [...text, ...commands] : [...commands, ...text]),
-    ...(viewRun(run).choices.includes("confirm-manual") ? [`    when it is done: sealwatch confirm ${run.id}`] : []),
-    ...(skip === undefined ? [] : [`    or: sealwatch skip ${run.id} --reason ${shellWord(skip)}`]),
+    ...(view.choices.includes("confirm-manual")
+      ? [`    when it is done: ${choiceCommand("confirm-manual", view)}`]
+      : []),
+    ...(skip === undefined
+      ? []
+      : [`    or: ${choiceCommand("skip", view, skip)}`, ...draw(skipConsequence(run), step, "        ")]),
     ...offerLines(run),
   ];
-  return [{ key: requestKey(run, phase), lines }, ...progressLines(phase, draw)];
+  return [{ key: `prompt:${view.prompt}`, lines }, ...progressLines(phase, draw)];
 }
 
 function progressLines(
@@ -136,8 +142,4 @@ function attemptsOf(run: OpenRun, step: string): number {
 export function printedLines(printed: PrintedView | undefined, indent: string): readonly string[] {
   if (printed === undefined) return [];
   return [`${indent}${printed.caption}`, ...printed.text.split("\n").map((line) => `${indent}│ ${line}`.trimEnd())];
-}
-
-function requestKey(run: OpenRun, { name, step, guard }: Asking | Manual): string {
-  return `${name}:${step}:${attemptsOf(run, step)}.${guard?.revision ?? 0}`;
 }

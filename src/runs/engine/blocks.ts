@@ -2,7 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { builtInValues } from "../../runbook/expression/built-ins.ts";
 import type { Json } from "../../lib/json.ts";
 import type { Names } from "../../runbook/expression/expand-names.ts";
-import type { Step } from "../../runbook/schema.ts";
+import type { Runbook, Step } from "../../runbook/schema.ts";
 import { calledBy } from "../../runbook/scope.ts";
 import { CANCEL, childPath, parentOf, stepAtPath, stepsInside } from "../../runbook/steps.ts";
 import type { ScopeValues } from "./program.ts";
@@ -58,11 +58,15 @@ export function scopeAt(run: Blocks, path: string): ScopeValues {
   };
 }
 
-/** The `names` of the runbook that a step belongs to. */
-export function namesAt(run: Blocks, path: string): Names {
+/** The runbook that a step belongs to. */
+export function runbookAt(run: Blocks, path: string): Runbook {
   const include = includeAround(run, path);
   const step = include === undefined ? undefined : stepAtPath(run, include);
-  return (step !== undefined && "include" in step ? run.included[step.include] : run.runbook)?.names ?? {};
+  return (step !== undefined && "include" in step && run.included[step.include]) || run.runbook;
+}
+
+export function namesAt(run: Blocks, path: string): Names {
+  return runbookAt(run, path).names ?? {};
 }
 
 /** Like `scopeAt`, with the built-in names. */

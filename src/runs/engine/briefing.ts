@@ -1,7 +1,8 @@
 import type { Failure } from "../../lib/failure.ts";
+import { ASIDE_KEYS, type AsideKey } from "../../runbook/steps.ts";
 
-/** A step's `help` and `meanwhile`, with their values filled in. */
-export type Asides = { readonly help?: string; readonly meanwhile?: string };
+/** The texts beside a step's main one, with their values filled in. */
+export type Asides = { readonly [key in AsideKey]?: string };
 
 /** What people were told at a step. It outlasts the step, because it may warn of what comes after. */
 export type Briefing = Asides & {
@@ -16,7 +17,7 @@ export function briefingOf({ briefings = {} }: Briefed, step: string): Briefing 
   return (Object.hasOwn(briefings, step) ? briefings[step] : undefined) ?? {};
 }
 
-const PARTS: ReadonlySet<string> = new Set(["help", "meanwhile", "text", "commands", "failure"]);
+const PARTS: ReadonlySet<string> = new Set([...ASIDE_KEYS, "text", "commands", "failure"]);
 
 /** Keeps those parts of a briefing that the event has. */
 export function briefed<Run extends Briefed>(run: Run, event: Briefing & { readonly step: string }): Run {

@@ -29,6 +29,20 @@ type StartCommand = Staffed & {
   readonly driver: string;
 };
 
+/** The step that a request is about, and the id of the prompt that the person saw there (prompt.ts). */
+export type StepTarget = { readonly step: string; readonly prompt?: string };
+
+type StepCommand =
+  | { readonly type: "confirm-manual" }
+  | { readonly type: "answer"; readonly value: string }
+  | { readonly type: "change-answer" }
+  /** `reason` is required when the outcome of the step's call is unknown. */
+  | { readonly type: "retry"; readonly reason?: string }
+  /** Lets the run make its calls although its alert is resolved. */
+  | { readonly type: "reopen" }
+  | { readonly type: "skip"; readonly reason: string }
+  | { readonly type: "mark-done"; readonly reason: string };
+
 /** What a person asks of a run, in Slack or in a terminal. */
 export type PersonCommand = { readonly by: Actor } & (
   | {
@@ -41,15 +55,7 @@ export type PersonCommand = { readonly by: Actor } & (
       readonly breakGlass?: { readonly reason: string };
     }
   | { readonly type: "reject"; readonly gateId: string; readonly reason: string }
-  | { readonly type: "confirm-manual"; readonly step: string }
-  | { readonly type: "answer"; readonly step: string; readonly value: string }
-  | { readonly type: "change-answer"; readonly step: string }
-  /** `reason` is required when the outcome of the step's call is unknown. */
-  | { readonly type: "retry"; readonly step: string; readonly reason?: string }
-  /** Lets the run make its calls although its alert is resolved. */
-  | { readonly type: "reopen"; readonly step: string }
-  | { readonly type: "skip"; readonly step: string; readonly reason: string }
-  | { readonly type: "mark-done"; readonly step: string; readonly reason: string }
+  | (StepTarget & StepCommand)
   | { readonly type: "abort"; readonly reason: string }
   | { readonly type: "assign"; readonly to: Person }
   | { readonly type: "note"; readonly text: string }

@@ -1,4 +1,5 @@
 import { prohibitionOf } from "../../lib/manual-remedy.ts";
+import type { Answer } from "../../runbook/schema.ts";
 import { attemptEvaluation, fail, instructionOf } from "./advance.ts";
 import { stepOf, valuesAt } from "./blocks.ts";
 import type { Command, Outcome } from "./commands.ts";
@@ -17,7 +18,8 @@ export function recordGuard(command: Command<"record-check">, run: OpenRun, befo
   if (guard.state === before.state && !isReworded) return nothing;
   if (guard.state === "confirming") {
     const text = `*Point of no return.* ${guard.remedy.irreversible} Continue to see the instruction.`;
-    return happened({ type: "AskBegun", at, step, text, answer: { type: "enum", options: [CONTINUE] }, guard });
+    const answer: Answer = guard.remedy.typed ? { type: "string" } : { type: "enum", options: [CONTINUE] };
+    return happened({ type: "AskBegun", at, step, text, answer, guard });
   }
   const declared = stepOf(run, step);
   if (!("manual" in declared)) return nothing;

@@ -7,7 +7,7 @@ import type { Command } from "./commands.ts";
 import { confirmRemedy } from "./decide-guard.ts";
 import { followedBy, happened, lacksRole, personOf, refuse, withAccounts, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
-import { isWithdrawn } from "./guard.ts";
+import { isWithdrawn, requiredPhrase } from "./guard.ts";
 import type { Program } from "./program.ts";
 import type { Cancelling, OpenRun, Phase, Values } from "./run.ts";
 import { warnAtGate } from "./shortage.ts";
@@ -42,6 +42,13 @@ export function answer(command: Command<"answer">, run: OpenRun, program: Progra
   if (phase.name !== "asking" || phase.step !== command.step)
     return refuse("not-now", "this step no longer waits for an answer");
   const read = readInputText(phase.answer, command.value);
+  const phrase = requiredPhrase(run);
+  if (phase.guard !== undefined && phrase !== undefined) {
+    if (command.value.trim() === phrase) return confirmRemedy(command, phase.guard);
+    // A script names no prompt. It may still answer "continue", unless the runbook demands the name.
+    if (command.prompt !== undefined || phase.guard.remedy.typed)
+      return refuse("phrase", `answer with the cluster's name, exactly: ${phrase}`);
+  }
   if (!read.ok) return refuse("answer", `the answer does not fit: ${read.why}`);
   if (phase.guard !== undefined) return confirmRemedy(command, phase.guard);
   const text = `${command.by.name} answered: ${command.value}`;

@@ -14,6 +14,7 @@ import { approve, reject } from "./decide-vote.ts";
 import { followedBy, happened, lacksRole, nothing, withAccounts, refuse, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import type { Program } from "./program.ts";
+import { isStale, promptId } from "./prompt.ts";
 import type { OpenRun, Run } from "./run.ts";
 import { warnAtStart } from "./shortage.ts";
 import { expireVotes } from "./vote-expiry.ts";
@@ -27,7 +28,21 @@ export function decide(command: RunCommand, run: Run, program: Program): Decisio
   if (run.status === "none") return refuse("no-such-run", "there is no such run");
   if (run.status === "finished")
     return "by" in command ? refuse("ended", `this run has ended (${run.result}): ${run.text}`) : nothing;
-  return decideStop(command, run, program) ?? decideOpen(command, run, program);
+  return unlessStale(command, run, decideStop(command, run, program) ?? decideOpen(command, run, program));
+}
+
+/** Every request about a step passes here. A missing role, or a step that has ended, is the better explanation. */
+function unlessStale(command: RunCommand, run: OpenRun, decision: Decision): Decision {
+  if (!("by" in command && "step" in command) || !isStale(run, command)) return decision;
+  if ("refused" in decision && (decision.code === "role" || decision.code === "not-now")) return decision;
+  const { step, prompt } = command;
+  const now = `the step is now "${run.steps.find(({ id }) => id === step)?.title ?? step}"`;
+  return refuse(
+    "changed",
+    prompt === undefined
+      ? `nothing was done: an answer was changed, and ${now}; read it, then use its new buttons or add --prompt ${promptId(run, step)}`
+      : `nothing was done: the run has changed since you saw it, and ${now}; read it, and decide again`,
+  );
 }
 
 const NEEDS_CONFIGURATION =

@@ -1,7 +1,7 @@
-import { prohibitionOf, REMEDY_CHECK } from "../../lib/manual-remedy.ts";
+import { losesData, prohibitionOf, REMEDY_CHECK } from "../../lib/manual-remedy.ts";
 import type { FinishedRun, Guard, OpenRun, Phase, ResolvedCall } from "./run.ts";
 
-/** The only answer to the question before a point of no return. To decline, people skip the step or abort. */
+/** Passes a point of no return that needs no typed name. To decline, people skip the step or abort. */
 export const CONTINUE = "continue";
 
 /** Begins the note about it. */
@@ -13,6 +13,12 @@ export function newGuard(remedy: Guard["remedy"], title: string): Guard {
 
 export function guardOf(phase: Phase): Guard | undefined {
   return "guard" in phase ? phase.guard : undefined;
+}
+
+/** The cluster's name, while the run waits at a point of no return where a person must type it. */
+export function requiredPhrase({ phase, cluster }: OpenRun): string | undefined {
+  const remedy = phase.name === "asking" ? phase.guard?.remedy : undefined;
+  return remedy !== undefined && (remedy.typed === true || losesData(remedy.kind)) ? cluster : undefined;
 }
 
 export function isWithdrawn(phase: Phase): boolean {

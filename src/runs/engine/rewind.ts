@@ -51,7 +51,7 @@ export function rewound(
       })),
   ];
   const ended = new Set(steps.filter(({ endedAt }) => endedAt !== undefined).map(({ id }) => id));
-  const undone = since.filter(({ attempts }) => attempts > 0).map(({ id, attempts }) => ({ id, attempts }));
+  const undone = since.filter(({ attempts }) => attempts > 0).map(({ id, attempts }) => ({ id, attempts, question }));
   return {
     steps,
     results: Object.fromEntries(Object.entries(run.results).filter(([id]) => ended.has(id))),

@@ -282,7 +282,7 @@ type Begun = Briefed & {
   readonly locked: boolean;
   readonly needsLock?: true;
   /** How often steps had begun before a changed answer undid them. Their next attempts count on from there. */
-  readonly undone?: readonly Pick<StepRecord, "id" | "attempts">[];
+  readonly undone?: readonly (Pick<StepRecord, "id" | "attempts"> & { readonly question: string })[];
   readonly cancelling: Cancelling | undefined;
   readonly evidence: readonly Evidence[];
 };

@@ -4,7 +4,8 @@ import { prohibitionOf } from "../../lib/manual-remedy.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import type { Answer } from "../../runbook/schema.ts";
 import { CANCEL, parentOf } from "../../runbook/steps.ts";
-import { guardOf } from "./guard.ts";
+import { guardOf, requiredPhrase } from "./guard.ts";
+import { promptId } from "./prompt.ts";
 import type {
   FinishedRun,
   Gate,
@@ -56,11 +57,13 @@ export type RunView = {
   readonly nextActor: string | undefined;
   readonly steps: readonly StepRecord[];
   readonly currentStep: string | undefined;
+  /** A request about the current step names this, and is refused if the step has changed since. */
+  readonly prompt?: string;
   readonly progress: string | undefined;
   readonly gate: GateView | undefined;
   readonly choices: readonly RunChoice[];
-  /** Set while `choices` has `answer`. */
-  readonly question: { readonly text: string; readonly answer: Answer } | undefined;
+  /** Set while `choices` has `answer`. `phrase` is the cluster's name, if the answer is to type it. */
+  readonly question: { readonly text: string; readonly answer: Answer; readonly phrase?: string } | undefined;
   /** Set while this run waits for another run's lock. */
   readonly lockHeldBy: LockHolder | undefined;
   /**
@@ -92,14 +95,17 @@ export function viewRun(run: OpenRun | FinishedRun): RunView {
   }
   const { phase } = run;
   const standing = describePhase(run);
+  const phrase = requiredPhrase(run);
   return {
     ...common,
     ...standing,
     ...guardedStanding(phase),
     currentStep: phase.name === "between" ? undefined : phase.step,
+    ...("step" in phase && { prompt: promptId(run, phase.step) }),
     progress: "progress" in phase ? phase.progress : undefined,
     gate: phase.name === "gate" || phase.name === "rechecking" ? viewGate(phase.gate) : undefined,
-    question: phase.name === "asking" ? { text: phase.text, answer: phase.answer } : undefined,
+    question:
+      phase.name === "asking" ? { text: phase.text, answer: phase.answer, ...(phrase && { phrase }) } : undefined,
     lockHeldBy: phase.name === "locking" ? phase.heldBy : undefined,
   };
 }
@@ -266,17 +272,30 @@ const WITH_REASON: ReadonlySet<RunChoice> = new Set(["reject", "skip", "mark-don
 const SHORT_HASH = 12;
 
 /** The terminal command for a choice, with placeholders in capitals for what the person must fill in. */
-export function choiceCommand(choice: RunChoice, { id, gate, choices }: RunView): string {
-  const about = (choice === "approve" || choice === "reject") && gate !== undefined ? ` ${shellWord(gate.id)}` : "";
-  const begin = `sealwatch ${NAMES[choice]} ${shellWord(id)}${about}`;
-  if (choice === "answer") return `${begin} VALUE`;
+export function choiceCommand(choice: RunChoice, view: RunView, reason?: string): string {
+  const { id, gate, prompt } = view;
+  const begin = `sealwatch ${NAMES[choice]} ${shellWord(id)}`;
+  const given = choiceArguments(choice, view, reason);
+  if (choice !== "approve" && choice !== "reject")
+    return `${begin}${given}${choice === "abort" || prompt === undefined ? "" : ` --prompt ${prompt}`}`;
+  return `${begin}${gate === undefined ? "" : ` ${shellWord(gate.id)}`}${given}`;
+}
+
+function choiceArguments(choice: RunChoice, { gate, choices, question }: RunView, reason: string | undefined): string {
+  if (choice === "answer") return question?.phrase === undefined ? " VALUE" : " CLUSTER_NAME";
   if (choice === "approve" && gate !== undefined) {
     const phrase = gate.phrase === undefined ? "" : ` --phrase ${shellWord(gate.phrase)}`;
-    return `${begin} --plan ${gate.planHash.slice(0, SHORT_HASH)}${phrase}`;
+    return ` --plan ${gate.planHash.slice(0, SHORT_HASH)}${phrase}`;
   }
   // Retrying a call with an unknown outcome needs a reason too.
   const isUnknown = choice === "retry" && choices.includes("mark-done");
-  return WITH_REASON.has(choice) || isUnknown ? `${begin} --reason 'WHY'` : begin;
+  return WITH_REASON.has(choice) || isUnknown ? ` --reason ${reason === undefined ? "'WHY'" : shellWord(reason)}` : "";
+}
+
+/** Describes what answers the run's question, in words that follow "answer with". */
+export function expectedAnswer({ question }: RunView): string {
+  if (question === undefined) return "";
+  return question.phrase === undefined ? answerWords(question.answer) : `the cluster's name, ${question.phrase}`;
 }
 
 /** Describes the valid answers, in words that follow "answer with". */

@@ -47,10 +47,8 @@ function programOf(step: CompiledStep): StepProgram {
       "with" in step ? renderWith(step.with, valuesOf(scope), "call" in step ? step.call : undefined) : {},
     condition: conditionOf(step),
     text: textOf(step),
-    asides: (scope) => ({
-      ...(step.help !== undefined && { help: writeText(step.help, valuesOf(scope)) }),
-      ...(step.meanwhile !== undefined && { meanwhile: writeText(step.meanwhile, valuesOf(scope)) }),
-    }),
+    asides: (scope) =>
+      Object.fromEntries((step.asides ?? []).map(([key, text]) => [key, writeText(text, valuesOf(scope))])),
     commands: (scope) => (step.kind === "manual" ? writeCommands(step.commands, valuesOf(scope)) : []),
     shows: showsOf(step),
     showsNo: step.kind === "check" ? showsNoOf(step) : undefined,

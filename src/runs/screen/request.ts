@@ -1,10 +1,13 @@
+import { losesData } from "../../lib/manual-remedy.ts";
+import { marksOf } from "../../runbook/assembly/marks.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { formatWritten, type Formatted } from "../../runbook/formatting.ts";
 import { optionsOf } from "../../runbook/input-value.ts";
-import { stepAtPath } from "../../runbook/steps.ts";
+import { changesSomething, stepAtPath } from "../../runbook/steps.ts";
+import { runbookAt } from "../engine/blocks.ts";
 import { briefingOf } from "../engine/briefing.ts";
 import { DRILL_WARNING } from "../engine/drill-warning.ts";
-import { guardOf, isWithdrawn } from "../engine/guard.ts";
+import { guardOf, isWithdrawn, requiredPhrase } from "../engine/guard.ts";
 import type { Gate, Manual, OpenRun, Phase } from "../engine/run.ts";
 import { readsAsWarning, type AnyRun } from "./remarks.ts";
 
@@ -60,7 +63,7 @@ const MOST_BUTTONS = 8;
 
 /** The answers that take one click; empty if the run asks nothing, or the answer needs a form. */
 export function answerOptions(run: OpenRun): readonly AnswerOption[] {
-  if (run.phase.name !== "asking") return [];
+  if (run.phase.name !== "asking" || requiredPhrase(run) !== undefined) return [];
   const step = stepAtPath(run, run.phase.step);
   const labels = new Map(Object.entries((step !== undefined && "ask" in step && step.labels) || {}));
   const values = optionsOf(run.phase.answer);
@@ -79,6 +82,13 @@ export function exitLabels(run: OpenRun): { readonly done: string; readonly skip
   const step = run.phase.name === "manual" ? stepAtPath(run, run.phase.step) : undefined;
   const labels = step !== undefined && "manual" in step ? step.labels : undefined;
   return { done: labels?.done ?? "Done", skip: labels?.skip };
+}
+
+/** What a person reads before they confirm that the current step is skipped. */
+export function skipConsequence(run: OpenRun): string {
+  const step = "step" in run.phase ? run.phase.step : "";
+  const title = guardOf(run.phase)?.title ?? currentTitle(run);
+  return briefingOf(run, step).ifSkipped || `The run goes on without "${title}", and does not come back to it.`;
 }
 
 /** What an approver reads beside the call and its cost. */
@@ -108,13 +118,28 @@ export type HelpPart = { readonly title: string; readonly text: Formatted };
 
 /** What is behind "Not working?": the step's own help, and then what every runbook has. */
 export function helpOf(run: OpenRun): readonly HelpPart[] {
-  const { escalate, rollback } = run.runbook;
+  const { escalate } = run.runbook;
   const step = "step" in run.phase ? run.phase.step : "";
   // Help with an instruction may repeat it, so it comes and goes with the instruction.
   const { help = "" } = (guardOf(run.phase)?.state ?? "shown") === "shown" ? briefingOf(run, step) : {};
   return [
     ...(help === "" ? [] : [{ title: "Troubleshooting", text: formatRunText(run, help, step) }]),
     { title: "Escalation", text: formatWritten(escalate) },
-    ...(rollback === undefined ? [] : [{ title: "Rollback", text: formatWritten(rollback) }]),
+    ...rollbackOf(run, step),
   ];
+}
+
+/** The step's own way back, or else that of the runbook that it belongs to, if that can be about this step. */
+function rollbackOf(run: OpenRun, path: string): readonly HelpPart[] {
+  // A way back may stop or start nodes too.
+  if (isWithdrawn(run.phase)) return [];
+  const { rollback: own = "" } = briefingOf(run, path);
+  if (own !== "") return [{ title: "Rollback", text: formatRunText(run, own, path) }];
+  const runbook = runbookAt(run, path);
+  const step = stepAtPath(run, path);
+  const kind = guardOf(run.phase)?.remedy.kind;
+  // A runbook with calls must have a rollback, and writes it for them.
+  const isAboutCalls = kind !== undefined && losesData(kind) && changesSomething({ runbook, included: {} });
+  if (runbook.rollback === undefined || isAboutCalls || (step && marksOf(step).addedAt) !== undefined) return [];
+  return [{ title: "Rollback of the runbook as a whole", text: formatWritten(runbook.rollback) }];
 }

@@ -1,6 +1,8 @@
 import type { types } from "@slack/bolt";
 import { findSecret } from "../../lib/secret.ts";
 import { optionsOf } from "../../runbook/input-value.ts";
+import { requiredPhrase } from "../../runs/engine/guard.ts";
+import { stepTarget } from "../../runs/engine/prompt.ts";
 import type { Asking, OpenRun } from "../../runs/engine/run.ts";
 import { answerWords } from "../../runs/engine/view.ts";
 import { answerOptions } from "../../runs/screen/request.ts";
@@ -9,7 +11,7 @@ import { context, section } from "../draw/content.ts";
 import { line } from "../draw/mrkdwn.ts";
 import { stepTitle } from "../draw/run-words.ts";
 import { runText } from "../draw/runbook-text.ts";
-import { BLOCKS, readValue, VIEWS, writeValue } from "../ids.ts";
+import { BLOCKS, readTarget, readValue, VIEWS, writeTarget, writeValue } from "../ids.ts";
 import type { Place } from "../outgoing.ts";
 import { inputValue } from "../payloads.ts";
 import { secretRefusal } from "../secrets.ts";
@@ -34,11 +36,18 @@ type AnswerForm = {
 
 /** Shows a list if the possible answers are known, otherwise a text field. */
 export function answerModal({ run, phase, clusters, place }: AnswerForm): types.ModalView {
-  const metadata = { ...NO_METADATA, runId: run.id, what: phase.step, ...metadataOf(place) };
+  const metadata = { ...NO_METADATA, runId: run.id, what: writeTarget(stepTarget(run)), ...metadataOf(place) };
+  const question = section(`*${line(stepTitle(run, phase.step))}*\n${runText(run, phase.text, phase.step)}`);
+  const phrase = requiredPhrase(run);
+  if (phrase !== undefined)
+    return modal(VIEWS.answer, { title: "Point of no return", submit: "Continue" }, metadata, [
+      question,
+      field(BLOCKS.answer, `Type the cluster's name, ${phrase}`),
+    ]);
   const label = "Your answer";
   const typed = field(BLOCKS.answer, label, { hint: `Answer with ${answerWords(phase.answer)}.` });
   return modal(VIEWS.answer, { title: "Answer", submit: "Answer" }, metadata, [
-    section(`*${line(stepTitle(run, phase.step))}*\n${runText(run, phase.text, phase.step)}`),
+    question,
     context("never enter a token or a key share: sealwatch does not ask for them"),
     chooser(BLOCKS.answer, label, listedAnswers(run, phase, clusters)) ?? typed,
   ]);
@@ -57,23 +66,26 @@ export const submitAnswer: ModalHandler = async (bot, { actor, body, metadata })
   const value = inputValue(body, BLOCKS.answer) ?? "";
   const secret = findSecret(value);
   if (secret !== undefined) return { errors: { [BLOCKS.answer]: secretRefusal(secret) } };
-  const { runId, what: step } = metadata;
-  const answer = await bot.runs.ask({ type: "answer", runId, step, by: actor, value });
+  const { runId, what } = metadata;
+  const answer = await bot.runs.ask({ type: "answer", runId, ...readTarget(what), by: actor, value });
   return answer.ok ? CLOSED : { errors: { [BLOCKS.answer]: answer.why } };
 };
 
-export const chooseAnswer: ButtonHandler = async (bot, { identify, value }) => {
-  const by = await identify();
-  const { runId, what } = readValue(value);
-  const [step = "", index] = what.split(":");
-  const run = await findChoice(bot, writeValue(runId, step), "answer");
+export const chooseAnswer: ButtonHandler = async (bot, click) => {
+  const by = await click.identify();
+  const { runId, what } = readValue(click.value);
+  const [target = "", index] = what.split(":");
+  const value = writeValue(runId, target);
+  const run = await findChoice(bot, value, "answer");
   if (typeof run === "string") return run;
+  // Versions before 1.2 posted a plain Continue where the cluster's name is now typed.
+  if (requiredPhrase(run) !== undefined) return await answerStep(bot, { ...click, value });
   const chosen = answerOptions(run)[Number(index)]?.value;
   if (chosen === undefined) return "This question has no such answer.";
-  return refusalOf(await bot.runs.ask({ type: "answer", runId, step, by, value: chosen }));
+  return refusalOf(await bot.runs.ask({ type: "answer", runId, ...readTarget(target), by, value: chosen }));
 };
 
 export const changeLastAnswer: ButtonHandler = async (bot, { identify, value }) => {
-  const { runId, what: step } = readValue(value);
-  return refusalOf(await bot.runs.ask({ type: "change-answer", runId, step, by: await identify() }));
+  const { runId, what } = readValue(value);
+  return refusalOf(await bot.runs.ask({ type: "change-answer", runId, ...readTarget(what), by: await identify() }));
 };

@@ -1,4 +1,5 @@
 import type { Actor, Role } from "../../people/access/person.ts";
+import type { StepTarget } from "../../runs/engine/commands.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
 import type { RunAnswer } from "../../runs/runner/ports.ts";
@@ -6,7 +7,7 @@ import type { Bot } from "../bot.ts";
 import { gateClosed } from "../draw/gate.ts";
 import { escape } from "../draw/mrkdwn.ts";
 import { nowWords } from "../draw/run-words.ts";
-import { readValue } from "../ids.ts";
+import { readTarget, readValue } from "../ids.ts";
 import type { Place } from "../outgoing.ts";
 import type { OpenForm } from "../payloads.ts";
 
@@ -56,18 +57,18 @@ export async function findChoice(
   value: string,
   choice: RunChoice,
 ): Promise<OpenRun | string> {
-  const { runId, what: step } = readValue(value);
+  const { runId, what } = readValue(value);
   const run = (await bot.runs.get(runId))?.run;
-  if (run?.status === "open" && offers(run, step, choice)) return run;
+  if (run?.status === "open" && offers(run, readTarget(what), choice)) return run;
   bot.observer.refused(run === undefined ? "unknown_action" : "stale");
   if (run === undefined) return "This run can no longer be found.";
   return run.status === "open" ? `The run moved on. ${nowWords(run)}` : `The run ended: ${nowWords(run)}`;
 }
 
 /** A value without a step applies to the run's current step. */
-function offers(run: OpenRun, step: string, choice: RunChoice): boolean {
-  const { choices, currentStep } = viewRun(run);
-  return choices.includes(choice) && (step === "" || step === currentStep);
+function offers(run: OpenRun, { step, prompt: seen }: StepTarget, choice: RunChoice): boolean {
+  const { choices, currentStep, prompt } = viewRun(run);
+  return choices.includes(choice) && (step === "" || step === currentStep) && (seen ?? prompt) === prompt;
 }
 
 /** The refusal (mrkdwn) for a person without any role. */

@@ -205,6 +205,7 @@ type ReasonQuestion = {
   readonly callbackId: string;
   readonly title: string;
   readonly ask: string;
+  readonly consequence?: string | undefined;
   readonly run: OpenRun;
   /** The id of the step or gate; empty if the question is about the whole run. */
   readonly what: string;
@@ -212,10 +213,19 @@ type ReasonQuestion = {
 };
 
 /** Asks for a reason, below the run's current state. */
-export function reasonModal({ callbackId, title, ask, run, what, place }: ReasonQuestion): types.ModalView {
+export function reasonModal({
+  callbackId,
+  title,
+  ask,
+  run,
+  what,
+  place,
+  consequence,
+}: ReasonQuestion): types.ModalView {
   const step = "step" in run.phase ? `*${line(stepTitle(run, run.phase.step))}*\n` : "";
   return modal(callbackId, { title, submit: title }, { ...NO_METADATA, runId: run.id, what, ...metadataOf(place) }, [
     section(`${line(run.runbook.title)} on ${line(run.cluster)}\n${step}${nowWords(run)}`),
+    ...(consequence === undefined ? [] : [section(line(consequence, 1000))]),
     field(BLOCKS.reason, ask, {
       multiline: true,
       hint: "It is posted in the thread and kept in the run's timeline.",

@@ -1,21 +1,22 @@
+import { stepTarget } from "../../runs/engine/prompt.ts";
 import type { RunChoice } from "../../runs/engine/view.ts";
-import { exitLabels } from "../../runs/screen/request.ts";
-import { readValue, VIEWS } from "../ids.ts";
+import { exitLabels, skipConsequence } from "../../runs/screen/request.ts";
+import { readTarget, readValue, VIEWS, writeTarget } from "../ids.ts";
 import { findChoice, refusalOf, type ButtonHandler } from "./button.ts";
 import { openForm, reasonModal, submitReason } from "./form.ts";
 
 /** The person confirms that a manual step is done. */
 export const confirmManual: ButtonHandler = async (bot, { identify, value }) => {
-  const { runId, what: step } = readValue(value);
-  return refusalOf(await bot.runs.ask({ type: "confirm-manual", runId, step, by: await identify() }));
+  const { runId, what } = readValue(value);
+  return refusalOf(await bot.runs.ask({ type: "confirm-manual", runId, ...readTarget(what), by: await identify() }));
 };
 
 export const retryStep: ButtonHandler = async (bot, click) => {
-  const { runId, what: step } = readValue(click.value);
+  const { runId, what } = readValue(click.value);
   const run = (await bot.runs.get(runId))?.run;
   // Messages posted before `retryUnknown` had its own id send this one also for a call with an unknown outcome.
   if (run?.status === "open" && run.phase.name === "unknown") return await retryUnknown(bot, click);
-  return refusalOf(await bot.runs.ask({ type: "retry", runId, step, by: await click.identify() }));
+  return refusalOf(await bot.runs.ask({ type: "retry", runId, ...readTarget(what), by: await click.identify() }));
 };
 
 /** Retries a call whose outcome is unknown; asks for a reason first. */
@@ -29,7 +30,7 @@ export const retryUnknown = askReason(
 export const submitRetry = submitReason(({ actor, metadata }, reason) => ({
   type: "retry",
   runId: metadata.runId,
-  step: metadata.what,
+  ...readTarget(metadata.what),
   by: actor,
   reason,
 }));
@@ -45,7 +46,7 @@ export const markStepDone = askReason(
 export const submitMarkDone = submitReason(({ actor, metadata }, reason) => ({
   type: "mark-done",
   runId: metadata.runId,
-  step: metadata.what,
+  ...readTarget(metadata.what),
   by: actor,
   reason,
 }));
@@ -55,7 +56,7 @@ export const skipStep = askReason("skip", VIEWS.skip, "Skip the step", "Why is i
 export const submitSkip = submitReason(({ actor, metadata }, reason) => ({
   type: "skip",
   runId: metadata.runId,
-  step: metadata.what,
+  ...readTarget(metadata.what),
   by: actor,
   reason,
 }));
@@ -66,13 +67,15 @@ export const leaveStep: ButtonHandler = async (bot, { identify, value }) => {
   const run = await findChoice(bot, value, "skip");
   if (typeof run === "string") return run;
   const reason = exitLabels(run).skip ?? "";
-  return refusalOf(await bot.runs.ask({ type: "skip", runId: run.id, step: readValue(value).what, by, reason }));
+  return refusalOf(
+    await bot.runs.ask({ type: "skip", runId: run.id, ...readTarget(readValue(value).what), by, reason }),
+  );
 };
 
 /** The person declares that the run's calls are still needed although its alert is resolved. */
 export const reopenRun: ButtonHandler = async (bot, { identify, value }) => {
-  const { runId, what: step } = readValue(value);
-  return refusalOf(await bot.runs.ask({ type: "reopen", runId, step, by: await identify() }));
+  const { runId, what } = readValue(value);
+  return refusalOf(await bot.runs.ask({ type: "reopen", runId, ...readTarget(what), by: await identify() }));
 };
 
 export const takeOver: ButtonHandler = async (bot, { identify, value }) => {
@@ -95,6 +98,8 @@ function askReason(choice: RunChoice, callbackId: string, title: string, ask: st
     await openForm(bot, { triggerId, title }, async () => {
       const run = await findChoice(bot, value, choice);
       if (typeof run === "string") return run;
-      return reasonModal({ callbackId, title, ask, run, what: readValue(value).what, place });
+      const what = choice === "abort" ? "" : writeTarget(stepTarget(run));
+      const consequence = choice === "skip" ? skipConsequence(run) : undefined;
+      return reasonModal({ callbackId, title, ask, run, what, place, consequence });
     });
 }

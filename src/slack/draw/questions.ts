@@ -223,7 +223,8 @@ function choices(run: OpenRun, draw: RunContext): Block {
     (choice) => choice !== "abort" || (name !== "manual" && name !== "asking"),
   );
   const isExit = (choice: RunChoice): boolean => choice === "skip" || choice === "abort";
-  const hasHelp = name === "manual" || name === "stuck" || briefingOf(run, stepOf(run.phase)).help !== undefined;
+  const { help, rollback } = briefingOf(run, stepOf(run.phase));
+  const hasHelp = name === "manual" || name === "stuck" || (help ?? rollback) !== undefined;
   return buttons(
     ...offered.filter((choice) => !isExit(choice)).flatMap((choice) => choiceButtons(run, choice)),
     ...(hasHelp ? [{ action: ACTIONS.help, text: "Not working?", value: writeValue(run.id, "") }] : []),

@@ -1,27 +1,29 @@
+import { requiredPhrase } from "../../runs/engine/guard.ts";
+import { stepTarget } from "../../runs/engine/prompt.ts";
 import { changeableAnswer } from "../../runs/engine/rewind.ts";
 import type { OpenRun } from "../../runs/engine/run.ts";
-import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
+import type { RunChoice } from "../../runs/engine/view.ts";
 import type { RunbookOffer } from "../../runs/screen/offers.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
-import { answerOptions, exitLabels } from "../../runs/screen/request.ts";
-import { ACTIONS, numbered, writeValue } from "../ids.ts";
+import { answerOptions, exitLabels, skipConsequence } from "../../runs/screen/request.ts";
+import { ACTIONS, numbered, writeTarget, writeValue } from "../ids.ts";
 import { buttons, section, type Block, type Button } from "./content.ts";
-import { line, link } from "./mrkdwn.ts";
+import { cut, line, link } from "./mrkdwn.ts";
 import type { RunContext } from "./run-context.ts";
 import { pageOf } from "./run-words.ts";
 
 /** The buttons for one of the run's choices. A gate has its own. */
 export function choiceButtons(run: OpenRun, choice: RunChoice): readonly Button[] {
-  const step = viewRun(run).currentStep ?? "";
+  const target = writeTarget(stepTarget(run));
   const options = choice === "answer" ? answerOptions(run) : [];
   if (options.length > 0)
     return options.map(({ label }, index) => ({
       action: numbered(ACTIONS.choose, index),
       text: label,
-      value: writeValue(run.id, `${step}:${index}`),
+      value: writeValue(run.id, `${target}:${index}`),
     }));
   const button = buttonOf(run, choice);
-  return button === undefined ? [] : [{ ...button, value: writeValue(run.id, choice === "abort" ? "" : step) }];
+  return button === undefined ? [] : [{ ...button, value: writeValue(run.id, choice === "abort" ? "" : target) }];
 }
 
 function buttonOf(run: OpenRun, choice: RunChoice): Omit<Button, "value"> | undefined {
@@ -31,10 +33,12 @@ function buttonOf(run: OpenRun, choice: RunChoice): Omit<Button, "value"> | unde
     return {
       action: ACTIONS.leave,
       text: skip,
-      confirm: { title: skip, text: "The run goes on without this step.", yes: "Go on" },
+      confirm: { title: skip, text: cut(skipConsequence(run).replaceAll("`", ""), 300), yes: "Go on" },
     };
   if (choice === "retry" && run.phase.name === "unknown")
     return { action: ACTIONS.retryUnknown, text: "Try again…", style: "danger" };
+  if (choice === "answer" && requiredPhrase(run) !== undefined)
+    return { action: ACTIONS.answer, text: "Continue…", style: "danger" };
   return BUTTONS[choice];
 }
 
@@ -60,10 +64,17 @@ export function detailsButton({ id }: AnyRun): Button {
 }
 
 export function changeButtons(run: AnyRun): readonly Button[] {
-  const question = run.status === "open" ? changeableAnswer(run) : undefined;
+  if (run.status !== "open") return [];
+  const question = changeableAnswer(run);
   return question === undefined
     ? []
-    : [{ action: ACTIONS.changeAnswer, text: "Change last answer", value: writeValue(run.id, question.id) }];
+    : [
+        {
+          action: ACTIONS.changeAnswer,
+          text: "Change last answer",
+          value: writeValue(run.id, writeTarget(stepTarget(run, question.id))),
+        },
+      ];
 }
 
 export function offerButtons(run: AnyRun, offers: readonly RunbookOffer[]): readonly Button[] {

@@ -88,11 +88,11 @@ function facts(run: AnyRun): readonly (string | undefined)[] {
 
 /** Decisions have their buttons on the question, next to the facts that they rest on. A wait has only the card. */
 function cardButtons(run: OpenRun): readonly Button[] {
-  const { choices, currentStep = "" } = viewRun(run);
+  const { choices } = viewRun(run);
   const value = writeValue(run.id, "");
   const ofWait = [
     { action: ACTIONS.help, text: "Not working?", value },
-    { action: ACTIONS.skip, text: "Skip the wait…", value: writeValue(run.id, currentStep) },
+    ...choiceButtons(run, "skip").map((button) => ({ ...button, text: "Skip the wait…" })),
     ...changeButtons(run),
   ];
   return [

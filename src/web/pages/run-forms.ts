@@ -3,13 +3,15 @@ import { html, type Html, type HtmlValue } from "../../lib/html.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
 import type { Answer } from "../../runbook/schema.ts";
 import { whyNotApprove } from "../../runs/engine/decide-vote.ts";
+import { stepTarget } from "../../runs/engine/prompt.ts";
 import { changeableAnswer } from "../../runs/engine/rewind.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun, type RunChoice, type RunView } from "../../runs/engine/view.ts";
 import type { Blocker } from "../../runs/screen/blocker.ts";
-import { answerOptions, exitLabels } from "../../runs/screen/request.ts";
+import { answerOptions, exitLabels, skipConsequence } from "../../runs/screen/request.ts";
 import { LONGEST_TEXT } from "../requests.ts";
 import { valueField } from "./fields.ts";
+import { inline } from "./text.ts";
 
 /** Why a form was refused, and what was typed into it, without secrets. */
 export type Refusal = { readonly why: string; readonly typed: Readonly<Record<string, string>> };
@@ -47,7 +49,12 @@ export function approveForm(run: OpenRun, gate: Gate, { actor, now }: Offer): Ht
 
 export function answerForm(view: RunView, answer: Answer, offer: Offer): Html | undefined {
   if (!mayAnswer(offer)) return undefined;
-  const step = view.currentStep ?? "";
+  const { currentStep: step = "", prompt = "", question } = view;
+  const hidden = { type: "answer", step, prompt };
+  if (question?.phrase !== undefined) {
+    const name = phraseField(`answer-${step}`, question.phrase, "value");
+    return form(view.id, hidden, html`${name}<button class="danger" id="answer-${step}-send">Continue</button>`);
+  }
   const field = valueField(answer, {
     id: `answer-${step}`,
     name: "value",
@@ -55,39 +62,35 @@ export function answerForm(view: RunView, answer: Answer, offer: Offer): Html | 
     value: typedIn("answer", "value", offer),
     nodes: offer.nodes,
   });
-  return form(
-    view.id,
-    { type: "answer", step },
-    html`${field}<button class="go" id="answer-${step}-send">Answer</button>`,
-  );
+  return form(view.id, hidden, html`${field}<button class="go" id="answer-${step}-send">Answer</button>`);
 }
 
 /** One button for each answer; undefined if it needs a field. */
 export function optionsForm(run: OpenRun, offer: Offer): Html | undefined {
   const options = answerOptions(run);
   if (!mayAnswer(offer) || options.length === 0) return undefined;
-  const step = viewRun(run).currentStep ?? "";
+  const { step, prompt } = stepTarget(run);
   const row = options.map(
     ({ value, label }, index) =>
       html`<button id="answer-${step}-${index}" name="value" value="${value}">${label}</button>`,
   );
-  return form(run.id, { type: "answer", step }, row);
+  return form(run.id, { type: "answer", step, prompt }, row);
 }
 
 export function changeForm(run: OpenRun, offer: Offer): Html | undefined {
   const question = changeableAnswer(run);
   if (!mayAnswer(offer) || question === undefined) return undefined;
   const body = html`<span class="soft">${question.text}</span> <button id="change-${question.id}">Change last answer</button>`;
-  return form(run.id, { type: "change-answer", step: question.id }, body);
+  return form(run.id, { type: "change-answer", ...stepTarget(run, question.id) }, body);
 }
 
 /** A task's Done, and the other exit if its runbook has labelled that. */
 export function exitForms(run: OpenRun, offer: Offer): Html | undefined {
   if (!mayAnswer(offer)) return undefined;
-  const { id, choices, currentStep: step = "" } = viewRun(run);
+  const { id, choices, currentStep: step = "", prompt = "" } = viewRun(run);
   const { done, skip } = exitLabels(run);
-  return html`${choices.includes("confirm-manual") && form(id, { type: "confirm-manual", step }, html`<button class="go" id="confirm-${step}">${done}</button>`)}
-    ${skip !== undefined && folded({ runId: id, key: `leave-${step}`, button: skip, hidden: { type: "skip", step, reason: skip } }, offer, html`<p>The run goes on without this step.</p>`)}`;
+  return html`${choices.includes("confirm-manual") && form(id, { type: "confirm-manual", step, prompt }, html`<button class="go" id="confirm-${step}">${done}</button>`)}
+    ${skip !== undefined && folded({ runId: id, key: `leave-${step}`, button: skip, hidden: { type: "skip", step, prompt, reason: skip } }, offer, html`<p>${inline(skipConsequence(run))}</p>`)}`;
 }
 
 export function stopBlockerForm({ runId, owner }: Blocker, offer: Offer): Html | undefined {
@@ -108,21 +111,22 @@ const OTHERS: Readonly<Partial<Record<RunChoice, readonly [button: string, asks?
 };
 
 /** Undefined for a visitor who may not answer runs. */
-export function otherForms(view: RunView, offer: Offer): Html | undefined {
+export function otherForms(run: OpenRun, offer: Offer): Html | undefined {
   if (!mayAnswer(offer)) return undefined;
-  const { id, choices, gate, currentStep: step = "" } = view;
+  const view = viewRun(run);
+  const { id, choices, gate, currentStep: step = "", prompt = "" } = view;
   const isUnknown = choices.includes("mark-done");
   const forms = choices.map((type) => {
     const [button, asks = isUnknown ? "How do you know that it took no effect?" : undefined] = OTHERS[type] ?? [];
     if (button === undefined) return undefined;
-    const hidden = { type, step, gateId: gate?.id ?? "" };
     // An abort is about the whole run, so its form stays as it is while the run moves on.
     const key = type === "abort" ? type : `${type}-${gate?.id ?? step}`;
+    const hidden = type === "abort" ? { type } : { type, step, prompt, gateId: gate?.id ?? "" };
     if (asks === undefined) return form(id, hidden, html`<button class="go" id="${key}">${button}</button>`);
     return folded(
       { runId: id, key, button, hidden },
       offer,
-      textField(`${key}-reason`, "reason", asks, typedIn(type, "reason", offer)),
+      html`${type === "skip" && html`<p>${inline(skipConsequence(run))}</p>`}${textField(`${key}-reason`, "reason", asks, typedIn(type, "reason", offer))}`,
     );
   });
   const note = { runId: id, key: "note", button: "Add a note", hidden: { type: "note" } };
@@ -171,6 +175,6 @@ function textField(id: string, name: string, label: string, value = ""): Html {
 }
 
 /** A phone must neither capitalise nor suggest it. */
-function phraseField(id: string, phrase: string): Html {
-  return html`<label>Type the cluster's name, <code>${phrase}</code><input id="${id}" name="phrase" required autocomplete="off" autocapitalize="none" autocorrect="off" spellcheck="false" /></label>`;
+function phraseField(id: string, phrase: string, name = "phrase"): Html {
+  return html`<label>Type the cluster's name, <code>${phrase}</code><input id="${id}" name="${name}" required autocomplete="off" autocapitalize="none" autocorrect="off" spellcheck="false" /></label>`;
 }

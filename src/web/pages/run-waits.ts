@@ -37,7 +37,7 @@ export function waitPanels(run: OpenRun, offer: Offer & Surroundings, said: Said
     ${isTrouble && html`<section class="call"><h2>${inline(nextOf(run).action)}</h2>${prose(said(view.stateText))}</section>`}
     ${changeForm(run, offer)}
     <details id="help" class="choice"><summary id="help-summary">Not working?</summary>${helpOf(run).map(({ title, text }) => html`<p><b>${title}</b></p>${prose(text)}`)}</details>
-    ${choicePanel(view, offer)}`;
+    ${choicePanel(run, offer)}`;
 }
 
 function blockerPanel(blocker: Blocker, offer: Offer): Html {
@@ -83,8 +83,10 @@ function list(sentences: readonly string[]): Html {
 }
 
 function questionPanel(run: OpenRun, { text, answer }: Asking, said: Said, offer: Offer): Html {
+  const view = viewRun(run);
+  const hint = view.question?.phrase === undefined && html`<p>Answer with <b>${answerWords(answer)}</b></p>`;
   return html`<section class="call"><h2>${inline(currentTitle(run))}</h2>${prose(said(text))}
-    ${optionsForm(run, offer) ?? html`<p>Answer with <b>${answerWords(answer)}</b></p>${answerForm(viewRun(run), answer, offer)}`}
+    ${optionsForm(run, offer) ?? html`${hint}${answerForm(view, answer, offer)}`}
   </section>`;
 }
 
@@ -104,8 +106,9 @@ function manualPanel(run: OpenRun, phase: Manual, said: Said, offer: Offer): Htm
   </section>`;
 }
 
-function choicePanel(view: RunView, offer: Offer): Html {
-  const forms = otherForms(view, offer);
+function choicePanel(run: OpenRun, offer: Offer): Html {
+  const view = viewRun(run);
+  const forms = otherForms(run, offer);
   const { signInUrl } = offer;
   return html`<section><h2>What can be done now</h2>
     ${signInUrl !== undefined && html`<p><a class="button go" href="${signInUrl}">Sign in to answer here</a></p>`}

@@ -90,8 +90,13 @@ export function answerRun(web: Web, signIn: SignIn): readonly RequestHandler<Par
         : fields;
     const request = await readRequest(body, { ...signIn, runId: id, by: actor });
     const answer = typeof request === "string" ? { ok: false as const, why: request } : await signIn.runs.ask(request);
-    if (answer.ok) redirect(response, `/runs/${encodeURIComponent(id)}`);
-    else await sendRun(web, response, { id, refusal: { why: redact(answer.why), typed: redactTexts(fields) } });
+    if (answer.ok) return redirect(response, `/runs/${encodeURIComponent(id)}`);
+    // What was typed for one step must not be offered for another.
+    const isOutdated = "code" in answer && (answer.code === "changed" || answer.code === "not-now");
+    await sendRun(web, response, {
+      id,
+      refusal: { why: redact(answer.why), typed: isOutdated ? {} : redactTexts(fields) },
+    });
   });
 }
 

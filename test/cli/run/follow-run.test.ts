@@ -155,7 +155,7 @@ describe("followRun", () => {
     const world = follow(at, answering(...typed), [...at, aborted]);
     await world.code;
     expect(world.questions[0]).toBe(question);
-    expect(world.requests).toEqual([request]);
+    expect(world.requests).toEqual(["step" in request ? { ...request, prompt: expect.any(String) } : request]);
   });
 
   it.each([

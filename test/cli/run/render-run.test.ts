@@ -41,7 +41,12 @@ const cases: readonly { name: string; commands: readonly RunCommand[]; lines: re
   {
     name: "passed checks in one line, and the human's work",
     commands: toManual,
-    lines: [...ACTING, "  ▸ a step", "    Is the machine gone?", "    when it is done: sealwatch confirm R1"],
+    lines: [
+      ...ACTING,
+      "  ▸ a step",
+      "    Is the machine gone?",
+      "    when it is done: sealwatch confirm R1 --prompt 08db64e0",
+    ],
   },
   {
     name: "a step that is stuck",
@@ -51,8 +56,8 @@ const cases: readonly { name: string; commands: readonly RunCommand[]; lines: re
       HINT,
       "  ▸ Failed: a step",
       "  ! no rights",
-      "      sealwatch retry R1",
-      "      sealwatch skip R1 --reason 'WHY'",
+      "      sealwatch retry R1 --prompt c39288ea",
+      "      sealwatch skip R1 --reason 'WHY' --prompt c39288ea",
       "      sealwatch abort R1 --reason 'WHY'",
     ],
   },

@@ -147,7 +147,7 @@ function sceneFor(loaded: LoadedRun, script: Script): Scene {
   const { run } = loaded;
   const path = run.status === "open" && "step" in run.phase ? run.phase.step : "";
   const guard = viewRun(run).guard?.state;
-  if (guard === "confirming") return answeredBy("alice", CONTINUE);
+  if (guard === "confirming") return answeredBy("alice", viewRun(run).question?.phrase ?? CONTINUE);
   const step = guard === "withdrawn" ? `${path} withdrawn` : path;
   const scene = script[step] ?? script[step.replaceAll(/\[\d+\]/gu, "")];
   if (scene === undefined) throw new Error(`nobody knows what to do: ${standing(loaded)}`);

@@ -5,6 +5,7 @@ import { play } from "../../../src/rehearsal/play.ts";
 import type { Stage } from "../../../src/rehearsal/stage/stage.ts";
 import { nodeNames, type Rehearsed, type Scene } from "../../../src/rehearsal/test-file.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
+import { requiredPhrase } from "../../../src/runs/engine/guard.ts";
 import type { OpenRun } from "../../../src/runs/engine/run.ts";
 import type { ClusterState } from "../../../src/sandbox/vault/state.ts";
 import type { Dice } from "../../support/dice.ts";
@@ -115,7 +116,8 @@ function improvise(rehearsed: Rehearsed, stage: Stage, mishap: Mishap): People["
     const waitedMs = stage.time.clock.now() - startedAt - (pausesAt(mishap, phase.step) ? PAUSE_MS : 0);
     if (phase.name === "asking" && phase.guard !== undefined) {
       const by = personNamed(rehearsed.cast, "starter");
-      await instance.service.ask({ type: "answer", runId: run.id, by, step: phase.step, value: "continue" });
+      const value = requiredPhrase(run) ?? "continue";
+      await instance.service.ask({ type: "answer", runId: run.id, by, step: phase.step, value });
       return { did: "something" };
     }
     const work = rehearsed.test.changes.flatMap(({ when, after = 0 }) => (when === phase.step ? [after] : []));

@@ -32,13 +32,13 @@ describe("choiceCommand", () => {
 
   it("asks for a reason wherever one is needed: for a retry only when nobody knows what the call did", () => {
     expect(commands(unknown)).toEqual([
-      "sealwatch mark-done R1 --reason 'WHY'",
-      "sealwatch retry R1 --reason 'WHY'",
+      "sealwatch mark-done R1 --reason 'WHY' --prompt 579a4aed",
+      "sealwatch retry R1 --reason 'WHY' --prompt 579a4aed",
       "sealwatch abort R1 --reason 'WHY'",
     ]);
     expect(commands(toManual)).toEqual([
-      "sealwatch confirm R1",
-      "sealwatch skip R1 --reason 'WHY'",
+      "sealwatch confirm R1 --prompt 08db64e0",
+      "sealwatch skip R1 --reason 'WHY' --prompt 08db64e0",
       "sealwatch abort R1 --reason 'WHY'",
     ]);
   });

@@ -29,7 +29,7 @@ describe("the view of a run that waits", () => {
       question: { text: "Sure?", answer: { type: "bool" } },
       choices: ["answer", "skip", "abort"],
     });
-    expect(commandsOf(view)[0]).toBe("sealwatch answer R1 VALUE");
+    expect(commandsOf(view)[0]).toBe("sealwatch answer R1 VALUE --prompt e78f876d");
     expect(viewAfter(...TO.manual).question).toBeUndefined();
   });
 
@@ -53,7 +53,7 @@ describe("the view of a run that waits", () => {
   });
 
   it("behind a failed reading asks for no reason to retry it", () => {
-    expect(commandsOf(viewAfter(...TO.stuck))[0]).toBe("sealwatch retry R1");
+    expect(commandsOf(viewAfter(...TO.stuck))[0]).toBe("sealwatch retry R1 --prompt c39288ea");
   });
 
   it("at a gate asks for a phrase only if the gate has one, and aborts the run rather than the gate", () => {

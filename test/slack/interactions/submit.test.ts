@@ -111,6 +111,7 @@ describe("a question for a reason", () => {
         type: "skip",
         runId: "R1",
         step: "step_down",
+        prompt: "889fdaa9",
         reason: "done by hand",
         by: expect.objectContaining({ id: "alice" }),
       },

@@ -1,0 +1,40 @@
+import { sha256 } from "@noble/hashes/sha2.js";
+import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
+import type { Person } from "../../people/access/person.ts";
+import type { StepTarget } from "./commands.ts";
+import { guardOf } from "./guard.ts";
+import type { OpenRun } from "./run.ts";
+
+/**
+ * Identifies what a step puts to people. It changes when the step begins again, is confirmed, is withdrawn or comes
+ * back, and with each gate and call; not with progress, notes or a restart. Posted buttons hold it, so NEVER change how
+ * it is made.
+ */
+export function promptId({ steps, gates, phase }: OpenRun, step: string): string {
+  const isCurrent = "step" in phase && phase.step === step;
+  const parts = [
+    step,
+    steps.find(({ id }) => id === step)?.attempts ?? 0,
+    gates.filter(({ gate }) => gate.step === step).length,
+    isCurrent ? (guardOf(phase)?.revision ?? 0) : 0,
+    isCurrent && phase.name === "unknown" ? phase.attempt.id : "",
+  ];
+  return bytesToHex(sha256(utf8ToBytes(parts.join(" ")))).slice(0, 8);
+}
+
+/** What a button, form or command names so that it applies only to what it showed. Default: the current step. */
+export function stepTarget(run: OpenRun, named?: string): Required<StepTarget> {
+  const step = named ?? ("step" in run.phase ? run.phase.step : "");
+  return { step, prompt: promptId(run, step) };
+}
+
+/**
+ * SAFETY: whether the person may have seen something else than the step asks now. A request without a prompt names only
+ * the step, which means something new after a changed answer. Then only the person who gave that answer knows.
+ */
+export function isStale(run: OpenRun, { step, prompt, by }: StepTarget & { readonly by: Person }): boolean {
+  if (prompt !== undefined) return prompt !== promptId(run, step) && prompt !== stepTarget(run).prompt;
+  return (run.undone ?? [])
+    .filter(({ id, question }) => id === step && question !== step)
+    .some(({ question }) => run.steps.find(({ id }) => id === question)?.by?.id !== by.id);
+}
