@@ -1,4 +1,4 @@
-const REDACTED = "<redacted>";
+export const REDACTED = "<redacted>";
 
 /** A string that prints as `<redacted>` in logs, JSON and inspection. */
 export class Secret {

@@ -1,5 +1,5 @@
 import type { FailureError } from "../lib/failure.ts";
-import { redact } from "../lib/secret.ts";
+import { redactServerMessage } from "../lib/redact-server-text.ts";
 import { renderPolicyRule, type Capability, type PolicyRule } from "../lib/vault-policy.ts";
 import { callFailure, uncertain, type Call, type Explanation, type VaultRequest, type VaultResponse } from "./call.ts";
 import { DR_SECONDARY } from "./endpoints/health.ts";
@@ -7,6 +7,8 @@ import { policyPrefix } from "./endpoints/namespaces.ts";
 import { SNAPSHOT_AUTO_STATUS } from "./endpoints/raft.ts";
 
 const MAX_MESSAGE_LENGTH = 200;
+/** The end of a longer message is kept too: Go puts the cause last. */
+const CAUSE_LENGTH = 70;
 
 /** The plain-text answer of `sys/metrics` if the server's configuration has no `telemetry` stanza. */
 const NO_TELEMETRY = "prometheus is not enabled";
@@ -31,14 +33,11 @@ function messageOf({ body, text }: VaultResponse): string | undefined {
   return message === "" || message.startsWith("<") ? undefined : message;
 }
 
-/** A storage's error may quote its connection string. */
-const CREDENTIAL = /\b(pass(?:word)?|pwd|token|secret|sig(?:nature)?|\w+key)=(?:'[^']*'?|[^\s&`"]+)/giu;
-
 /** Redacts first: half a secret would not be recognised. */
 function readable(text: string): string {
-  const line = text.slice(0, 20 * MAX_MESSAGE_LENGTH).replaceAll(/[\s\p{Cc}]+/gu, " ");
-  const message = redact(line.trim().replaceAll(CREDENTIAL, "$1=<redacted>"));
-  return message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, MAX_MESSAGE_LENGTH)}…` : message;
+  const message = redactServerMessage(text);
+  if (message.length <= MAX_MESSAGE_LENGTH + CAUSE_LENGTH) return message;
+  return `${message.slice(0, MAX_MESSAGE_LENGTH)}…${message.slice(-CAUSE_LENGTH)}`.toWellFormed();
 }
 
 /** Explains a failed answer by its status code and, where a code has several meanings, by Vault's message. */

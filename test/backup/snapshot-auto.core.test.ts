@@ -124,9 +124,9 @@ describe("automated snapshots, on answers in the documented shape", () => {
 
   it.each([
     ['Put "https://a.example/c/1.snap?sv=1&sig=canary": EOF', 'Put "https://a.example/c/1.snap?<redacted>": EOF'],
-    ["PUT https://key:ca/na@ry@a.example/1.snap\n\t403", "PUT https://<redacted>@a.example/1.snap 403"],
-    ["https://key:can?a=ry@a.example/1.snap", "https://<redacted>"],
-    ["https://a.example/1.snap?user=a@b&sig=canary", "https://<redacted>"],
+    ["PUT https://id:ca/na@ry@a.example/1.snap\n\t403", "PUT https://id:<redacted>@a.example/1.snap 403"],
+    ["https://id:can?a=ry@a.example/1.snap", "https://id:<redacted>@a.example/1.snap"],
+    ["https://a.example/1.snap?user=a@b&sig=canary", "https://a.example/1.snap?<redacted>"],
     ["x".repeat(5000), `${"x".repeat(300)}…`],
   ])("show an error on one short line, without a URL's credentials (%#)", async (error, shown) => {
     await using vault = await startEnterprise();

@@ -3,6 +3,7 @@ import type { Call } from "../../config/sections/calls.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
 import { parseUntrusted } from "../../lib/parse-untrusted.ts";
+import { redactServerMessage } from "../../lib/redact-server-text.ts";
 import { asText, choicesIn, enumsIn, fillJson, policyPath } from "../../lib/placeholders.ts";
 import type { Capability, PolicyRule } from "../../lib/vault-policy.ts";
 import type { ActionContext, MintedPolicies, Values } from "../action.ts";
@@ -39,7 +40,7 @@ const Nothing = z.object({ errors: z.array(z.unknown()).length(0) });
 /** KV answers 404 for a deleted version, and still sends its metadata. */
 const Deleted = z.object({ data: z.object({ data: z.null(), metadata: z.object({}) }) });
 /** KV answers 404 with a warning for a path that lacks its `data/`. */
-const Warned = z.object({ data: z.null(), warnings: z.array(z.string()) });
+const Warned = z.object({ data: z.null(), warnings: z.array(z.string().transform(redactServerMessage)) });
 
 /** Reads with the token for reading. Undefined if Vault has nothing at the path. */
 export async function readVault(

@@ -1,5 +1,4 @@
-import { plain } from "../../lib/plain-text.ts";
-import { redact } from "../../lib/secret.ts";
+import { redactServerMessage } from "../../lib/redact-server-text.ts";
 import { isRequired } from "../../lib/vault-policy.ts";
 import { irrevocableLeaseList, type IrrevocableLease } from "../../vault/endpoints/leases.ts";
 import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
@@ -56,13 +55,6 @@ const SHOWN_CHARACTERS = 240;
 /** What Vault writes before the backend's own words. */
 const PREAMBLE = /^(?:out of retries: )?(?:failed to revoke entry: )?(?:resp: \(\*logical\.Response\)\(nil\) err: )?/u;
 
-/** Drivers repeat their connection strings in errors, and Vault may have cut one off in the middle. */
-const PASSWORDS = [
-  /(?<kept>:\/\/[^\s:/@]*:)(?:\S*(?=@)|(?!\d+(?:\/|$))\S+$)/gu,
-  /(?<kept>(?<![^\s"'`])[^\s:]+:)\S+(?=@(?:tcp|unix)\()/gu,
-  /(?<kept>(?:password|passwd|pwd|secret|token|key|signature)["']?\s*(?:=|(?<=["']):)\s*)(?:"[^"]*"?|'[^']*'?|\S+)/giu,
-];
-
 /** Errors that differ only in quoted names and in numbers are of one kind. Gives one example of each kind, as code. */
 export function describeErrors(errors: readonly string[]): readonly string[] {
   const kinds = Map.groupBy(errors.map(readable), (error) => error.replaceAll(/"[^"]*"?|'[^']*'?|\d+/gu, ""));
@@ -74,11 +66,6 @@ export function describeErrors(errors: readonly string[]): readonly string[] {
 
 /** A backend wrote the error: it becomes one bounded line that cannot leave its backticks. */
 function readable(error: string): string {
-  const line = plain(error.slice(0, 4 * SHOWN_CHARACTERS))
-    .replaceAll(/\s+/gu, " ")
-    .replace(PREAMBLE, "")
-    .trim();
-  const hidden = PASSWORDS.reduce((text, form) => text.replaceAll(form, "$<kept><redacted>"), redact(line));
-  const text = hidden.replaceAll("`", "'") || "no reason given";
+  const text = redactServerMessage(error).replace(PREAMBLE, "").replaceAll("`", "'") || "no reason given";
   return text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS).toWellFormed()}…` : text;
 }

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { parseJson } from "../../lib/json.ts";
 import type { Logger } from "../../lib/logger.ts";
+import { redactServerMessage } from "../../lib/redact-server-text.ts";
 import type { Secret } from "../../lib/secret.ts";
 import type { Observations, SettingNames } from "./scratch-server.ts";
 
@@ -34,7 +35,7 @@ export function createServerLog(secrets: readonly Secret[], names: SettingNames,
   let cannotAudit = false;
   const quote = (text: string): string => {
     const hidden = secrets.reduce((held, secret) => hide(held, secret.reveal()), text);
-    return `"${hidden.replaceAll(/\s+/gu, " ").trim().slice(0, MOST_QUOTED)}"`;
+    return `"${redactServerMessage(hidden).slice(0, MOST_QUOTED)}"`;
   };
 
   const readEntry = ({ "@message": message, error, path }: z.infer<typeof Entry>): void => {

@@ -1,6 +1,4 @@
 import { formatIsoTime } from "../../lib/iso-time.ts";
-import { plain } from "../../lib/plain-text.ts";
-import { redact } from "../../lib/secret.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { snapshotAutoStatus, type SnapshotAutoStatus } from "../../vault/endpoints/raft.ts";
 import type { BackupReport } from "../listing.ts";
@@ -35,25 +33,11 @@ export function createSnapshotAutoPlace(name: string, auto: SnapshotAuto): Backu
 
 function failed({ endedAt, error }: SnapshotAutoStatus): NonNullable<BackupReport["trouble"]> {
   const when = endedAt === undefined ? "" : ` at ${formatIsoTime(endedAt)}`;
-  return { reason: "failed", text: `the last automated snapshot failed${when}: "${showable(error)}"` };
+  return { reason: "failed", text: `the last automated snapshot failed${when}: "${shorten(error)}"` };
 }
 
 const SHOWN_CHARACTERS = 300;
 
-/** Errors of uploads quote their URL, which may have a password before its host or a signature in its query. */
-function showable(error: string): string {
-  const line = plain(error).replaceAll(/\s+/gu, " ").trim();
-  const text = redact(line.split(" ").map(withoutCredentials).join(" "));
+function shorten(text: string): string {
   return text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS).toWellFormed()}…` : text;
-}
-
-function withoutCredentials(word: string): string {
-  if (!word.includes("://")) return word;
-  const afterScheme = word.indexOf("://") + "://".length;
-  // The last `@`: a secret key may contain one, or a slash, unescaped.
-  const at = word.lastIndexOf("@");
-  const [scheme, rest] = [word.slice(0, afterScheme), word.slice(Math.max(afterScheme, at))];
-  // With `?` before `@`, it is open whether a password holds the one or a query the other.
-  if (word.slice(afterScheme, at + 1).includes("?")) return `${scheme}<redacted>`;
-  return `${scheme}${at < afterScheme ? "" : "<redacted>"}${rest.replace(/\?[^"]+/u, "?<redacted>")}`;
 }

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { redactServerMessage } from "../../lib/redact-server-text.ts";
 import { formatBytes } from "../../lib/bytes.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
@@ -152,8 +153,8 @@ const SnapshotAutoStatus = z
   .transform(({ last_snapshot_end: seconds, last_snapshot_error: error }) => ({
     /** When the last attempt ended, in Unix milliseconds, ALSO IF IT FAILED. */
     endedAt: typeof seconds === "number" ? Math.round(seconds * 1000) : undefined,
-    /** Empty unless the last attempt failed. It may quote a URL with credentials. */
-    error: error ?? "",
+    /** Empty unless the last attempt failed. Redacted. */
+    error: redactServerMessage(error ?? ""),
   }));
 export type SnapshotAutoStatus = Parsed<typeof SnapshotAutoStatus>;
 

@@ -1,7 +1,6 @@
 import { z } from "zod";
 import { parseJson } from "../../../lib/json.ts";
-import { plain } from "../../../lib/plain-text.ts";
-import { redact } from "../../../lib/secret.ts";
+import { redactServerMessage } from "../../../lib/redact-server-text.ts";
 import type { Mount } from "../../../vault/endpoints/mounts.ts";
 
 /** Lines that differ only in ids and numbers. `text` is redacted. */
@@ -34,7 +33,7 @@ export function groupLog(log: string, mount: Pick<Mount, "path" | "accessor"> | 
     const said = [line["@message"], line.error ?? line.err].filter(Boolean).join(": ");
     if (!["warn", "error"].includes(line["@level"]) && !FAILURE.test(said)) continue;
     const isOfMount = mount !== undefined && Object.values(line).some((value) => names(value, mount));
-    const key = `${isOfMount} ${said.replaceAll(/\S*\d\S*/gu, "#")}`;
+    const key = `${isOfMount} ${said.replaceAll(/\S+/gu, (word) => (/\d/u.test(word) ? "#" : word))}`;
     const { text = readable(said), count = 0 } = groups.get(key) ?? {};
     groups.set(key, { text, count: count + 1, isOfMount });
   }
@@ -48,24 +47,9 @@ function names(value: unknown, { path, accessor }: Pick<Mount, "path" | "accesso
   return typeof value === "string" && (value.startsWith(path) || (accessor !== "" && value.includes(accessor)));
 }
 
-const ASSIGNED =
-  /\b(\w*(?:pass(?:word|wd)?|pwd|token|secret|signature|credential|key|authorization)\w*\\?"?\s*[=:]\s*)(?:\\?"[^"]*"?|'[^']*'?|(?:bearer |basic )\S+|(?<==)[^\s&`"]+)/giu;
-/** A statement that a database quotes: `PASSWORD 'x'`, `IDENTIFIED BY "x"`. */
-const IN_STATEMENT = /\b(password|identified by)\s+(?:'[^']*'?|"[^"]*"?)/giu;
-/** The DSN of MySQL's driver, which has no scheme. */
-const IN_DSN = /(?<=:)[^\s:@]+(?=@\w*\()/gu;
-/** Long and mixed enough to be a key that no rule knows. */
-const RANDOM = /(?<![\w+=-])(?=[\w+=-]*\d)(?=[\w+=-]*[a-z])[\w+=-]{20,}/giu;
-
 /** Go wraps errors from the outside in, so a long text keeps its start and its end. Redacts before it cuts. */
 function readable(said: string): string {
-  const text = redact(plain(said).replaceAll(/\s+/gu, " "))
-    .replaceAll(ASSIGNED, "$1<redacted>")
-    .replaceAll(IN_STATEMENT, "$1 <redacted>")
-    .replaceAll(IN_DSN, "<redacted>")
-    .replaceAll(RANDOM, "<redacted>")
-    .replaceAll("`", "'")
-    .trim();
+  const text = redactServerMessage(said).replaceAll("`", "'");
   if (text.length <= MAX_TEXT) return text;
   const start = text.slice(0, MAX_START).replace(/: .*|\s\S*$/u, "");
   const end = text.slice(MAX_START + 4 - MAX_TEXT).replace(/^.{0,60}?: /u, "");
