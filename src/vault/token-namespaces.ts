@@ -1,7 +1,7 @@
-import type { FailureError } from "../lib/failure.ts";
+import { FailureError } from "../lib/failure.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { Call, VaultRequest, VaultTransport } from "./call.ts";
-import { namespacePath, ownNamespace } from "./endpoints/namespaces.ts";
+import { isAdministrative, namespacePath, ownNamespace } from "./endpoints/namespaces.ts";
 import { sysMetrics } from "./endpoints/server.ts";
 
 /** Explains a 403 once the namespaces of request and token are known. */
@@ -10,11 +10,18 @@ export type Locate = (explain: (namespaces: NonNullable<Call["namespaces"]>) => 
 type TokenNamespaces = {
   /** Throws the earlier refusal if this token can never make the request, which spares the audit log a denial per scrape. */
   readonly of: (asked: VaultRequest, token: Secret | undefined, namespace: string) => Locate | undefined;
+  /** Sends a request again in the token's namespace, if the root namespace denied it and that one may be administrative. */
+  readonly withAdminFallback: <T>(
+    asked: Pick<VaultRequest, "path" | "token">,
+    send: (namespace?: string) => Promise<T>,
+  ) => Promise<T>;
 };
 
 type Held = {
   readonly token: Secret;
   home?: Promise<string | undefined> | undefined;
+  /** Set once its namespace turned out not to have the administrative paths. */
+  isAdmin?: false;
   readonly refusals: Map<string, FailureError>;
 };
 
@@ -48,7 +55,31 @@ export function createTokenNamespaces(
         return failure;
       };
     },
+    withAdminFallback: async ({ path, token }, attempt) =>
+      await attempt().catch(async (denial: unknown) => {
+        if (!isAdministrative(path) || !(denial instanceof FailureError) || denial.reason !== "denied") throw denial;
+        // A minted token's namespace is not known. On HCP, the administrative one is at the top.
+        const held =
+          typeof token === "string"
+            ? byPurpose.get(token)
+            : { home: Promise.resolve(namespacePath(ofCluster).split("/")[0]) };
+        return await sendAsAdmin(held ?? {}, denial, attempt);
+      }),
   };
+}
+
+async function sendAsAdmin<T>(
+  held: Pick<Held, "home" | "isAdmin">,
+  denial: FailureError,
+  send: (namespace: string) => Promise<T>,
+): Promise<T> {
+  const home = namespacePath(await held.home).slice(0, -1);
+  if (home === "" || held.isAdmin === false) throw denial;
+  return await send(home).catch((error: unknown) => {
+    if (!(error instanceof FailureError) || error.namespace !== "root-only") throw error;
+    held.isAdmin = false;
+    throw denial;
+  });
 }
 
 async function lookUp(

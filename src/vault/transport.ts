@@ -1,5 +1,5 @@
 import { apiBaseOf } from "../lib/address.ts";
-import type { FailureError } from "../lib/failure.ts";
+import { FailureError, toFailure } from "../lib/failure.ts";
 import { followTlsFiles, type TlsFiles } from "../lib/files/tls-files.ts";
 import { parseJson } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
@@ -13,10 +13,11 @@ import {
   type TokenSource,
   type VaultRequest,
   type VaultResponse,
+  type VaultStream,
   type VaultTransport,
 } from "./call.ts";
 import { connectionFailure, type Limits } from "./connection-failure.ts";
-import { isRootOnly, namespacePath } from "./endpoints/namespaces.ts";
+import { isAdministrative, isRootOnly, namespacePath } from "./endpoints/namespaces.ts";
 import { probeListener } from "./listener-probe.ts";
 import { openNodeVault, type NodeVault } from "./node-vault.ts";
 import { checkNodeName } from "./server-name.ts";
@@ -53,7 +54,7 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
   let client: Promise<NodeVault> | undefined;
   const homes = createTokenNamespaces(options.namespace, async (asked) => await request(asked));
 
-  const prepare = async (asked: VaultRequest): Promise<Prepared> => {
+  const prepare = async (asked: VaultRequest, admin: string | undefined): Promise<Prepared> => {
     const { method, path, query, asks, ifRefused } = asked;
     const of = { ...(query === undefined ? {} : { query }), ...(asks === undefined ? {} : { asks }) };
     const known: Call = { method, path, nodeName: name, address, ...of, ...(ifRefused && { ifRefused }) };
@@ -63,15 +64,15 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
       maxBytes: asked.maxBytes ?? options.maxBytes ?? MAX_BYTES,
     };
     const token = await callToken(known, { ...asked, timeoutMs: limits.timeoutMs }, options.tokens);
-    const namespace = requestNamespace(asked, options.namespace);
+    const namespace = admin ?? requestNamespace(asked, options.namespace);
     const headers = headersOf(asked, token, namespace);
     const refuse = refusalOf(known, token, homes?.of(asked, token?.token, namespacePath(namespace)));
     const signal = asked.signal === undefined ? {} : { signal: asked.signal };
     return { known, limits, refuse, wire: { method, headers, ...limits, ...signal } };
   };
 
-  const request = async (asked: VaultRequest): Promise<VaultResponse> => {
-    const { known, limits, refuse, wire } = await prepare(asked);
+  const request = async (asked: VaultRequest, admin?: string): Promise<VaultResponse> => {
+    const { known, limits, refuse, wire } = await prepare(asked, admin);
     const body = asked.body === undefined ? {} : { body: JSON.stringify(asked.body) };
     try {
       const vault = await (client ??= openNodeVault(apiBaseOf(address)));
@@ -85,8 +86,8 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
     }
   };
 
-  const stream: VaultTransport["stream"] = async (asked) => {
-    const { known, limits, refuse, wire } = await prepare({ ...asked, method: "GET" });
+  const stream = async (asked: Omit<VaultRequest, "method">, admin?: string): Promise<VaultStream> => {
+    const { known, limits, refuse, wire } = await prepare({ ...asked, method: "GET" }, admin);
     // node-vault knows only whole answers.
     const url = `${apiBaseOf(address)}/v1/${asked.path}${searchOf(asked)}`;
     try {
@@ -99,7 +100,22 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
     }
   };
 
-  return { nodeName: name, address, request, stream, ...connections };
+  return {
+    nodeName: name,
+    address,
+    request: withFallback(homes, request),
+    stream: withFallback(homes, stream),
+    ...connections,
+  };
+}
+
+function withFallback<R extends Pick<VaultRequest, "path" | "token">, T>(
+  homes: ReturnType<typeof createTokenNamespaces>,
+  send: (asked: R, admin?: string) => Promise<T>,
+): (asked: R) => Promise<T> {
+  return homes === undefined
+    ? send
+    : async (asked) => await homes.withAdminFallback(asked, async (admin) => await send(asked, admin));
 }
 
 type Connections = Pick<VaultTransport, "probeListener" | "close"> & {
@@ -161,11 +177,16 @@ type Prepared = {
   readonly wire: Omit<WireRequest, "url" | "body">;
 };
 
+/** What Vault and OpenBao respond to a root-only path in an ordinary namespace. */
+const NOT_IN_NAMESPACE = /unsupported path|unavailable in namespaces|only available in root namespace/u;
+
 /** A 403 means either a missing policy rule or a dead token. The token's source finds out which. */
 function refusalOf(known: Call, token: CallToken | undefined, locate: Locate | undefined): Prepared["refuse"] {
   return async (response) => {
     if (token === undefined) return answerFailure({ ...known, tokenFree: true }, response);
     const explain = (call: Call): FailureError => answerFailure(call, withoutToken(response, token.token.reveal()));
+    if (isAdministrative(known.path) && NOT_IN_NAMESPACE.test(response.text) && locate !== undefined)
+      return new FailureError({ ...toFailure(explain(known)), namespace: "root-only" });
     if (response.statusCode !== 403) return explain(known);
     token.denied();
     return locate === undefined ? explain(known) : await locate((namespaces) => explain({ ...known, namespaces }));

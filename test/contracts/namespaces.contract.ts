@@ -9,6 +9,7 @@ import { systemClock } from "../../src/app/system.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { mergePolicy, type PolicyRule } from "../../src/lib/vault-policy.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
+import { rateLimitQuotas } from "../../src/vault/endpoints/quotas.ts";
 import { sysAudit } from "../../src/vault/endpoints/audit.ts";
 import { sysMounts } from "../../src/vault/endpoints/mounts.ts";
 import { listNamespaces } from "../../src/vault/endpoints/namespaces.ts";
@@ -135,6 +136,7 @@ export function namespacesContract(start: () => Promise<Server>): void {
     const { node } = await open(ANYTHING, "team/");
     const refusal = { namespace: "root-only", message: expect.not.stringContaining("capabilities =") };
     await expect(node.read(sysAudit)).rejects.toMatchObject(refusal);
+    await expect(node.read(rateLimitQuotas)).rejects.toMatchObject(refusal);
     await expect(node.operateCapabilities(["sys/seal"])).rejects.toMatchObject(refusal);
     const capabilities = await readHeldCapabilities(node, PRINTED, { namespace: "team" });
     expect(missingCapabilities(capabilities, { path: "sys/metrics", capabilities: ["read"] })).toEqual([]);

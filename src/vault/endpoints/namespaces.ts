@@ -93,3 +93,8 @@ export function isRootOnly(path: string): boolean {
   const [root, part = ""] = path.split("/");
   return root === "sys" && ROOT_ONLY.has(part);
 }
+
+/** The root-only paths that Vault Enterprise also serves in its administrative namespace, which is `admin` on HCP. */
+export function isAdministrative(path: string): boolean {
+  return /^sys\/(?:quotas|monitor)(?:\/|$)/u.test(path);
+}

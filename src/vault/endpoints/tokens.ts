@@ -3,7 +3,7 @@ import { FailureError } from "../../lib/failure.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { parseAnswer, type CallOptions, type VaultTransport } from "../call.ts";
 import { enveloped, parseGoTime, PACE, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
-import { isRootOnly, namespacePath } from "./namespaces.ts";
+import { isAdministrative, isRootOnly, namespacePath } from "./namespaces.ts";
 
 /** Leaves out the token itself, its accessor and its policies. */
 const OwnToken = z
@@ -95,10 +95,11 @@ export async function readOperateCapabilities(
   transport: VaultTransport,
   paths: readonly string[],
   options: CallOptions = {},
+  inRoot: boolean = paths.every(isRootOnly),
 ): Promise<Capabilities | undefined> {
   const path = "sys/capabilities-self";
   const token = "operate";
-  const where = paths.every(isRootOnly) ? { namespace: "root" } : {};
+  const where = inRoot ? { namespace: "root" } : {};
   try {
     const response = await transport.request({
       ...options,
@@ -112,6 +113,8 @@ export async function readOperateCapabilities(
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
     if (error.reason !== "denied") throw asRead(transport, error);
+    if (inRoot && error.namespace === "root-only" && paths.every(isAdministrative))
+      return await readOperateCapabilities(transport, paths, options, false);
     if (error.namespace !== "root-only" && (await isValid(transport, options))) return undefined;
     throw error;
   }
