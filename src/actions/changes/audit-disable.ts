@@ -8,6 +8,7 @@ import { defineAction, type ActionContext, type Precondition, type Probe } from 
 import { AUDIT_WRITES_MS, AUDIT_WRITES_POLICY, readAuditWrites, type AuditWrites } from "../shared/audit.ts";
 import { AUDITED_CALL_MS, auditedCall, orUnknown, refusedCall } from "../shared/calls.ts";
 import { readActive, readActivePreconditions, readPermittedIfAnswered } from "../shared/preconditions.ts";
+import { readReplicationLinks } from "../shared/replication.ts";
 
 const NAME = "vault.audit-disable";
 
@@ -46,6 +47,8 @@ export const auditDisable = defineAction({
       throw refusedCall(`cannot disable ${device}: there is no such audit device; list them again`);
     if (devices.length < 2)
       throw refusedCall(`cannot disable ${device}: it is the only audit device; enable another first`);
+    const [unshared] = await readSharedFacts(context, device, devices);
+    if (unshared !== undefined) throw refusedCall(`cannot disable ${device}: ${unshared.text}`);
     await active.change(auditDeviceRemoval(bare(device)), await auditedCall(context, { signal: context.signal }));
     return { disabled: bare(device) };
   },
@@ -69,6 +72,7 @@ async function readFacts(context: ActionContext, active: VaultNode, device: stri
   return [
     deviceFact(device, counted.devices.find(isCalled(device))),
     anotherFact(device, counted),
+    ...(await readSharedFacts(context, device, counted.devices, counted.idle)),
     writesFact(writes),
     declaredFact(device, declared),
     permitted,
@@ -112,6 +116,21 @@ function anotherFact(device: string, { devices, writing, idle, isBlocked, isOneF
     ...fact,
     text: `no other device is seen writing (${why}): without ${device} Vault may refuse every request`,
   };
+}
+
+/** A shared device is disabled on every performance cluster, and this cluster's local devices log nothing there. */
+async function readSharedFacts(
+  context: ActionContext,
+  device: string,
+  devices: readonly AuditDevice[],
+  idle: readonly string[] = [],
+): Promise<readonly Precondition[]> {
+  const shared = devices.filter(({ isLocal }) => isLocal !== true);
+  const remains = shared.some((each) => !isCalled(device)(each) && !idle.includes(each.path));
+  if (remains || shared.length === devices.length || !shared.some(isCalled(device))) return [];
+  if ((await readReplicationLinks(context))?.every(({ kind }) => kind !== "performance") === true) return [];
+  const text = `only local devices would keep writing, so other clusters of the performance replication may be left without an audit log; first enable a device without -local`;
+  return [{ name: "shared", ok: false, value: null, text }];
 }
 
 /** Vault answers a read only if at least one device has logged it. */

@@ -1,4 +1,5 @@
 import { ProgramFailure, type Action, type ActionContext, type Check } from "../../actions/action.ts";
+import { readReplicationPreconditions } from "../../actions/shared/replication.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { Person } from "../../people/access/person.ts";
@@ -102,11 +103,14 @@ async function readStops(
 async function readPreconditions({ call, people }: Extract<Effect, { type: "preconditions" }>, deps: EffectDeps) {
   const action = actionNamed(deps, call.name);
   const identity = await deps.context.cluster.identity({ signal: deps.context.signal });
-  const preconditions = await action.preconditions(deps.context, call.with);
+  const facts = await Promise.all([
+    action.preconditions(deps.context, call.with),
+    readReplicationPreconditions(deps.context, action.grants),
+  ]);
   const withoutProof = action.withoutProof?.(deps.context, call.with);
   return {
     clusterId: identity?.clusterId,
-    preconditions,
+    preconditions: facts.flat(),
     explain: action.explain(call.with, deps.context),
     withoutProof,
     team: deps.team?.(),

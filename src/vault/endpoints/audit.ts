@@ -12,6 +12,8 @@ export type AuditDevice = {
   readonly isExecutable?: true;
   /** Its file is `discard` or `/dev/null`, so it keeps nothing. */
   readonly isDiscarded?: true;
+  /** Performance replication leaves it out. */
+  readonly isLocal?: true;
 };
 
 const Options = z.object({
@@ -23,6 +25,10 @@ const Options = z.object({
   path: z.string().optional(),
 });
 
+function hasExecuteBit(mode = ""): boolean {
+  return /[1357]/u.test(mode.slice(-3));
+}
+
 function keepsNothing({ file_path, path }: z.infer<typeof Options>): boolean {
   return /^(?:discard|\/dev\/null)$/iu.test(file_path ?? path ?? "");
 }
@@ -32,20 +38,22 @@ export const sysAudit: Endpoint<readonly AuditDevice[]> = {
   path: "sys/audit",
   token: "read",
   pace: { ...PACE.rare, cue: { metric: "audit_*__log_request_count", by: "growth" } },
-  answer: enveloped(z.record(z.string(), z.object({ type: z.string(), options: Options.nullish() }))).transform(
-    (devices) =>
-      Object.entries(devices).map(([path, { type, options }]) => {
-        const isPartial = (options?.filter ?? "") !== "" || options?.fallback === "true";
-        const isExecutable = type === "file" && /[1357]/u.test(options?.mode?.slice(-3) ?? "");
-        const isDiscarded = type === "file" && keepsNothing(options ?? {});
-        return {
-          path,
-          type,
-          ...(isPartial && { isPartial }),
-          ...(isExecutable && { isExecutable }),
-          ...(isDiscarded && { isDiscarded }),
-        };
-      }),
+  answer: enveloped(
+    z.record(z.string(), z.object({ type: z.string(), local: z.boolean().nullish(), options: Options.nullish() })),
+  ).transform((devices) =>
+    Object.entries(devices).map(([path, { type, local, options }]) => {
+      const isPartial = (options?.filter ?? "") !== "" || options?.fallback === "true";
+      const isExecutable = type === "file" && hasExecuteBit(options?.mode);
+      const isDiscarded = type === "file" && keepsNothing(options ?? {});
+      return {
+        path,
+        type,
+        ...(isPartial && { isPartial }),
+        ...(isExecutable && { isExecutable }),
+        ...(isDiscarded && { isDiscarded }),
+        ...(local === true && { isLocal: local }),
+      };
+    }),
   ),
 };
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { askAction, changed } from "../ask-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
+import { replicating } from "../replicating.ts";
 
 const disable = askAction("vault.audit-disable", { device: "file" });
 const well = (): FakeCluster => createFakeCluster(["active", "standby", "standby"]);
@@ -32,6 +33,17 @@ describe("vault.audit-disable", () => {
     };
     const { text } = await askAction("vault.audit-disable", { device: "file" }, { pause }).fact(fake, "another");
     expect(text).toContain("Unless socket/ is really being written, Vault refuses EVERY request");
+  });
+
+  it.each([
+    { replication: "performance", local: "socket/", breaks: ["shared"] },
+    { replication: "performance", local: "file/", breaks: [] },
+    { replication: "dr", local: "socket/", breaks: [] },
+  ])("counts only shared devices where that matters: %j", async ({ replication, local, breaks }) => {
+    const fake = well();
+    const devices = ["file/", "socket/"].map((path) => [path, { type: "file", local: path === local }]);
+    fake.answers.set("sys/audit", { data: Object.fromEntries(devices) });
+    expect(await disable.broken(replicating(fake, { [replication]: "primary" }))).toEqual(breaks);
   });
 
   const refusals: readonly { name: string; fake: () => FakeCluster; breaks: string[] }[] = [
