@@ -22,11 +22,13 @@ type OpenPeopleOptions = Pick<Sources, "keepsUnreadGroups"> & {
 
 /** Makes no request and loads nothing of Slack until a person has to be identified. */
 export function openPeople({ config, env, logger, ...more }: OpenPeopleOptions): People {
-  const { slack } = config();
+  const { slack, signIn } = config();
   const clocks = { clock: systemClock, steady: steadyClock };
   return createPeople({
     ...more,
     env,
+    clock: systemClock,
+    sessionKey: signIn?.sessionKey,
     access: () => config().access,
     slack:
       slack === undefined

@@ -7,6 +7,7 @@ import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import type { Collector } from "../exporter/collector.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import type { Logger } from "../lib/logger.ts";
+import { readPersonalTokens } from "../people/identity/personal-tokens.ts";
 import { askedFirst } from "../people/lookup/on-call.ts";
 import type { People } from "../people/lookup/people.ts";
 import type { Runbooks } from "../runbook/catalog/load.ts";
@@ -61,6 +62,8 @@ export async function openSlack(parts: SlackParts): Promise<SlackBot> {
     silencer: openSilencer(parts),
     identify: people.bySlack,
     accountOf: people.slackAccount,
+    refreshPersonalTokens: async () =>
+      void (await readPersonalTokens(reloadable.config.current().access.people, { env })),
     forgetGroups: people.forgetSlack,
     approvers: async (gate) => await slackApprovers(people, gate, reloadable.config.current().access.groups),
     memberOf: ({ id }) => people.memberOf(id),

@@ -40,6 +40,15 @@ function checkPerson(person: PersonEntry, path: DocumentPath, config: Config): r
             `"${surface}:" is reserved for the ids of people who are not listed`,
           ),
         ]),
+    ...(person.tokenExpires !== undefined && person.token === undefined
+      ? [
+          configError(
+            [...path, "tokenExpires"],
+            "choice",
+            "only a personal token can expire: give `token`, or remove this",
+          ),
+        ]
+      : []),
     ...checkIds(person, path, access),
     ...checkSubject(person, path, config),
   ];

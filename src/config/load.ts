@@ -2,6 +2,7 @@ import type { Clock } from "../lib/clock.ts";
 import { keepLastGood, type LastGood } from "../lib/document/last-good.ts";
 import { readDocument, sortFindings, unreadableFile } from "../lib/document/read-document.ts";
 import { errorCode } from "../lib/failure.ts";
+import { readPersonalToken } from "../lib/files/read-secret.ts";
 import { formatFinding, type Finding } from "../lib/finding.ts";
 import { checkAccess } from "./check-access.ts";
 import { checkCalls } from "./check-calls.ts";
@@ -118,6 +119,8 @@ async function judge(filled: Filled, { env, readers, alsoJudge }: Source, file: 
   if (filled.problems.some(({ severity }) => severity === "error")) return filled;
   const placed = await placeStore(filled.config.store, { file, address: filled.address, env, readers });
   const config = { ...filled.config, store: placed.store };
+  // So that every subcommand recognises them in what people type.
+  await Promise.all(config.access.people.map(async ({ token }) => await readPersonalToken(token, { env, readers })));
   const problems = [
     ...filled.problems,
     ...placed.problems,

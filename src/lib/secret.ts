@@ -55,7 +55,7 @@ const FORMS: readonly SecretForm[] = [
 /** Also a token that directly follows other text, such as `%20`. Its capitals tell it from a name like `archvs.example`. */
 const WIDER_FORMS: readonly SecretForm[] = [
   { name: "Vault token", form: /hv[sbr]\.(?=[\w-]*[A-Z])[\w-]{20,}/gu },
-  { name: "sealwatch token", form: /\bswp_[\w-]{43}/gu },
+  { name: "sealwatch token", form: /\bswp_[\w-]{43,}/gu },
   ...FORMS,
 ];
 
@@ -75,8 +75,30 @@ export const LABELLED_FORMS: readonly SecretForm[] = [
   { name: "one-time password", form: new RegExp(String.raw`(?<=\botp${GAP})[a-z0-9]{24,28}\b`, "giu") },
 ];
 
+/** A shorter personal token could be guessed, so it identifies no one. */
+export const MIN_PERSONAL_TOKEN_LENGTH = 32;
+
+/** The personal tokens that this process has read. They may have any form, so only their text identifies them. */
+const personalTokenCache = new Set<string>();
+
+/** From now on `findSecret` and `redact` recognise this token, also as a URL, JSON or Slack escapes it. */
+export function rememberPersonalToken(token: Secret): void {
+  if (token.reveal().length < MIN_PERSONAL_TOKEN_LENGTH) return;
+  // A double click selects base64 without its padding.
+  const text = token.reveal().replace(/={1,2}$/u, "");
+  const inSlack = text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+  for (const spelling of [text, encodeURIComponent(text), JSON.stringify(text).slice(1, -1), inSlack])
+    personalTokenCache.add(spelling);
+}
+
+/** The remembered personal tokens in a text. NEVER show the result. */
+export function findPersonalTokens(text: string): readonly string[] {
+  return [...personalTokenCache].filter((token) => text.includes(token));
+}
+
 /** Names the first kind of secret found in a text ("Vault token", "key share" …). Never gives the text itself. */
 export function findSecret(text: string): string | undefined {
+  if (findPersonalTokens(text).length > 0) return "sealwatch token";
   return findIn(WIDER_FORMS, text) ?? findIn(LABELLED_FORMS, text);
 }
 
@@ -91,7 +113,11 @@ function findIn(forms: readonly SecretForm[], text: string): string | undefined 
 
 /** Replaces every secret-like form by `<redacted …>`. The last line of defence: nothing secret should get here. */
 export function redact(text: string): string {
-  const named = WIDER_FORMS.reduce((held, { name, form }) => held.replaceAll(form, `<redacted ${name}>`), text);
+  const known = findPersonalTokens(text).reduce(
+    (held, token) => held.replaceAll(token, "<redacted sealwatch token>"),
+    text,
+  );
+  const named = WIDER_FORMS.reduce((held, { name, form }) => held.replaceAll(form, `<redacted ${name}>`), known);
   const redacted = LABELLED_FORMS.reduce((held, { form }) => held.replaceAll(form, REDACTED), named);
   // Removing one secret can expose another that was directly attached to it.
   return redacted === text ? text : redact(redacted);

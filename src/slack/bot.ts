@@ -53,6 +53,8 @@ type Services = {
   readonly accountOf?: (memberId: string) => Promise<Told<SlackAccount>>;
   /** Clears the cache of user groups; called when Slack reports a change. */
   readonly forgetGroups?: () => void;
+  /** Reads the personal tokens again, so that one that was just replaced is recognised when it is pasted. */
+  readonly refreshPersonalTokens?: () => Promise<void>;
   /** Whether one person may currently bypass a gate; default: no. */
   readonly breakGlass?: () => boolean;
   /** Why runs cannot be read or written at the moment; undefined if they can. */

@@ -20,6 +20,7 @@ type EventBody = z.infer<typeof EventBody>;
 /** Handles an event that is already acked. Ignores duplicates, and events from people outside our organisation. */
 export async function handleEvent(admission: Admission, body: unknown): Promise<void> {
   const heard = EventBody.parse(body);
+  await admission.bot.refreshPersonalTokens?.();
   const act = actionFor(admission, heard);
   if (act === undefined) return;
   if ((await workspaceRefusal(admission, body)) !== undefined) return;

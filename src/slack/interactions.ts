@@ -192,6 +192,7 @@ async function ifAdmitted<T>(
 ): Promise<T> {
   const { logger, whyNoRuns } = listening.bot;
   try {
+    await listening.bot.refreshPersonalTokens?.();
     const refusal = await workspaceRefusal(listening, body);
     return refusal === undefined ? await handle() : explain(refusal);
   } catch (error) {

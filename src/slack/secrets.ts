@@ -1,4 +1,4 @@
-import { LABELLED_FORMS } from "../lib/secret.ts";
+import { findPersonalTokens, LABELLED_FORMS } from "../lib/secret.ts";
 
 /**
  * A pattern for a secret in a chat message. People paste logs, digests and ids all night, and false alarms cost their
@@ -36,6 +36,7 @@ const FORMS: readonly Form[] = [
 
 /** The kind of the first secret in a message, never the secret itself. What was there before an edit is skipped. */
 export function findPastedSecret(text: string, before = ""): string | undefined {
+  if (findPersonalTokens(text).some((token) => !before.includes(token))) return "sealwatch token";
   return FORMS.find(({ form, counts }) =>
     [...text.matchAll(form)].some(
       ({ 0: match, index }) => !before.includes(match) && counts(match, lineAt(text, index)),

@@ -100,6 +100,7 @@ function openPeople(apiUrl: string, now: () => number): People {
   const directory = createSlackDirectory({ botToken: new Secret(BOT_TOKEN), apiUrl, logger: silentLogger });
   const clock = { now };
   return createPeople({
+    clock,
     access: () => access,
     slack: createFreshSlackDirectory({ directory, clock, steady: clock, logger: silentLogger }),
     idTokens: () => missing(),

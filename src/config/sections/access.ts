@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { parseIsoTime } from "../../lib/iso-time.ts";
 import { NOBODY, Role } from "../../people/access/person.ts";
 import { Interval } from "../../runbook/schema.ts";
 import { checkHttpClient, connectionKeys, Headers } from "./http-client.ts";
@@ -22,6 +23,11 @@ export const PersonEntry = z.strictObject({
   token: SecretSource.optional().describe(
     "Their personal token, of at least 32 random characters. With `signIn`, it identifies them without a provider.",
   ),
+  tokenExpires: z
+    .string()
+    .refine((text) => parseIsoTime(text) !== undefined, "a date like 2027-03-31, or a time like 2027-03-31T18:00:00Z")
+    .optional()
+    .describe("When `token` and its sessions expire: a date (at 00:00 UTC), or a time with its zone. Default: never."),
   email: z.string().min(1).optional().describe("Their e-mail address in PagerDuty or Opsgenie, for `groups[].onCall`."),
   groups: z.array(z.string().min(1)).default([]).describe("Names of the groups that they belong to."),
 });

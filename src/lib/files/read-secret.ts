@@ -1,7 +1,7 @@
 import { EncodingError } from "../decode-text.ts";
 import { FailureError, type FailureReason } from "../failure.ts";
 import { FileTooLargeError } from "../file-too-large.ts";
-import { Secret } from "../secret.ts";
+import { rememberPersonalToken, Secret } from "../secret.ts";
 import { readText } from "./read-text.ts";
 
 type SecretSource = { readonly file: string } | { readonly env: string };
@@ -33,6 +33,16 @@ export async function readToken(source: SecretSource, environment: SecretEnviron
   const sendable = "file" in source ? /^[!-~]+$/u : /^[ -~]+$/u;
   if (sendable.test(token.reveal())) return token;
   throw failure(source, "invalid-answer", "it holds more than a token; write only the token into it, without spaces");
+}
+
+/** Undefined if it cannot be read. Once read, it is refused in input and redacted in output. */
+export async function readPersonalToken(
+  source: SecretSource | undefined,
+  environment: SecretEnvironment,
+): Promise<Secret | undefined> {
+  const token = source && (await readToken(source, environment).catch(() => undefined));
+  if (token !== undefined) rememberPersonalToken(token);
+  return token;
 }
 
 /** Reads a secret that is a JSON document, as the key of a Google service account is. */

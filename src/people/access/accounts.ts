@@ -1,7 +1,7 @@
 /*
  * SAFETY: one human, one vote. Names and ids change with the configuration, so people are compared by their accounts.
  * An account is `KIND:VALUE`. The kinds are the keys of a listed person (`slack`, `cli`, `oidc`, `email`), an ID token's
- * `sub`, and `user` for a name that a provider or Slack shows.
+ * `sub`, `token` for a personal token, and `user` for a name that a provider or Slack shows.
  */
 import type { Identity } from "./identity.ts";
 import { NOBODY, type Person } from "./person.ts";
@@ -24,7 +24,7 @@ export function splitAccount(account: string): readonly [kind: string, value: st
 /** They share their id or an account, in any letter case. */
 export function isSame(one: Person, other: Person): boolean {
   const share = (kinds: readonly string[]): boolean => overlap(valuesOf(one, kinds), valuesOf(other, kinds));
-  return fold(one.id) === fold(other.id) || [["slack"], ["cli"], ["oidc", "sub", "email"]].some(share);
+  return fold(one.id) === fold(other.id) || [["slack"], ["cli"], ["token"], ["oidc", "sub", "email"]].some(share);
 }
 
 /** Also true if one of them is not listed, and nothing tells the two apart. */

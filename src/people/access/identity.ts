@@ -11,6 +11,8 @@ export const Identity = z.object({
   aliases: z.array(z.string()).optional(),
   /** Those of the configured groups' claims that the person has. */
   claims: z.array(z.object({ name: z.string().optional(), value: z.string() })),
+  /** Of a personal token. No session outlasts it. */
+  expiresAt: z.number().optional(),
   /** The names of the claims that the issuer sent, for display. */
   received: z.string().optional(),
   /** Clauses that say why the person may lack a group. */

@@ -1,40 +1,90 @@
-import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
+import { createHash, createHmac, randomBytes, timingSafeEqual } from "node:crypto";
+import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { readToken, type SecretEnvironment } from "../../lib/files/read-secret.ts";
-import { Secret } from "../../lib/secret.ts";
+import { readPersonalToken, readSecret, type SecretEnvironment } from "../../lib/files/read-secret.ts";
+import { formatMinute, parseIsoTime } from "../../lib/iso-time.ts";
+import { MIN_PERSONAL_TOKEN_LENGTH, Secret } from "../../lib/secret.ts";
 import type { Identity } from "../access/identity.ts";
 
-type Holder = { readonly name: string; readonly token?: Parameters<typeof readToken>[0] | undefined };
+type SecretSource = Parameters<typeof readSecret>[0];
 
-/** A shorter token could be guessed, so it identifies no one. */
-const SHORTEST = 32;
+export type TokenHolder = {
+  readonly name: string;
+  readonly token?: SecretSource | undefined;
+  readonly tokenExpires?: string | undefined;
+};
 
-/** The prefix lets `findSecret` recognise a token that is pasted into a note or a message. */
+/** The prefix lets `findSecret` recognise a token even in a process that cannot read its file. */
 export function newPersonalToken(): Secret {
   return new Secret(`swp_${randomBytes(32).toString("base64url")}`);
 }
 
-/**
- * The listed person whose token this is. Tokens are read at each use, so deleting a file revokes its token. Undefined if
- * it is no one's; throws `FailureError` if it is too short or is shared, because one human would then have two votes.
- */
-export async function findTokenHolder(
-  token: Secret,
-  people: readonly Holder[],
+type HeldToken = { readonly holder: TokenHolder; readonly token: Secret };
+
+/** Tokens are read at each use, so deleting a file revokes its token. */
+export async function readPersonalTokens(
+  people: readonly TokenHolder[],
   environment: SecretEnvironment,
-): Promise<Identity | undefined> {
-  const matches = await Promise.all(
-    people.map(async ({ name, token: source }) => {
-      const own = source && (await readToken(source, environment).catch(() => undefined));
-      return own !== undefined && timingSafeEqual(digest(own), digest(token)) ? [name] : [];
-    }),
+): Promise<readonly HeldToken[]> {
+  const read = await Promise.all(
+    people.map(async (holder) => ({ holder, token: await readPersonalToken(holder.token, environment) })),
   );
-  const [name, ...others] = matches.flat();
-  if (name === undefined) return undefined;
+  return read.flatMap(({ holder, token }) => (token === undefined ? [] : { holder, token }));
+}
+
+/**
+ * The listed person whose token this is; undefined if it is no one's. Throws `FailureError` if it is too short, has
+ * expired, or is shared, because one human would then have two votes.
+ */
+export function findTokenHolder(token: Secret, held: readonly HeldToken[], clock: Clock): Identity | undefined {
+  const [holder, ...others] = holdersOf(token, held);
+  if (holder === undefined) return undefined;
   if (others.length > 0) throw tokenRefused("several people have it; give each a token of their own");
-  if (token.reveal().length < SHORTEST)
-    throw tokenRefused(`it has fewer than ${SHORTEST} characters; make one with \`openssl rand -hex 24\``);
-  return { via: "token", sub: name, subject: name, claims: [] };
+  if (token.reveal().length < MIN_PERSONAL_TOKEN_LENGTH)
+    throw tokenRefused(
+      `it has fewer than ${MIN_PERSONAL_TOKEN_LENGTH} characters; make one with \`echo swp_$(openssl rand -hex 24)\``,
+    );
+  const expired = describeExpired(holder, clock);
+  if (expired !== undefined) throw tokenRefused(`it ${expired}`);
+  return { via: "token", sub: holder.name, subject: holder.name, claims: [], expiresAt: tokenExpiry(holder) };
+}
+
+function holdersOf(token: Secret, held: readonly HeldToken[]): readonly TokenHolder[] {
+  return held.filter((each) => timingSafeEqual(digest(each.token), digest(token))).map(({ holder }) => holder);
+}
+
+export function tokenExpiry({ tokenExpires = "" }: TokenHolder): Timestamp | undefined {
+  return parseIsoTime(tokenExpires);
+}
+
+/** Undefined while the token is valid. */
+export function describeExpired(holder: TokenHolder, clock: Clock): string | undefined {
+  const expiry = tokenExpiry(holder);
+  if (expiry === undefined || clock.now() < expiry) return undefined;
+  return `expired at ${formatMinute(expiry)} UTC; ask for a new token and a later tokenExpires`;
+}
+
+/**
+ * Each holder's accounts, which outlast a change of name: one for where the token is kept, and one for the token. Runs
+ * store them, so the second is keyed: without the session key, no guess at a token can be tested against it.
+ */
+export async function readTokenAccounts(
+  people: readonly TokenHolder[],
+  sessionKey: SecretSource | undefined,
+  environment: SecretEnvironment,
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const held = await readPersonalTokens(people, environment);
+  if (held.length === 0) return new Map();
+  const key = sessionKey && (await readSecret(sessionKey, environment).catch(() => undefined));
+  const accountsOf = ({ holder, token }: HeldToken): readonly string[] =>
+    [
+      createHash("sha256").update(JSON.stringify(holder.token)),
+      ...(key === undefined ? [] : [createHmac("sha256", key.reveal()).update(`personal token:${token.reveal()}`)]),
+    ].map((hash) => `token:${hash.digest("hex").slice(0, 16)}`);
+  // A shared token identifies no one, and must not make two people one.
+  const byToken = Map.groupBy(held, ({ token }) => token.reveal());
+  const own = [...byToken.values()].filter(({ length }) => length === 1).flat();
+  return new Map(own.map((each) => [each.holder.name, accountsOf(each)]));
 }
 
 export function tokenRefused(why: string): FailureError {

@@ -79,7 +79,12 @@ export function createSessions(options: SessionsOptions): Sessions {
     return session;
   };
   return {
-    begin: (identity) => ({ id: newId(), identity, beganAt: clock.now(), expiresAt: clock.now() + lengthMs }),
+    begin: (identity) => ({
+      id: newId(),
+      identity,
+      beganAt: clock.now(),
+      expiresAt: Math.min(clock.now() + lengthMs, identity.expiresAt ?? Infinity),
+    }),
     write: async (purpose, session) => await sign(purpose, session, session.expiresAt),
     read: accept,
     end: async ({ id, expiresAt }) => await memory.put(`signed-out:${id}`, String(expiresAt)),

@@ -1,6 +1,8 @@
+import type { SecretEnvironment } from "../../lib/files/read-secret.ts";
 import { listedAccounts, splitAccount } from "../access/accounts.ts";
 import type { Actor, Login, Person } from "../access/person.ts";
 import { evaluate, findListed, type Evidence, type ListedPerson } from "../access/roster.ts";
+import { readTokenAccounts, type TokenHolder } from "../identity/personal-tokens.ts";
 import type { FreshSlackDirectory } from "../identity/slack-cache.ts";
 import { isOnCall, readSchedules, type ReadOnCall } from "./on-call.ts";
 import type { AccessSettings } from "./settings.ts";
@@ -11,6 +13,9 @@ export type Sources = {
   readonly access: () => AccessSettings;
   /** Undefined when no Slack is configured. */
   readonly slack: FreshSlackDirectory | undefined;
+  /** Where personal tokens with `{ env }` are looked up; empty by default. */
+  readonly env?: SecretEnvironment["env"];
+  readonly sessionKey?: TokenHolder["token"];
   /** Default: no schedule is read, and none grants anything. */
   readonly onCall?: ReadOnCall;
   /**
@@ -22,18 +27,22 @@ export type Sources = {
 
 /** Who has this login now, with their role and groups. `known` is who they are if the list does not have them. */
 export async function identify(sources: Sources, known: Person, login: Login): Promise<Actor> {
-  const { access, slack, onCall, keepsUnreadGroups = false } = sources;
+  const { access, slack, onCall, env = {}, sessionKey, keepsUnreadGroups = false } = sources;
   const [kind, value] = splitAccount(login.account);
-  const [found, schedules] = await Promise.all([
+  const [found, schedules, tokenAccounts] = await Promise.all([
     kind === "slack"
       ? askSlack(access(), value, slack)
       : askSlackAboutListed(access(), findOwner(access(), login), slack),
     readSchedules(access(), onCall),
+    readTokenAccounts(access().people, sessionKey, { env }),
   ]);
   // Read again: a reload may have happened meanwhile. A user group that it added grants nothing yet.
   const roster = access();
   const listed = findOwner(roster, login);
-  const person = listed === undefined ? withSlackName(known, value, found.name) : asListed(known, listed);
+  const person =
+    listed === undefined
+      ? withSlackName(known, value, found.name)
+      : asListed(known, listed, tokenAccounts.get(listed.name));
   if (found.barred !== undefined)
     return { ...person, role: undefined, groups: [], standing: { source: undefined, untold: [found.barred] } };
   const evidence: Evidence = {
@@ -59,8 +68,12 @@ function findOwner(access: AccessSettings, { account }: Login): ListedPerson | u
   return access.people.find(({ name }) => name === account);
 }
 
-function asListed({ accounts = [] }: Person, listed: ListedPerson): Person {
-  return { id: listed.name, name: listed.name, accounts: [...new Set([...accounts, ...listedAccounts(listed)])] };
+function asListed({ accounts = [] }: Person, listed: ListedPerson, ofToken: readonly string[] = []): Person {
+  return {
+    id: listed.name,
+    name: listed.name,
+    accounts: [...new Set([...accounts, ...listedAccounts(listed), ...ofToken])],
+  };
 }
 
 /** Users choose their own display names (anyone can be "alice"), so the member id is always shown too. */

@@ -1,5 +1,5 @@
+import type { Clock } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
-import type { SecretEnvironment } from "../../lib/files/read-secret.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import type { Secret } from "../../lib/secret.ts";
 import { identityAccounts } from "../access/accounts.ts";
@@ -15,7 +15,7 @@ import {
 } from "../access/roster.ts";
 import type { SlackAccount, Told } from "../access/sources.ts";
 import type { IdTokens, OidcSettings, ReadUserinfo } from "../identity/id-tokens.ts";
-import { findTokenHolder, tokenRefused } from "../identity/personal-tokens.ts";
+import { describeExpired, findTokenHolder, readPersonalTokens, tokenRefused } from "../identity/personal-tokens.ts";
 import type { FreshSlackDirectory } from "../identity/slack-cache.ts";
 import { identify, type Sources } from "./identify.ts";
 import { isOnCall, readSchedules, type ReadOnCall } from "./on-call.ts";
@@ -58,8 +58,7 @@ export type People = {
 
 type PeopleOptions = Sources & {
   readonly idTokens: (oidc: OidcSettings) => IdTokens;
-  /** Where personal tokens with `{ env }` are looked up; empty by default. */
-  readonly env?: SecretEnvironment["env"];
+  readonly clock: Clock;
 };
 
 /** A person who is not listed is identified by their Slack, terminal or OIDC id, and has only what groups grant. */
@@ -80,7 +79,7 @@ export function createPeople(options: PeopleOptions): People {
   };
   const byIdentity = async (identity: Identity): Promise<Actor> => {
     const { via, sub, subject, claims, untold = [] } = identity;
-    if (via === "token") return await identify(options, { id: subject, name: subject }, { account: subject });
+    if (via === "token") return await identifyTokenSession(subject, options);
     const person = { id: `oidc:${sub}`, name: subject, accounts: identityAccounts(identity) };
     const { standing, ...actor } = await identify(options, person, { account: `${via}:${subject}`, claims });
     return { ...actor, standing: { source: standing?.source, untold: [...untold, ...(standing?.untold ?? [])] } };
@@ -129,11 +128,28 @@ function personOf(listed: ListedPerson | undefined, surface: Surface, id: string
 }
 
 /** Undefined if the token may be an ID token instead. */
-async function identifyHolder(token: Secret, { access, env = {} }: PeopleOptions): Promise<Identity | undefined> {
+async function identifyHolder(
+  token: Secret,
+  { access, clock, env = {} }: PeopleOptions,
+): Promise<Identity | undefined> {
   const { people, oidc } = access();
-  const holder = await findTokenHolder(token, people, { env });
+  const holder = findTokenHolder(token, await readPersonalTokens(people, { env }), clock);
   if (holder !== undefined || oidc !== undefined || people.every((person) => person.token === undefined)) return holder;
   throw tokenRefused("no person has it; ask for a new one");
+}
+
+/** The expiry may have been set or moved since the session began. */
+async function identifyTokenSession(name: string, options: PeopleOptions): Promise<Actor> {
+  const actor = await identify(options, { id: name, name }, { account: name });
+  const holder = options.access().people.find((person) => person.name === name);
+  const expired = holder && describeExpired(holder, options.clock);
+  if (expired === undefined) return actor;
+  return {
+    ...actor,
+    role: undefined,
+    groups: [],
+    standing: { source: undefined, untold: [`the personal token ${expired}`] },
+  };
 }
 
 function oidcOf({ oidc }: AccessSettings): OidcSettings {

@@ -1,6 +1,6 @@
-import type { HttpSettings } from "../../lib/http-settings.ts";
 import type { ListedGroup, ListedPerson } from "../access/roster.ts";
 import type { OidcSettings } from "../identity/id-tokens.ts";
+import type { TokenHolder } from "../identity/personal-tokens.ts";
 import type { OnCallSchedule } from "../identity/schedules.ts";
 
 export type GroupSettings = ListedGroup & {
@@ -10,7 +10,7 @@ export type GroupSettings = ListedGroup & {
 
 /** The section `access` of the configuration: the roster, with the sources that identify its people. */
 export type AccessSettings = {
-  readonly people: readonly (ListedPerson & { readonly token?: HttpSettings["token"] })[];
+  readonly people: readonly (ListedPerson & TokenHolder)[];
   readonly groups: readonly GroupSettings[];
   readonly oidc?: OidcSettings | undefined;
 };

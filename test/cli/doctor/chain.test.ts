@@ -147,3 +147,15 @@ describe("an Alertmanager that hides its URLs", () => {
     expect(server.received.filter(({ method }) => method === "POST")).toEqual([]);
   });
 });
+
+it("warns of personal tokens that have expired or will soon", async () => {
+  const people = [-1, 13, 15].map((days) => ({
+    name: `in${days}`,
+    token,
+    tokenExpires: new Date(Date.now() + days * 86_400_000).toISOString(),
+  }));
+
+  expect(await judge({ access: { people: [...people, { name: "never", token }] } })).toEqual(
+    matching(/^warning sign-in: .*expired/u, /^warning sign-in: .*expires/u, /^ok sign-in/u),
+  );
+});

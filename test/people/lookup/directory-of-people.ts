@@ -61,6 +61,7 @@ export function openPeopleWorld(access: unknown, { hasSlack = true, keepsUnreadG
       })),
   };
   const people = createPeople({
+    clock,
     access: () => config,
     keepsUnreadGroups,
     slack: hasSlack ? createFreshSlackDirectory({ directory, clock, steady, logger }) : undefined,

@@ -28,6 +28,7 @@ function peopleOver(slack: Pick<SlackStandIn, "apiUrl">) {
   const { logger, entries } = recordingLogger();
   const directory = createSlackDirectory({ botToken: new Secret(BOT_TOKEN), apiUrl: slack.apiUrl, logger });
   const people = createPeople({
+    clock,
     access: () => access,
     slack: createFreshSlackDirectory({ directory, clock, steady: clock, logger }),
     idTokens: () => {

@@ -1,7 +1,8 @@
+import { systemClock } from "../../../app/system.ts";
 import type { Config } from "../../../config/schema.ts";
 import type { Env } from "../../settings.ts";
 import type { Verdict } from "../../verdict.ts";
-import { judgeIssuer, judgeOnCall, judgeSlack } from "./people.ts";
+import { checkTokenExpiry, judgeIssuer, judgeOnCall, judgeSlack } from "./people.ts";
 
 /** `rule` appears in the report and in the JSON output: never rename one. */
 export type ChainVerdict = Verdict & { readonly rule: string };
@@ -32,6 +33,7 @@ export async function judgeChain(config: Config, options: ChainOptions): Promise
     ...under("slack", slack),
     ...under("oidc", issuer),
     ...under("on-call", onCall),
+    ...under("sign-in", checkTokenExpiry(config, systemClock.now())),
   ];
   if (testAlert === undefined) return verdicts;
   const isBroken = (rule: string): boolean => verdicts.some((each) => each.rule === rule && each.level === "problem");

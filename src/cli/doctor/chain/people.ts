@@ -1,7 +1,10 @@
 import type { Config } from "../../../config/schema.ts";
 import type { OnCall } from "../../../config/sections/access.ts";
+import type { Timestamp } from "../../../lib/clock.ts";
 import { abortable } from "../../../lib/deadline.ts";
 import { refusal, toFailure } from "../../../lib/failure.ts";
+import { formatMinute } from "../../../lib/iso-time.ts";
+import { tokenExpiry } from "../../../people/identity/personal-tokens.ts";
 import type { Env } from "../../settings.ts";
 import { checkSlackApp } from "../../subcommands/slack-check.ts";
 import { failed, ok, warning, type Verdict } from "../../verdict.ts";
@@ -63,4 +66,17 @@ export async function judgeOnCall({ access: { groups, people } }: Config, env: E
   };
   const found = await Promise.all(groups.flatMap(({ name, onCall }) => (onCall ? [judge(name, onCall)] : [])));
   return [...Map.groupBy(found, ({ cause }) => cause).values()].flatMap(([first]) => first?.verdict ?? []);
+}
+
+const TOKEN_WARNING_MS = 14 * 24 * 3_600_000;
+
+export function checkTokenExpiry({ access: { people } }: Config, now: Timestamp): readonly Verdict[] {
+  return people.flatMap((person) => {
+    const expiry = tokenExpiry(person);
+    if (expiry === undefined) return [];
+    const text = `the token of ${person.name} ${now < expiry ? "expires" : "expired"} at ${formatMinute(expiry)} UTC`;
+    return expiry - now > TOKEN_WARNING_MS
+      ? ok(text)
+      : warning(text, "replace it, set a later tokenExpires, and reload");
+  });
 }
