@@ -33,9 +33,10 @@ names:
   is_seen: found.state == "there"
   is_explained: found.problem in ["pki-expiry-imminent", "token-expiry-imminent", "mount-unavailable"]
   hangs: has(steps.waiting) && steps.waiting.stuck > 0
+  is_ambiguous: hangs && size(steps.waiting.candidates) > 0
   has_mount: has(steps.status)
   mount: "has_mount ? steps.status.mount : hangs ? steps.waiting.mount : found.mount"
-  target: 'mount == "" ? "the cause" : mount'
+  target: 'mount == "" || is_ambiguous ? "the cause" : mount'
   plugin: 'has_mount ? steps.status.type : ""'
   backend: 'has_mount && steps.status.backend != "" ? steps.status.backend : "its backend"'
   connection: 'has_mount && steps.status.connection != "" ? steps.status.connection : "CONNECTION"'
@@ -94,7 +95,7 @@ steps:
     onFailure: continue
   - id: status
     title: Ask the mount
-    when: found.mount != "" || hangs
+    when: (found.mount != "" || hangs) && !is_ambiguous
     check: vault.mount-status
     with: { mount: "${hangs ? steps.waiting.mount : found.mount}" }
     onFailure: continue
@@ -125,6 +126,9 @@ steps:
       - when: from_status
         say: >
           *Cause:* ${steps.status.finding}
+      - elseWhen: is_ambiguous
+        say: >
+          Requests wait for the backend of one of ${steps.waiting.candidates}. Vault does not report their namespace.
       - elseWhen: hangs
         say: >
           *Cause:* requests to `${mount}` wait for ${backend}, the oldest for ${steps.waiting.oldest}.

@@ -45,7 +45,7 @@ export const clusterClientProblems = defineCheck({
     const wanted = asPrefix(typed);
     const found = OF_CLIENTS.flatMap((name) =>
       [...judgement.problems, ...judgement.consequences].filter(
-        (each) => each.name === name && concerns(placeOf(each, judgement), wanted),
+        (each) => each.name === name && (isOfUnknownMount(each) || concerns(placeOf(each, judgement), wanted)),
       ),
     );
     const [first] = found;
@@ -67,6 +67,11 @@ export const clusterClientProblems = defineCheck({
     return { state, problem: "", mount: wanted, says, helps: "", quota: "", others: 0 };
   },
 });
+
+/** Requests that hang in an unknown namespace may be those of the wanted mount. */
+function isOfUnknownMount({ name, mount }: FoundProblem): boolean {
+  return name === "mount-slow" && mount === undefined;
+}
 
 function placeOf({ name, node, mount }: FoundProblem, { clients }: Judgement): string {
   const canary = name === "canary-failing" ? clients?.canaries.find((each) => each.name === node) : undefined;

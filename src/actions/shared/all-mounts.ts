@@ -17,12 +17,14 @@ export const ALL_MOUNTS_WITHIN_MS = 60_000;
 
 const MAX_NAMESPACES = 100;
 
+export type MountInNamespace = Mount & { readonly namespace: string };
+
 /** The paths of `mounts` begin with their namespace. `unread` has the API paths that were refused or left out. */
-export type AllMounts = { readonly mounts: readonly Mount[]; readonly unread: readonly string[] };
+export type AllMounts = { readonly mounts: readonly MountInNamespace[]; readonly unread: readonly string[] };
 
 /** The secrets engines and auth methods of the token's namespace, and of those below it. */
 export async function readAllMounts(context: ActionContext, active: VaultNode): Promise<AllMounts> {
-  const mounts: Mount[] = [];
+  const mounts: MountInNamespace[] = [];
   const unread: string[] = [];
   const namespaces = [""];
   for (const [index, namespace] of namespaces.entries()) {
@@ -38,7 +40,7 @@ export async function readAllMounts(context: ActionContext, active: VaultNode): 
         table.path,
         async () => await active.read(inNamespace(namespace, table), nodeRead(context)),
       );
-      mounts.push(...found.map((mount) => ({ ...mount, path: namespace + mount.path })));
+      mounts.push(...found.map((mount) => ({ ...mount, namespace, path: namespace + mount.path })));
     }
     namespaces.push(
       ...(await read("sys/namespaces", async () => await readChildNamespaces(context, active, namespace))),
