@@ -1,6 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { clientSideOf } from "./clients/expiring.ts";
 import type { FactName, Facts } from "./facts/index.ts";
+import { explainMissing } from "./facts/missing-metrics.ts";
 import type { FoundProblem, Judgement, UnknownProblem } from "./judgement.ts";
 import { leaderOf } from "./lead.ts";
 import { yieldToSeals } from "./on-purpose.ts";
@@ -71,7 +72,7 @@ export function judge(
 
 type Verdict = {
   readonly findings: readonly Finding[];
-  readonly untold?: Omit<UnknownProblem, "name">;
+  readonly untold?: Omit<UnknownProblem, "name"> | undefined;
 };
 
 function examine(problem: Problem, seen: Seen): Verdict {
@@ -86,8 +87,10 @@ function examine(problem: Problem, seen: Seen): Verdict {
     told[name] = fact.value;
   }
   const findings = problem.find({ ...seen, ...(told as Facts) });
-  const why = findings.length === 0 ? problem.doubt?.(seen) : undefined;
-  return why === undefined ? { findings } : { findings, untold: { why, needsSecondLook: false } };
+  if (findings.length > 0) return { findings };
+  const why = problem.doubt?.(seen);
+  const doubt = why === undefined ? undefined : { why, needsSecondLook: false };
+  return { findings, untold: explainMissing(seen.last.missingMetrics?.value, problem.metrics) ?? doubt };
 }
 
 function toFound(

@@ -2,6 +2,7 @@ import { ALERT_THRESHOLDS, type AlertThresholds } from "../lib/alert-thresholds.
 import type { Timestamp } from "../lib/clock.ts";
 import type { Dated, Told } from "./fact.ts";
 import type { FactName, Facts } from "./facts/index.ts";
+import type { ExpectedMetric } from "./facts/missing-metrics.ts";
 import type { Lead } from "./lead.ts";
 import type { Look } from "./picture.ts";
 
@@ -94,6 +95,8 @@ export type Problem = {
   readonly hasOwnRule?: true;
   /** Why finding nothing proves nothing at this look; undefined if it does. */
   readonly doubt?: (seen: Seen) => string | undefined;
+  /** If a telemetry filter hides one of these, finding nothing proves nothing. */
+  readonly metrics?: readonly ExpectedMetric[];
   /** How long a healthy cluster can look like this, for example during an election. */
   readonly settlesMs: number;
   /** If one of these facts cannot be read, the problem is unknown and `find` is not called. */

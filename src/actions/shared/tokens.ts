@@ -84,7 +84,9 @@ async function readWork(context: ActionContext, active: VaultNode) {
   const first = countRevocations(await readCounters(active, nodeRead(context)));
   await pause(context, APART_MS);
   const { children, leases } = countRevocations(await readCounters(active, nodeRead(context)));
-  return { endsChildren: children > first.children, leases };
+  const endsChildren = children > first.children;
+  // Without the gauge, a telemetry filter hides the counters of revocations too.
+  return endsChildren || leases !== undefined ? { endsChildren, leases } : undefined;
 }
 
 export const ListInput = z.strictObject({

@@ -206,3 +206,11 @@ function counterOf(path: string): string {
 export function idleDevices({ devices }: AuditDevices, least = MANY_REQUESTS): readonly string[] {
   return devices.filter(({ missed }) => missed >= least).map(({ path }) => path);
 }
+
+/** The leader writes sealwatch's own requests to some device, so no counter at all means that they are filtered. */
+export function whyUncounted(found: AuditDevices | undefined): string | undefined {
+  const { devices = [] } = found ?? {};
+  return devices.length > 0 && devices.every(({ written }) => written === undefined)
+    ? "the active node's metrics lack vault.audit; check prefix_filter and filter_default in its telemetry stanza"
+    : undefined;
+}

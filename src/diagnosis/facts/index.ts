@@ -10,6 +10,7 @@ import { kmsKeys } from "./kms-keys.ts";
 import { machines } from "./machines.ts";
 import { balancers, layout } from "./layout.ts";
 import { addresses, members } from "./members.ts";
+import { missingMetrics } from "./missing-metrics.ts";
 import { namespaces } from "./namespaces.ts";
 import { operations } from "./operations.ts";
 import { outcomes } from "./outcomes.ts";
@@ -48,6 +49,7 @@ export const FACTS = {
   limits,
   machines,
   members,
+  missingMetrics,
   namespaces,
   notForwarding,
   operations,

@@ -31,7 +31,6 @@ export type Outcomes = ClientOutcomes & {
   readonly waits: Waits;
   /** The paths that a key does not show. */
   readonly paths: Readonly<Record<string, string>>;
-  readonly hasRoutes: boolean;
 };
 
 type Waits = {
@@ -83,7 +82,6 @@ export const outcomes = defineFact<Outcomes>({
     const now = await followOutcomes(reads, last, { tenure, samples, readAt });
     return { ...now, paths: await lookUpPaths(reads, now) };
   },
-  whyNever: ({ hasRoutes }) => (hasRoutes ? undefined : "the metrics have no vault_route_*"),
   isFirst: ({ watchedSince, readAt, mounts, refusals }) =>
     watchedSince === readAt &&
     [refusals, ...Object.values(mounts).map(({ outage }) => outage)].some(({ usual }) => usual.failed >= 10),
@@ -108,7 +106,6 @@ async function followOutcomes(reads: FactReads, last: Outcomes | undefined, read
     times: followTimes(times, period),
     waits: await followWaits(reads, base?.waits ?? NO_WAITS, { period, samples }),
     paths,
-    hasRoutes: growth.mounts.size > 0 || growth.handled <= 1,
   };
 }
 

@@ -1,3 +1,4 @@
+import { whyUncounted } from "../facts/audit.ts";
 import { defineProblem } from "../problem.ts";
 
 /** HashiCorp's Vault counts failed writes, for all devices together. OpenBao does not count them. */
@@ -11,6 +12,7 @@ export const auditDeviceFails = defineProblem({
   alert: "VaultAuditDeviceFails",
   settlesMs: 120_000,
   needs: ["auditDevices"],
+  doubt: ({ last }) => whyUncounted(last.auditDevices?.value),
   find: ({ auditDevices: { leader, lost } }) =>
     lost === undefined ? [] : [{ node: leader, since: lost.since, detail: `${lost.count} records were not written` }],
 });

@@ -1,4 +1,4 @@
-import { idleDevices } from "../facts/audit.ts";
+import { idleDevices, whyUncounted } from "../facts/audit.ts";
 import { defineProblem } from "../problem.ts";
 
 /** A node that cannot open a device when it takes over skips it silently, as long as there is another one. */
@@ -14,6 +14,7 @@ export const auditDeviceLeftOut = defineProblem({
   alert: "VaultAuditDeviceLeftOut",
   settlesMs: 60_000,
   needs: ["auditDevices", "auditing"],
+  doubt: ({ last }) => whyUncounted(last.auditDevices?.value),
   find: ({ auditDevices, auditing: { answer } }) => {
     const devices = answer === "answered" ? idleDevices(auditDevices) : [];
     return devices.length === 0 ? [] : [{ node: auditDevices.leader, detail: `it is ${devices.join(", ")}` }];

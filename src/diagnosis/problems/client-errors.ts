@@ -1,4 +1,5 @@
 import { shortList } from "../../lib/short-list.ts";
+import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf, type Outcomes } from "../facts/outcomes.ts";
 import { confirmed, perSecond } from "../outcomes/baseline.ts";
 import { confirmedLoss } from "../outcomes/flow.ts";
@@ -17,6 +18,7 @@ export const clientErrors = defineProblem({
   settlesMs: 60_000,
   // Only a product that has `answers` counts status codes.
   needs: ["outcomes", "answers"],
+  metrics: REQUEST_METRICS,
   doubt: ({ last: { outcomes } }) => outcomes && tooEarly(outcomes.value, [outcomes.value.invalid]),
   find: ({ outcomes }) => {
     const { invalid, answered } = outcomes;

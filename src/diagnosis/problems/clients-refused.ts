@@ -1,9 +1,10 @@
 import { shortList } from "../../lib/short-list.ts";
+import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf, type Outcomes } from "../facts/outcomes.ts";
 import { confirmed } from "../outcomes/baseline.ts";
 import { confirmedLoss, rateDuring } from "../outcomes/flow.ts";
 import { rateWords, shares, tooEarly } from "../outcomes/words.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem, type Seen } from "../problem.ts";
 
 const BY_QUOTA = {
   says: "A rate limit quota of {cluster} rejects far more requests than usual.",
@@ -22,8 +23,10 @@ export const clientsRefused = defineProblem({
   alert: "VaultClientsRefused",
   settlesMs: 60_000,
   needs: ["outcomes"],
+  metrics: REQUEST_METRICS,
   doubt: ({ last: { outcomes } }) => outcomes && tooEarly(outcomes.value, [outcomes.value.refusals]),
-  find: ({ outcomes }) => {
+  find: ({ outcomes, last }) => {
+    if (lacksRoutes(last)) return [];
     const { refusals, quotas } = outcomes;
     const streak = confirmed(refusals);
     const losses = lossesOf(outcomes);
@@ -40,6 +43,11 @@ export const clientsRefused = defineProblem({
     return [{ since: streak?.since ?? first?.since, detail: details.join("; "), ...mount, ...words }];
   },
 });
+
+/** A request whose route a telemetry filter hides looks refused. */
+function lacksRoutes({ missingMetrics }: Seen["last"]): boolean {
+  return missingMetrics?.value.missing.some((name) => name.startsWith("route.")) === true;
+}
 
 /** The largest first. A mount that fails by its own count is a problem of its own, and sealwatch itself uses `sys/`. */
 function lossesOf(outcomes: Outcomes): readonly { mount: string; since: number; fall: string }[] {

@@ -14,8 +14,11 @@ export const manyTokensEnded = defineProblem({
   explains: ["clients-refused"],
   alert: "VaultManyTokensEnded",
   settlesMs: 0,
+  metrics: ["token", "expire", "expire.revoke-by-token"],
   needs: ["revocations"],
-  find: ({ revocations: { lately, leases }, at }) => {
+  find: ({ revocations: { lately, leases }, at, last }) => {
+    // Without the counters of the token store, every revoked token looks like a child.
+    if (last.missingMetrics?.value.missing.includes("token") === true) return [];
     if (lately === undefined || lately.count < MANY_TOKENS) return [];
     const left = leases === undefined ? "" : `, ${leases} leases are left`;
     const state = at - lately.until < PAUSE_MS ? `and it goes on${left}` : "and it is over";

@@ -1,3 +1,4 @@
+import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf } from "../facts/outcomes.ts";
 import { confirmed } from "../outcomes/baseline.ts";
 import { fewest, shares } from "../outcomes/words.ts";
@@ -12,6 +13,7 @@ export const mountDegraded = defineProblem({
   runbook: "clients-failing",
   alert: "VaultMountDegraded",
   settlesMs: 60_000,
+  metrics: [...REQUEST_METRICS, "token", "token.creation", "secret.lease.creation"],
   needs: ["outcomes"],
   find: ({ outcomes }) =>
     fewest(

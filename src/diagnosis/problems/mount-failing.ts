@@ -1,4 +1,5 @@
 import { formatMinute } from "../../lib/iso-time.ts";
+import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf } from "../facts/outcomes.ts";
 import { confirmed } from "../outcomes/baseline.ts";
 import type { Product } from "../outcomes/counters.ts";
@@ -22,6 +23,7 @@ export const mountFailing = defineProblem({
   alert: "VaultMountFailing",
   // It is found only after 45 s of failures.
   settlesMs: 30_000,
+  metrics: [...REQUEST_METRICS, "token", "token.creation", "secret.lease.creation"],
   needs: ["outcomes"],
   doubt: ({ last: { outcomes } }) =>
     tooEarly(

@@ -1,13 +1,17 @@
 import { formatDuration } from "../../lib/duration.ts";
+import { shortList } from "../../lib/short-list.ts";
 import { pathOf, type Outcomes } from "../facts/outcomes.ts";
+import { keyOf } from "../outcomes/counters.ts";
 import { FEWEST_WAITING, HANGS_MS, meanMs } from "../outcomes/waits.ts";
 import { fewest } from "../outcomes/words.ts";
-import { defineProblem, type Finding } from "../problem.ts";
+import { defineProblem, type Finding, type Seen } from "../problem.ts";
 
 const SHORTEST_MS = 40_000;
 
 /** A leader gives up only when its requests have ended, and lets new ones wait until then. */
 const WHILE_HANGING = { "step-down": "every request would hang until those to {mount} have ended" };
+
+const NO_NAMESPACE = "the server does not report their namespace";
 
 export const mountSlow = defineProblem({
   name: "mount-slow",
@@ -19,20 +23,48 @@ export const mountSlow = defineProblem({
   runbook: "clients-failing",
   alert: "VaultMountSlow",
   settlesMs: 60_000,
+  metrics: ["route.read", "route.update", "core.in_flight_requests"],
   needs: ["outcomes"],
-  find: ({ outcomes }) => fewest([...hanging(outcomes), ...slow(outcomes)]),
+  find: (seen) => {
+    const hangs = hanging(seen.outcomes, seen);
+    const keys = new Set(hangs.map(({ mount = "" }) => keyOf(mount)));
+    return fewest([...hangs, ...slow(seen.outcomes).filter(({ mount = "" }) => !keys.has(keyOf(mount)))]);
+  },
 });
 
-function hanging(outcomes: Outcomes): readonly Finding[] {
-  return Object.entries(outcomes.waits.hanging).map(([key, { requests, oldestMs }]) => ({
-    mount: pathOf(outcomes, key),
-    detail: `${requests} are waiting, the oldest for ${formatDuration(Math.round(oldestMs / 1000) * 1000)}`,
-  }));
+/** `sys/in-flight-req` omits a namespace that came as a header, so a path may be that of several mounts. */
+function hanging(outcomes: Outcomes, { last, nodes }: Seen): readonly Finding[] {
+  const namespaces = (last.namespaces?.value.all ?? []).map(({ path }) => path).filter((path) => path !== "");
+  // Vault Enterprise's are never listed, and OpenBao's only with the permission.
+  const mayHaveUnlisted =
+    last.namespaces === undefined || nodes.some(({ word }) => word?.version.includes("+ent") === true);
+  const used = Object.keys(outcomes.times);
+  const hangs = Object.entries(outcomes.waits.hanging).map(([key, { requests, oldestMs }]) => {
+    const path = pathOf(outcomes, key);
+    const others = mayHaveUnlisted
+      ? used
+          .map((each) => pathOf(outcomes, each))
+          .filter((each) => each !== `auth/${path}` && (each.endsWith(`/${path}`) || each.endsWith(`_${key}/`)))
+      : namespaces.map((namespace) => namespace + path).filter((each) => used.includes(keyOf(each)));
+    const mounts = mayHaveUnlisted || used.includes(key) || others.length === 0 ? [path, ...others] : others;
+    const waiting = `${requests} are waiting, the oldest for ${formatDuration(Math.round(oldestMs / 1000) * 1000)}`;
+    return { mounts, waiting, isCertain: namespaces.length + others.length === 0 };
+  });
+  const named = new Map<string, string>();
+  const unnamed: string[] = [];
+  for (const { mounts, waiting, isCertain } of hangs) {
+    if (mounts.length > 1) unnamed.push(`at one of ${shortList(mounts)}: ${waiting}`);
+    else named.set(mounts.join(""), isCertain ? waiting : `${waiting}; ${NO_NAMESPACE}`);
+  }
+  return [
+    ...[...named].map(([mount, detail]) => ({ mount, detail })),
+    ...(unnamed.length === 0 ? [] : [{ detail: [...unnamed, NO_NAMESPACE].join("; ") }]),
+  ];
 }
 
 function slow(outcomes: Outcomes): readonly Finding[] {
   return Object.entries(outcomes.times).flatMap(([key, { usual, slow: spent }]) => {
-    if (spent === undefined || Object.hasOwn(outcomes.waits.hanging, key)) return [];
+    if (spent === undefined) return [];
     if (spent.requests < FEWEST_WAITING || spent.until - spent.since < SHORTEST_MS) return [];
     const mean = meanMs(spent);
     const detail = `${(mean / 1000).toFixed(1)} s on average, usually ${Math.ceil(meanMs(usual))} ms`;

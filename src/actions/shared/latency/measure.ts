@@ -114,7 +114,9 @@ async function readPage(context: ActionContext, node: VaultNode): Promise<Totals
 
 function bothOf(before: Totals | NoMetrics, after: Totals | NoMetrics, seconds: number) {
   if (typeof before === "string") return before;
-  return typeof after === "string" ? after : { before, after, seconds };
+  if (typeof after === "string") return after;
+  // Our own requests were counted in between, so a telemetry filter hides the counter.
+  return after.has("vault_core_handle_request_count") ? { before, after, seconds } : "refused";
 }
 
 type Asked = { readonly leader: VaultNode; readonly others: readonly VaultNode[]; readonly begun: number };
