@@ -194,15 +194,18 @@ inhibit_rules:
   # From the problems, by `npm run generate`: a cause silences the alerts that are only its consequence.
   - source_matchers:
       [
-        alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultLeaderHangs|VaultLeaderUnreachable|VaultTakeoverHangs",
+        alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultDataRolledBack|VaultLeaderHangs|VaultLeaderUnreachable|VaultNodeNotMember|VaultTakeoverHangs",
       ]
     target_matchers: [alertname = "VaultNodeUnreachable", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
   - source_matchers:
       [
-        alertname =~ "VaultLeaderWritesNothing|VaultMemberMisplaced|VaultNodeServesOldSecrets|VaultStandbyCutOff|VaultStandbyLacksKey",
+        alertname =~ "VaultDataRolledBack|VaultLeaderWritesNothing|VaultMemberMisplaced|VaultNodeNotMember|VaultNodeServesOldSecrets|VaultStandbyCutOff|VaultStandbyLacksKey",
       ]
     target_matchers: [alertname = "VaultStandbyStalled", vault_cluster != ""]
+    equal: [vault_cluster, vault_node]
+  - source_matchers: [alertname =~ "VaultDataRolledBack|VaultForeignNode|VaultLeaderWritesNothing|VaultStandbyLacksKey"]
+    target_matchers: [alertname = "VaultQuorumAtRisk", vault_cluster != ""]
     equal: [vault_cluster, vault_node]
   - source_matchers:
       [alertname =~ "VaultLeaderHangs|VaultSeveralClusters|VaultStorageDown|VaultTakeoverHangs|VaultTakeoversFail"]
@@ -211,9 +214,6 @@ inhibit_rules:
   - source_matchers: [alertname =~ "VaultStorageDown|VaultTakeoversFail"]
     target_matchers: [alertname = "VaultTakeoverHangs", vault_cluster != ""]
     equal: [vault_cluster]
-  - source_matchers: [alertname =~ "VaultForeignNode|VaultLeaderWritesNothing|VaultStandbyLacksKey"]
-    target_matchers: [alertname = "VaultQuorumAtRisk", vault_cluster != ""]
-    equal: [vault_cluster, vault_node]
   - source_matchers: [alertname =~ "VaultLeaderHangs"]
     target_matchers: [alertname = "VaultLeaderWritesNothing", vault_cluster != ""]
     equal: [vault_cluster, vault_node]

@@ -242,6 +242,20 @@ groups:
           summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} has no contact with the leader: it may lack new data, and cannot forward requests."
           description: "Next: Check the firewall: {{ $labels.vault_node }} and the leader must reach each other's cluster port (8201). Its data is not the cause of a network fault. No removal from raft now: {{ $labels.vault_node }} runs and has its data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
+      - alert: VaultDataRolledBack
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="data-rolled-back"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultDataRolledBack", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="data-rolled-back"}) == 0
+        for: 30s
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "Nodes with old data took over {{ $labels.vault_cluster }}: the writes since its recovery are lost to clients, and {{ $labels.vault_node }} may hold the only copy."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='data-rolled-back'}` $labels.vault_cluster $labels.vault_node | query }}Copy the data directory of {{ $labels.vault_node }}, and wake the cluster's owner. The usual next step is not safe now: `sealwatch status` says why.{{ else }}First stop {{ $labels.vault_node }}, before their leader overwrites it. Copy the data directory of {{ $labels.vault_node }}, and wake the cluster's owner. If the owner wants those writes instead of all since the takeover, stop the nodes with old data, and repeat the recovery with the same `peers.json`.{{ end }} No removal from raft now: that gives up the lost writes, which only the cluster's owner may decide."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultDescriptorsLow
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="descriptors-low"}) == 1
@@ -268,7 +282,7 @@ groups:
           runbook: sealed-node
         annotations:
           summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} has no data: it has not joined the cluster."
-          description: "Next: Do not initialise it: that would make a second cluster. If it had data before, reattach its volume. If it is new, it joins by itself when its `retry_join` names a running node."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='empty-node'}` $labels.vault_cluster $labels.vault_node | query }}Do not initialise it: that would make a second cluster. If it is new, it joins by itself when its `retry_join` names a running node. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Do not initialise it: that would make a second cluster. If it had data before, reattach its volume. If it is new, it joins by itself when its `retry_join` names a running node.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/sealed-node?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
       - alert: VaultTakeoversFail
         expr: |
@@ -555,6 +569,20 @@ groups:
           summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} cannot use its storage."
           description: "Next: Check the storage, and the connection to it from {{ $labels.vault_node }}: its network, its credentials, and its Consul agent if it has one. No restart now: {{ $labels.vault_node }} cannot be unsealed without the storage."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultNodeNotMember
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="non-member"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultNodeNotMember", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="non-member"}) == 0
+        for: 1m
+        labels:
+          severity: warning
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_node }} is not a raft member of {{ $labels.vault_cluster }}, and can only join empty."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='non-member'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}With {{ $labels.vault_node }} stopped, move its raft data aside. Start it with an empty data directory, and only then unseal it if it needs key shares.{{ end }} No start with old data now: nodes with old data can elect their own leader, which loses all newer writes."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultCeremonyOpen
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="open-ceremony"}) == 1
@@ -596,7 +624,7 @@ groups:
           runbook: sealed-node
         annotations:
           summary: "Enough key shares were entered at {{ $labels.vault_node }} of {{ $labels.vault_cluster }}, and it is still sealed: they seem not to fit."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='rejected-shares'}` $labels.vault_cluster $labels.vault_node | query }}If the unseal was reset or the node restarted at that moment, continue unsealing. Otherwise, entering the same shares again changes nothing. The usual next step is not safe now: `sealwatch status` says why.{{ else }}If the unseal was reset or the node restarted at that moment, continue unsealing. Otherwise, entering the same shares again changes nothing. If a snapshot was restored, restart {{ $labels.vault_node }}, which is sealed anyway, and use the key shares of the cluster that the snapshot is from.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='rejected-shares'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}If the unseal was reset or the node restarted at that moment, continue unsealing. Otherwise, entering the same shares again changes nothing. If a snapshot was restored, restart {{ $labels.vault_node }}, which is sealed anyway, and use the key shares of the cluster that the snapshot is from.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/sealed-node?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
       - alert: VaultNodeRemoved
         expr: |
@@ -839,5 +867,5 @@ groups:
           runbook: lost-member
         annotations:
           summary: "Raft of {{ $labels.vault_cluster }} counts the vote of a member that does not answer and is not a configured node."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='vote-without-node'}` $labels.vault_cluster $labels.vault_node | query }}If its machine can return, bring it back, and name it in clusters[].nodes. The usual next step is not safe now: `sealwatch status` says why.{{ else }}If its machine is gone for good, the runbook lost-member removes it from raft. If its machine can return, bring it back, and name it in clusters[].nodes.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='vote-without-node'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}If its machine is gone for good, the runbook lost-member removes it from raft. If its machine can return, bring it back, and name it in clusters[].nodes.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-member?cluster={{ $labels.vault_cluster | urlquery }}"

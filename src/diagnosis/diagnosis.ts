@@ -35,7 +35,7 @@ export type Diagnosis = {
   readonly look: (reads: Reads) => Promise<Judgement>;
   readonly lastProgress: LastProgress;
   /** The storage and the members as they were last told. Makes no request. */
-  readonly lastLayout: (cluster: string) => Promise<Pick<Seen["last"], "layout" | "members">>;
+  readonly lastLayout: (cluster: string) => Promise<Pick<Seen["last"], "layout" | "members" | "raftHistory">>;
   /** The seals on purpose and the upgrade that the last look found. Makes no request. */
   readonly lastOperations: (cluster: string) => Promise<Operations | undefined>;
   /** Vault or OpenBao, according to the last node that answered. Makes no request. */

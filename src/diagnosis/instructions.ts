@@ -1,8 +1,10 @@
 import { exhaustive } from "../lib/exhaustive.ts";
 import { ALL_PROBLEMS, type Instruction } from "../lib/manual-remedy.ts";
+import { NON_MEMBER } from "../lib/raft.ts";
 import type { FoundProblem, Judgement } from "./judgement.ts";
 import { isLed, viewOf } from "./lead.ts";
 import { ABOUT_QUORUM, objectionsTo, type Objection } from "./objections.ts";
+import { mayBeJoining, objectToOldData } from "./old-data.ts";
 import { ON_PURPOSE } from "./on-purpose.ts";
 import type { NodeView } from "./picture.ts";
 import type { Remedy } from "./problem.ts";
@@ -23,6 +25,22 @@ export function isAlwaysAllowed({ kind, outage, despite }: Instruction): boolean
 export function objectToInstruction(whole: Judgement, asked: Asked): string | undefined {
   if (isAlwaysAllowed(asked)) return undefined;
   const judgement = without(whole, ({ name }) => asked.despite?.includes(name) === true);
+  return objectToNonMembers(judgement, asked) ?? objectToKind(judgement, asked);
+}
+
+/** Unsealing without a node concerns all. `unseal` with an outage is part of a rebuild, whose nodes are empty. */
+function objectToNonMembers(judgement: Judgement, { kind, nodes, outage, despite = [] }: Asked): string | undefined {
+  if (kind === "stop" || kind === "wipe" || (kind === "unseal" && outage) || despite.includes(NON_MEMBER))
+    return undefined;
+  const named = nodes.length === 0 && kind === "unseal" ? judgement.topology.nonMembers : nodes;
+  return named
+    .filter((name) => viewOf(judgement.nodes, name)?.word?.state !== "empty")
+    .filter((name) => !(kind === "unseal" && named.length === 1 && mayBeJoining(judgement, name)))
+    .map((name) => objectToOldData(judgement, name))
+    .find((why) => why !== undefined);
+}
+
+function objectToKind(judgement: Judgement, asked: Asked): string | undefined {
   switch (asked.kind) {
     case "stop":
       return objectToStop(judgement, asked);

@@ -6,6 +6,7 @@ import type { FoundProblem, Judgement, UnknownProblem } from "./judgement.ts";
 import { leaderOf } from "./lead.ts";
 import { yieldToSeals } from "./on-purpose.ts";
 import { fill, followsFrom, type Finding, type Problem, type Remedy, type Seen } from "./problem.ts";
+import { followRaftHistory } from "./raft-history.ts";
 import { withSafeAdvice } from "./safe-advice.ts";
 import { topologyOf } from "./topology.ts";
 
@@ -27,9 +28,13 @@ const SAME_TROUBLE_MS = 15 * 60_000;
 /** Checks one look for every problem. A problem that is unknown at this look keeps its start time for the next. */
 export function judge(
   problems: readonly Problem[],
-  seen: Seen,
+  observed: Seen,
   before: Memory | undefined,
 ): { readonly judgement: Judgement; readonly memory: Memory } {
+  const raftHistory = { value: followRaftHistory(observed), at: observed.at };
+  const seen: Seen = { ...observed, last: { ...observed.last, raftHistory } };
+  const topology = topologyOf(seen);
+  const members = seen.nodes.filter(({ name }) => !topology.nonMembers.includes(name));
   const since = before === undefined || Math.abs(seen.at - before.at) > SAME_TROUBLE_MS ? {} : before.since;
   const verdicts = problems.map((problem) => ({ problem, ...examine(problem, seen) }));
   const unknown = verdicts.flatMap(({ problem: { name }, untold }) =>
@@ -46,9 +51,10 @@ export function judge(
       at: seen.at,
       nodes: seen.nodes,
       lead: seen.lead,
-      topology: topologyOf(seen),
+      topology,
+      raftHistory: raftHistory.value,
       members: seen.last.members,
-      ...yieldToSeals(seen, {
+      ...yieldToSeals(members, {
         problems: found.filter((each) => !isConsequence(each)),
         consequences: found.filter(isConsequence),
       }),

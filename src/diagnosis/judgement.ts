@@ -5,6 +5,7 @@ import type { FiringAlerts } from "./firing.ts";
 import type { Lead } from "./lead.ts";
 import type { NodeView } from "./picture.ts";
 import type { Problem, Remedy, Seen } from "./problem.ts";
+import type { RaftHistory } from "./raft-history.ts";
 import type { Topology } from "./topology.ts";
 
 /** A problem that is present, with the sentences that every interface shows. */
@@ -40,6 +41,7 @@ export type Judgement = {
   readonly topology: Topology;
   /** Raft's members as a leader last reported them. Without a leader, HashiCorp's Vault does not report them. */
   readonly members: Seen["last"]["members"];
+  readonly raftHistory?: RaftHistory;
   /** The worst first. */
   readonly problems: readonly FoundProblem[];
   /** Problems that are only a consequence of one in `problems`. */

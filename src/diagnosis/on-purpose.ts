@@ -28,7 +28,7 @@ export function operationSentences(operations: Operations | undefined, now: Time
 }
 
 /** With the day, unless that is today. */
-function timeOf(at: Timestamp, now: Timestamp): string {
+export function timeOf(at: Timestamp, now: Timestamp): string {
   return `${formatMinute(at).replace(formatMinute(now).slice(0, 11), "")} UTC`;
 }
 
@@ -55,11 +55,14 @@ type Found = {
 type Sorted<T> = { readonly problems: readonly T[]; readonly consequences: readonly T[] };
 
 /** Puts a seal on purpose first, and makes consequences of the problems whose advice would undo it. */
-export function yieldToSeals<T extends Found>({ nodes }: Look, { problems, consequences }: Sorted<T>): Sorted<T> {
+export function yieldToSeals<T extends Found>(
+  members: Look["nodes"],
+  { problems, consequences }: Sorted<T>,
+): Sorted<T> {
   const seals = problems.filter(({ name }) => name === ON_PURPOSE);
   if (seals.length === 0) return { problems, consequences };
   const covers = (name: string): boolean => seals.some(({ node }) => node === undefined || node === name);
-  const others = nodes.filter((view) => !isOpen(view) && !covers(view.name)).map(({ name }) => name);
+  const others = members.filter((view) => !isOpen(view) && !covers(view.name)).map(({ name }) => name);
   const isWhole = seals.some(({ node }) => node === undefined);
   const isIntended = ({ node, alert, runbook }: T): boolean => {
     const isSetOff = ALERTS_OF_A_SEAL.has(alert);

@@ -5,9 +5,10 @@ import type { FactName, Facts } from "./facts/index.ts";
 import type { ExpectedMetric } from "./facts/missing-metrics.ts";
 import type { Lead } from "./lead.ts";
 import type { Look } from "./picture.ts";
+import type { RaftHistory } from "./raft-history.ts";
 
 /** What a person or a runbook may do to a node, and a problem may forbid. */
-export const REMEDIES = ["step-down", "restart", "remove", "peers.json", "sighup", "unseal"] as const;
+export const REMEDIES = ["step-down", "restart", "remove", "peers.json", "sighup", "unseal", "start"] as const;
 
 export type Remedy = (typeof REMEDIES)[number];
 
@@ -19,12 +20,13 @@ export const REMEDY_WORDS: Readonly<Record<Remedy, string>> = {
   "peers.json": "`peers.json`",
   sighup: "SIGHUP",
   unseal: "unsealing",
+  start: "start with old data",
 };
 
 /** Advice that has a person do something to nodes. The diagnosis withholds it while that would do harm. */
 export type Order = {
-  /** Of several things, the most dangerous. Starting a node counts as `unseal`. */
-  readonly orders: "wipe" | "restart" | "stop" | "unseal" | "remove" | "step-down" | "sighup";
+  /** Of several things, the most dangerous. Starting a node with its data counts as `unseal`, and an empty one as `join`. */
+  readonly orders: "wipe" | "restart" | "stop" | "unseal" | "join" | "remove" | "step-down" | "sighup";
   /** Default: the problem's node. `closed-nodes` are those that are not unsealed; `chosen-nodes` a person must pick. */
   readonly at?: "every-node" | "closed-nodes" | "chosen-nodes";
   /** Whole sentences, which the rest of the advice can do without. */
@@ -40,7 +42,7 @@ export type Seen = Look & {
   /** Those that differ from the defaults. */
   readonly thresholds?: Partial<AlertThresholds> | undefined;
   readonly facts: { readonly [F in FactName]: Told<Facts[F]> };
-  readonly last: { readonly [F in FactName]?: Dated<Facts[F]> };
+  readonly last: { readonly [F in FactName]?: Dated<Facts[F]> } & { readonly raftHistory?: Dated<RaftHistory> };
 };
 
 export function thresholdsOf({ thresholds }: Pick<Seen, "thresholds">): AlertThresholds {

@@ -10,6 +10,7 @@ const ACTS: Readonly<Record<Remedy, (target: string) => string>> = {
   "peers.json": () => "use `peers.json`",
   sighup: (target) => `send SIGHUP to ${target}`,
   unseal: (target) => `unseal ${target}`,
+  start: (target) => `start ${target} with old data`,
 };
 
 /** "restart vault-0" */
@@ -29,12 +30,18 @@ export function bansOf(problem: Forbidding): readonly { remedy: Remedy; why: str
 /** "Do not restart another node: …". Each act is named once, and acts with the same reason share a sentence. */
 export function prohibitions(problems: readonly Forbidding[]): readonly string[] {
   const all = problems.flatMap((problem) =>
-    bansOf(problem).map(({ remedy, why, except }) => ({ act: actOf(remedy, targetOf(problem) + except), why })),
+    bansOf(problem).map(({ remedy, why, except }) => {
+      const target = targetOf(problem) + except;
+      return { act: actOf(remedy, target), remedy, target, why };
+    }),
   );
   const distinct = all.filter((each) => each === all.find(({ act }) => act === each.act));
-  return [...Map.groupBy(distinct, ({ why }) => why)].map(
-    ([why, acts]) => `Do not ${acts.map(({ act }) => act).join(" or ")}: ${why}.`,
-  );
+  return [...Map.groupBy(distinct, ({ why }) => why)].map(([why, bans]) => {
+    const acts = [...Map.groupBy(bans, ({ remedy }) => remedy)].map(([remedy, same]) =>
+      actOf(remedy, same.map(({ target }) => target).join(" or ")),
+    );
+    return `Do not ${acts.join(" or ")}: ${why}.`;
+  });
 }
 
 function targetOf({ node, forbidsAt }: Forbidding): string {

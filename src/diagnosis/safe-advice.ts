@@ -3,6 +3,7 @@ import { objectToLoss } from "./instructions.ts";
 import type { FoundProblem, Judgement } from "./judgement.ts";
 import { isLed } from "./lead.ts";
 import { ABOUT_QUORUM, objectionsTo } from "./objections.ts";
+import { objectToOldData } from "./old-data.ts";
 import { fill, followsFrom, type Order, type Problem, type Remedy } from "./problem.ts";
 import { actOf } from "./prohibitions.ts";
 import type { Seat } from "./topology.ts";
@@ -10,12 +11,16 @@ import type { Seat } from "./topology.ts";
 /** An order as one present problem gives it. */
 type Given = Order & { readonly problem: Problem; readonly found: FoundProblem };
 
+/** `ofAll` is the sentence for an order that concerns several nodes and is withheld from all. */
+type Refusal = { readonly node: string | undefined; readonly text: string; readonly ofAll?: string };
+
 /** The prohibitions that stand against each order. */
 const BANS: Readonly<Record<Order["orders"], readonly Remedy[]>> = {
   wipe: ["restart", "remove", "unseal"],
   restart: ["restart", "unseal"],
   stop: ["restart"],
   unseal: ["unseal"],
+  join: ["unseal"],
   remove: ["remove"],
   "step-down": ["step-down"],
   sighup: ["sighup"],
@@ -57,7 +62,7 @@ function present({ problems, consequences }: Judgement): readonly FoundProblem[]
 /** Two orders that are withheld for one reason give it once. */
 function swap(text: string, order: string, instead: string): string {
   const reason = instead.slice(instead.indexOf(": "));
-  const isSaid = !instead.startsWith(order) && text.includes(reason);
+  const isSaid = !instead.includes(order) && text.includes(reason);
   return text
     .replace(order, () => (isSaid ? "" : instead))
     .replace("  ", " ")
@@ -67,18 +72,24 @@ function swap(text: string, order: string, instead: string): string {
 /** `instead` is undefined if the order stands as it is. */
 function weigh(judgement: Judgement, order: Given): { readonly allowed: readonly string[]; readonly instead?: string } {
   const targets = targetsOf(judgement, order);
-  const objections = (targets.length === 0 ? [undefined] : targets).flatMap((node) => {
+  const objections = (targets.length === 0 ? [undefined] : targets).flatMap((node): Refusal[] => {
+    const stale = node !== undefined && keepsData(order) ? objectToOldData(judgement, node) : undefined;
+    if (stale !== undefined) return [{ node, text: `Do not start or unseal ${node} with old data: ${stale}` }];
     const why = objectTo(judgement, order, node);
-    return why === undefined ? [] : [{ node, why }];
+    return why === undefined ? [] : [{ node, text: refusal(order, node, why), ofAll: refusal(order, undefined, why) }];
   });
   const [first] = objections;
   if (first === undefined) return { allowed: targets };
   const allowed = targets.filter((name) => objections.every(({ node }) => node !== name));
   if (order.at === "closed-nodes" && allowed.length > 0) {
-    const spared = objections.map(({ node, why }) => refusal(order, node, why));
-    return { allowed, instead: [fill(order.text, { cluster: judgement.cluster }), ...spared].join(" ") };
+    const limited = `Only ${allowed.join(", ")}: ${fill(order.text, { cluster: judgement.cluster })}`;
+    return { allowed, instead: [limited, ...objections.map(({ text }) => text)].join(" ") };
   }
-  return { allowed: [], instead: refusal(order, order.at === undefined ? first.node : undefined, first.why) };
+  return { allowed: [], instead: order.at === undefined ? first.text : (first.ofAll ?? first.text) };
+}
+
+function keepsData({ orders }: Order): boolean {
+  return orders === "unseal" || orders === "restart";
 }
 
 function targetsOf({ nodes }: Judgement, { at, found }: Given): readonly string[] {
@@ -90,7 +101,7 @@ function targetsOf({ nodes }: Judgement, { at, found }: Given): readonly string[
 
 function refusal({ orders }: Given, node: string | undefined, why: string): string {
   const target = node ?? "any node";
-  return `Do not ${orders === "stop" || orders === "wipe" ? `${orders} ${target}` : actOf(orders, target)} now: ${why}`;
+  return `Do not ${orders === "stop" || orders === "wipe" || orders === "join" ? `${orders} ${target}` : actOf(orders, target)} now: ${why}`;
 }
 
 /** Without a node, only what is forbidden for the whole cluster counts. */

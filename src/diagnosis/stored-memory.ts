@@ -5,6 +5,7 @@ import { toFailure } from "../lib/failure.ts";
 import type { DiagnosisMemory } from "./diagnosis.ts";
 import { Operations } from "./facts/operations.ts";
 import type { Memory } from "./judge.ts";
+import { RaftHistory } from "./raft-history.ts";
 
 /** Stores one text per cluster. */
 export type DiagnosisStore = {
@@ -95,9 +96,12 @@ function join(before: Memory, now: Memory | undefined): Memory {
   );
   // What the operations say depends on all earlier looks, so a look that could not read the store does not replace them.
   const { operations } = now.last.operations?.value.unread === undefined ? now.last : before.last;
+  // Likewise a history that began before the stored one was loaded.
+  const trackedSince = ({ last }: Memory): number => last.raftHistory?.value.trackedSince ?? Infinity;
+  const { raftHistory } = trackedSince(before) < trackedSince(now) ? before.last : now.last;
   return {
     ...now,
-    last: { ...Object.fromEntries(facts), ...(operations && { operations }) },
+    last: { ...Object.fromEntries(facts), ...(operations && { operations }), ...(raftHistory && { raftHistory }) },
     since: Object.fromEntries(since),
   };
 }
@@ -130,6 +134,7 @@ const LASTING: ReadonlyMap<string, z.ZodType> = new Map(
     members: z.array(Member),
     operations: Operations,
     product: z.enum(["vault", "openbao"]),
+    raftHistory: RaftHistory,
     servedIndex: z.number(),
   }),
 );

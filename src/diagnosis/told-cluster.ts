@@ -6,6 +6,7 @@ import { conditionOf, MAINTENANCE, type Condition } from "./condition.ts";
 import { alertsBeyond, isBehind, type Firing } from "./firing.ts";
 import type { FoundProblem, Judgement, UnknownProblem } from "./judge.ts";
 import { isLed } from "./lead.ts";
+import { objectToOldData } from "./old-data.ts";
 import { ON_PURPOSE, upgradeSentence } from "./on-purpose.ts";
 import type { NodeView, Word } from "./picture.ts";
 import { REMEDY_WORDS } from "./problem.ts";
@@ -27,6 +28,8 @@ export type ToldCluster = {
   readonly problems: readonly ToldProblem[];
   /** What must not be done now, and why: sentences that begin with "Do not". */
   readonly doNot: readonly string[];
+  /** Some node must not come back with the data that it has. */
+  readonly hasOldData?: boolean;
   /** `unknown` and `notChecked` in one short line; undefined if everything was checked. */
   readonly gaps?: string | undefined;
   /** What could not be determined, one line per reason. */
@@ -97,6 +100,7 @@ export function tellCluster(judgement: Judgement): ToldCluster {
     serves: isServing,
     problems: problems.map((problem) => tellProblem(problem, at)),
     doNot: prohibitions(onThisStorage(judgement, [...problems, ...consequences])),
+    hasOldData: nodes.some(({ name }) => objectToOldData(judgement, name) !== undefined),
     gaps: gapsLine(judgement, notKnown),
     unknown: notKnown,
     notChecked: notCheckedLine(judgement),
@@ -115,9 +119,11 @@ export function unknownWorthSaying({ problems, unknown, lead }: Judgement): read
     : unknown.filter((each) => !isBeyondEntry(each));
 }
 
-function withRole(node: ToldNode, { topology: { entry, seats } }: Judgement): ToldNode {
+function withRole(node: ToldNode, { topology: { entry, seats, nonMembers }, raftHistory }: Judgement): ToldNode {
   if (entry?.kind === "balancer" && entry.name === node.name && ["active", "standby"].includes(node.state))
     return { ...node, word: "load balancer" };
+  if (nonMembers.includes(node.name) && node.state !== "removed" && node.state !== "uninitialized")
+    return { ...node, word: `${node.word}, ${raftHistory?.rollback === undefined ? "not a member" : "old data"}` };
   return seats.some(({ name, voter }) => name === node.name && !voter)
     ? { ...node, word: `${node.word}, non-voter` }
     : node;

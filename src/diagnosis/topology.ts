@@ -5,6 +5,7 @@ import type { Progress } from "./facts/progress.ts";
 import { storageOf } from "./picture.ts";
 import type { Look, NodeView } from "./picture.ts";
 import type { Seen } from "./problem.ts";
+import { findNonMembers, type RaftHistory } from "./raft-history.ts";
 import { findWaitingPods } from "./waiting-pods.ts";
 
 /** What a cluster is made of, and what it takes for it to have a leader. All counting of a quorum is done here. */
@@ -16,6 +17,8 @@ export type Topology = Tally & {
   readonly entry: Look["entry"];
   /** In the order of the members. */
   readonly seats: readonly Seat[];
+  /** The configured nodes that raft does not list, or that have older data than the cluster. */
+  readonly nonMembers: readonly string[];
   /** Raft has never listed its members, so every node is taken for a voter. */
   readonly isAssumed: boolean;
   readonly recovery: Recovery;
@@ -55,15 +58,18 @@ export type TopologySources = Pick<Look, "nodes" | "at" | "entry" | "pods"> & {
   /** A leader has listed them just now, so what it says of their health counts. */
   readonly isCurrent: boolean;
   readonly progress: Partial<Progress["nodes"]>;
+  readonly history?: RaftHistory | undefined;
 };
 
 export function findTopology(sources: TopologySources): Topology {
   const { storage, members = [], entry } = sources;
   const ha = haOf(sources);
-  const seats = seatsOf(sources);
+  const nonMembers = nonMembersOf(sources);
+  // Without a leader the list may come from a node with old data.
+  const seats = seatsOf(sources).filter(({ name }) => sources.isCurrent || !nonMembers.includes(name));
   const counts = tally({ ha, seats });
   const isAssumed = ha === "raft" && members.length === 0;
-  return { ...counts, storage, ha, entry, seats, isAssumed, recovery: recoveryOf(seats, counts.needed) };
+  return { ...counts, storage, ha, entry, seats, nonMembers, isAssumed, recovery: recoveryOf(seats, counts.needed) };
 }
 
 /** The topology at one look of the diagnosis. */
@@ -77,7 +83,16 @@ export function topologyOf(seen: Seen): Topology {
     members: (isCurrent ? undefined : layout?.members) ?? last.members?.value,
     isCurrent,
     progress: last.progress?.value.nodes ?? {},
+    history: last.raftHistory?.value,
   });
+}
+
+function nonMembersOf({ nodes, members = [], isCurrent, history }: TopologySources): readonly string[] {
+  const known = history?.nonMembers ?? [];
+  const hasOneLeader = nodes.filter(({ word }) => word?.state === "active").length === 1;
+  const isTrusted = isCurrent && hasOneLeader && history?.rollback === undefined;
+  const names = isTrusted ? findNonMembers(nodes, members, known) : known.map(({ name }) => name);
+  return nodes.map(({ name }) => name).filter((name) => names.includes(name));
 }
 
 /** With `ha_storage`, raft chooses the leader while the data is elsewhere. */

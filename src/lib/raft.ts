@@ -3,6 +3,9 @@ export function quorum(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
 
+/** The problem of a node that raft does not list. As `despite`, it says that the node was emptied. */
+export const NON_MEMBER = "non-member";
+
 /** A configured node. `raftNodeId` defaults to the node's name, which raft may not know. */
 export type ConfiguredNode = {
   readonly name: string;

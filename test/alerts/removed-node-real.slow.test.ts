@@ -14,7 +14,13 @@ const TEST_MS = 900_000;
 const WHILE_RUNNING = { vault: "VaultNodeRemoved", openbao: "VaultNodeServesOldSecrets" } as const;
 
 /** Only the waiting is shortened, so no page ends here because its hour has passed. */
-const HURRIED = ["VaultNodeSealed", "VaultNodeUnreachable", "VaultQuorumAtRisk", ...Object.values(WHILE_RUNNING)];
+const HURRIED = [
+  "VaultNodeNotMember",
+  "VaultNodeSealed",
+  "VaultNodeUnreachable",
+  "VaultQuorumAtRisk",
+  ...Object.values(WHILE_RUNNING),
+];
 
 async function startWorld(product: ServerProduct): Promise<TroubledWorld> {
   const alerts = Object.fromEntries(HURRIED.map((alert) => [alert, { for: "5s" }]));
@@ -44,7 +50,7 @@ function removals(product: ServerProduct): void {
         await node.kill();
 
         expect(alert?.annotations["summary"]).toContain(`${node.name} was removed from prod`);
-        await waitForOnly(world, node.name, "VaultNodeUnreachable");
+        await waitForOnly(world, node.name, "VaultNodeNotMember");
       },
       TEST_MS,
     );
@@ -65,7 +71,7 @@ function removals(product: ServerProduct): void {
         await write(cluster, "sys/storage/raft/remove-peer", { server_id: node.name });
 
         expect(held).toHaveLength(1);
-        await waitForOnly(world, node.name, "VaultNodeUnreachable");
+        await waitForOnly(world, node.name, "VaultNodeNotMember");
       },
       TEST_MS,
     );

@@ -10,10 +10,12 @@ import { certificate, judged, member, NOW, seen } from "./seen.ts";
 
 /** What a text orders, told from its words alone. The most dangerous first. */
 const ORDERS = {
-  wipe: /\b(?:wipe|empty (?:its|their|the))\b/iu,
+  wipe: /\b(?:wipe|empty (?:its|their|the)|data aside)\b/iu,
   restart: /(?:^|[.?:;,] |\b(?:then|and|or) )(?:restart|reboot)\b|\bfinish the upgrade/iu,
   stop: /SIGKILL|\bkill\b|\bend (?:its|the) process|\bshut\b|\bstop (?:it|them|that one|the (?:others|node|server)|\{node\}|vault-)/iu,
-  unseal: /(?:^|[.?:;,] |\b(?:then|and|or) )(?:unseal|start (?!the runbook))|holders enter/iu,
+  join: /\blet a node join\b/iu,
+  unseal:
+    /\bbring (?:it back|them back|back the node)|reattach|continue unsealing|(?:^|[.?:;,] |\b(?:then|and|or) )(?:unseal|start (?!the runbook))|holders enter/iu,
   remove: /\bremoves? (?:it|them|\{node\}|vault-\d)/iu,
   "step-down": /step.down|let another node lead/iu,
   sighup: /SIGHUP/u,

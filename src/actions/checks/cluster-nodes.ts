@@ -53,6 +53,7 @@ export const clusterNodes = defineCheck({
     unsealed_voters: z.int().describe("How many voters are unsealed."),
     sealed_voter_names: Names.describe("The voters that are sealed."),
     lost_voter_names: Names.describe("The voters that do not answer, or have no data."),
+    non_member_names: Names.describe("The nodes that raft does not list. They must not start with old data."),
     waiting_names: Names.describe("Voters whose pods are missing after a sealed one, as with `OrderedReady`."),
     recovery: z.enum(RECOVERIES).describe("The mildest measure that brings a quorum together."),
     balancer: z.string().describe("The name of the only configured address, if it is no node's own; else empty."),
@@ -110,6 +111,7 @@ function describeQuorum(topology: Topology) {
     lost_voter_names: votersThatAre(topology, "unseen", "stopped", "empty").filter((name) =>
       open.every((seat) => seat.name !== name),
     ),
+    non_member_names: [...topology.nonMembers],
     waiting_names: [...votersThatAre(topology, "waiting")],
     recovery,
     balancer: entry?.kind === "balancer" ? entry.name : "",

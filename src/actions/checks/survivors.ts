@@ -60,12 +60,16 @@ export const survivors = defineCheck({
   policy: mergePolicy([...MEMBERS_POLICY, ...DIAGNOSIS_POLICY]),
   read: async (context) => {
     const { cluster, clock, services, signal } = context;
-    const [states, reports, judgement] = await Promise.all([
+    const [readings, reports, judgement] = await Promise.all([
       readNodeStates(context),
       askWhoLeads(context),
       services.diagnose?.(cluster, { signal }),
     ]);
-    const views = reports.map(({ view }) => view);
+    // A node that an earlier recovery left out is no survivor, and must not be brought back.
+    const isMember = ({ name }: { readonly name: string }): boolean =>
+      judgement?.topology.nonMembers.includes(name) !== true;
+    const states = readings.filter(({ node }) => isMember(node));
+    const views = reports.map(({ view }) => view).filter(isMember);
     const [told] = await Promise.all([
       readMembersOfStandbys(context, views, nodeRead(context)),
       throwIfNotLost(context, states, judgement),
@@ -140,7 +144,8 @@ async function describeLed(context: ActionContext, readings: readonly NodeReadin
  */
 function describeNoAnswer(readings: readonly NodeReading[]): string | undefined {
   if (readings.some(({ state }) => state !== "unreachable")) return undefined;
-  return "no node answers, and that may be sealwatch's own network; look at the machines themselves, and start servers that are down with the data they have";
+  const names = readings.map(({ node }) => node.name).join(", ");
+  return `no node answers, and that may be sealwatch's own network; look at the machines themselves, and start servers that are down with the data they have (only ${names})`;
 }
 
 /**

@@ -63,11 +63,19 @@ export async function topologyFrom(
   readings: readonly NodeReading[],
   listed: Listed,
 ): Promise<Topology> {
-  const [nodes, progress] = await Promise.all([
+  const [nodes, progress, last] = await Promise.all([
     Promise.all(readings.map(async (reading) => await completeView(context, reading))),
     listed.isCurrent ? readProgressInDoubt(context, readings, listed.members) : {},
+    context.services.lastLayout?.(context.cluster.name),
   ]);
-  return findTopology({ ...listed, ...viewPlacement(context.cluster), nodes, progress, at: context.clock.now() });
+  return findTopology({
+    ...listed,
+    ...viewPlacement(context.cluster),
+    nodes,
+    progress,
+    history: last?.raftHistory?.value,
+    at: context.clock.now(),
+  });
 }
 
 /** Reads a node's index only if its health is in doubt: autopilot sees it lag, or the diagnosis saw it stand still. */

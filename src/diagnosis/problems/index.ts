@@ -17,6 +17,7 @@ import { clientsRefused } from "./clients-refused.ts";
 import { clocksApart } from "./clocks-apart.ts";
 import { crlExpires } from "./crl-expires.ts";
 import { cutOffStandby } from "./cut-off-standby.ts";
+import { dataRolledBack } from "./data-rolled-back.ts";
 import { descriptorsLow } from "./descriptors-low.ts";
 import { diskFull } from "./disk-full.ts";
 import { diskLow } from "./disk-low.ts";
@@ -57,6 +58,7 @@ import { noLeader } from "./no-leader.ts";
 import { noStandby } from "./no-standby.ts";
 import { noTelemetry } from "./no-telemetry.ts";
 import { nodeWithoutStorage } from "./node-without-storage.ts";
+import { nonMember } from "./non-member.ts";
 import { openCeremony } from "./open-ceremony.ts";
 import { pkiExpiryImminent } from "./pki-expiry-imminent.ts";
 import { quorumAtRisk } from "./quorum-at-risk.ts";
@@ -115,6 +117,7 @@ export const PROBLEMS: readonly Problem[] = [
   clocksApart,
   crlExpires,
   cutOffStandby,
+  dataRolledBack,
   descriptorsLow,
   diskFull,
   diskLow,
@@ -155,6 +158,7 @@ export const PROBLEMS: readonly Problem[] = [
   noStandby,
   noTelemetry,
   nodeWithoutStorage,
+  nonMember,
   openCeremony,
   pkiExpiryImminent,
   quorumAtRisk,

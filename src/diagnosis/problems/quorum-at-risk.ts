@@ -7,7 +7,8 @@ export const quorumAtRisk = defineProblem({
   severity: "critical",
   says: "{cluster} is up, but one more failure takes it down.",
   helps: [
-    "Stop every planned restart and upgrade of it. Bring back the node that is lost, with its data.",
+    "Stop every planned restart and upgrade of it.",
+    { orders: "unseal", text: "Bring back the node that is lost, with its data." },
     { orders: "remove", text: "Remove it from raft only when its machine is gone for good." },
   ],
   forbids: { restart: "{cluster} would lose quorum" },

@@ -6,7 +6,10 @@ export const rejectedShares = defineProblem({
   severity: "warning",
   says: "Enough key shares were entered at {node} of {cluster}, and it is still sealed: they seem not to fit.",
   helps: [
-    "If the unseal was reset or the node restarted at that moment, continue unsealing. Otherwise, entering the same shares again changes nothing.",
+    {
+      orders: "unseal",
+      text: "If the unseal was reset or the node restarted at that moment, continue unsealing. Otherwise, entering the same shares again changes nothing.",
+    },
     {
       orders: "restart",
       text: "If a snapshot was restored, restart {node}, which is sealed anyway, and use the key shares of the cluster that the snapshot is from.",

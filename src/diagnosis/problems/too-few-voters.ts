@@ -11,7 +11,7 @@ export const tooFewVoters = defineProblem({
   helps: [
     "Stop every planned restart and upgrade of it.",
     {
-      orders: "unseal",
+      orders: "join",
       at: "closed-nodes",
       text: "Let a node join in place of the one that was removed: start it with an empty data directory, and unseal it.",
     },

@@ -10,8 +10,14 @@ export const unseenLeader = defineProblem({
   name: "unseen-leader",
   severity: "critical",
   says: "It is not known whether {cluster} has a leader: too few of its nodes answer sealwatch.",
-  helps:
-    "Ask each node from another machine: `vault status -address=…`. If one says that it is active, fix the network between sealwatch and the nodes. If none answers there either, bring back the nodes with the data that they have.",
+  helps: [
+    "Ask each node from another machine: `vault status -address=…`. If one says that it is active, fix the network between sealwatch and the nodes.",
+    {
+      orders: "unseal",
+      at: "closed-nodes",
+      text: "If none answers there either, bring back the nodes with the data that they have.",
+    },
+  ],
   runbook: "no-leader",
   alert: "VaultNoActiveNode",
   settlesMs: 60_000,

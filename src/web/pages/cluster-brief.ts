@@ -3,7 +3,7 @@ import { html, type Html } from "../../lib/html.ts";
 import { runbookLink, stateChip, summaryOf, type ShownCluster } from "./cluster-panel.ts";
 import { inline, type Reader } from "./text.ts";
 
-type Brief = { readonly state: Html; readonly advice: Html | false; readonly doNot: readonly string[] };
+type Brief = { readonly state: Html; readonly advice: Html | false } & Pick<ToldCluster, "doNot" | "hasOldData">;
 
 type Subject = { readonly runbook: string; readonly node: string | undefined };
 
@@ -27,7 +27,7 @@ export function clusterBrief(clusters: readonly ShownCluster[], { mayRead }: Rea
   const advice =
     problem !== undefined &&
     html`<p>${inline(problem.helps)}</p>${warnings.length > 0 && html`<p><b>${inline(warnings.join(" "))}</b></p>`}`;
-  return { state, advice, doNot: all.flatMap((told) => told.doNot) };
+  return { state, advice, doNot: all.flatMap((told) => told.doNot), hasOldData: all.some((told) => told.hasOldData) };
 }
 
 /** The page's own problem, unless the cluster was sealed on purpose or another problem is more severe. */

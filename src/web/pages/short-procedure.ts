@@ -1,3 +1,4 @@
+import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { cleanText, formatWritten } from "../../runbook/formatting.ts";
 import { flatten, type Flow, type FlowStep } from "../../runs/engine/flow.ts";
@@ -10,10 +11,17 @@ const MOST_WORDS = 90;
 /** The remedies that the diagnosis can forbid, as a text asks for them. */
 const REMEDIES = [/(?<!auto-)\bunseal\b/iu, /\brestart\b/iu, /\bremove\b/iu, /step.down/iu, /HUP\b/u, /peers[.]json/u];
 
+/** Whatever brings a node back with the data that it has. */
+const START = /\b(?:re)?start (?!the runbook)|\bbring .*\bback\b|(?<!auto-)\bunseal\b/iu;
+
 type Line = { readonly text: string; readonly drawn: Html };
 
 /** The runbook's `byHand`, or else an outline of its steps. It is withheld if it asks for what `doNot` forbids. */
-export function shortProcedure(start: Start, flow: Flow, doNot: readonly string[]): Html {
+export function shortProcedure(
+  start: Start,
+  flow: Flow,
+  { doNot, hasOldData }: Pick<ToldCluster, "doNot" | "hasOldData">,
+): Html {
   const { byHand } = start.entry.runbook;
   const all = byHand?.map((line) => written(line, start)) ?? outline(flow);
   let words = 0;
@@ -22,7 +30,7 @@ export function shortProcedure(start: Start, flow: Flow, doNot: readonly string[
     : all.slice(0, MOST_STEPS).filter(({ text }) => (words += text.split(/\s+/u).length) <= MOST_WORDS);
   const forbidden = REMEDIES.filter((remedy) => doNot.some((line) => remedy.test(line.split(": ")[0] ?? "")));
   const asked = shown.map(({ text }) => text.replaceAll(/\bDo not .*?(?:[.] |$)/gu, "")).join("\n");
-  if (forbidden.some((remedy) => remedy.test(asked)))
+  if (forbidden.some((remedy) => remedy.test(asked)) || (hasOldData === true && START.test(asked)))
     return html`<section><h2>By hand</h2><p>The usual procedure is not safe now. Follow the advice above.</p></section>`;
   return html`<section><h2>${byHand ? "By hand" : "In short"}</h2><ol>${shown.map(({ drawn }) => html`<li>${drawn}</li>`)}</ol>
     ${all.length > shown.length && html`<p class="soft">And ${all.length - shown.length} more under "All steps".</p>`}</section>`;

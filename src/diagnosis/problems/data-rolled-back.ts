@@ -1,0 +1,41 @@
+import { isOpen } from "../facts/operations.ts";
+import { timeOf } from "../on-purpose.ts";
+import { defineProblem } from "../problem.ts";
+
+const KEEP = { remove: "that gives up the lost writes, which only the cluster's owner may decide" };
+
+/** Nodes that a recovery left out were started with their data, and outvoted the survivor. All look healthy. */
+export const dataRolledBack = defineProblem({
+  name: "data-rolled-back",
+  severity: "critical",
+  says: "Nodes with old data took over {cluster}: the writes since its recovery are lost to clients, and {node} may hold the only copy.",
+  helps: [
+    { orders: "stop", text: "First stop {node}, before their leader overwrites it." },
+    "Copy the data directory of {node}, and wake the cluster's owner.",
+    {
+      orders: "stop",
+      at: "chosen-nodes",
+      text: "If the owner wants those writes instead of all since the takeover, stop the nodes with old data, and repeat the recovery with the same `peers.json`.",
+    },
+  ],
+  forbids: KEEP,
+  explains: ["cut-off-standby", "quorum-at-risk", "stalled-standby", "stopped-node", "two-leaders"],
+  alert: "VaultDataRolledBack",
+  settlesMs: 0,
+  find: ({ nodes, last, at }) => {
+    const rollback = last.raftHistory?.value.rollback;
+    if (rollback === undefined) return [];
+    const { staleNodes, holders, lostFrom } = rollback;
+    const period =
+      lostFrom === undefined
+        ? ""
+        : `; lost: what was written between ${timeOf(lostFrom, at)} and ${timeOf(rollback.at, at)}`;
+    const isExposed = nodes.some((node) => staleNodes.includes(node.name) && isOpen(node));
+    return holders.map(({ name }) => ({
+      node: name,
+      since: rollback.at,
+      detail: `old data: ${staleNodes.join(", ")}${period}`,
+      ...(isExposed && { forbids: { ...KEEP, unseal: "the nodes with old data would overwrite it" } }),
+    }));
+  },
+});

@@ -1,0 +1,43 @@
+import { NON_MEMBER } from "../../lib/raft.ts";
+import { timeOf } from "../on-purpose.ts";
+import type { NodeView } from "../picture.ts";
+import { defineProblem } from "../problem.ts";
+import { topologyOf } from "../topology.ts";
+
+/** It was left out of a `peers.json`, or removed while it was down, and does not know it. Or it has yet to join. */
+export const nonMember = defineProblem({
+  name: NON_MEMBER,
+  severity: "warning",
+  says: "{node} is not a raft member of {cluster}, and can only join empty.",
+  helps: [
+    {
+      orders: "wipe",
+      text: "With {node} stopped, move its raft data aside. Start it with an empty data directory, and only then unseal it if it needs key shares.",
+    },
+  ],
+  forbids: { start: "nodes with old data can elect their own leader, which loses all newer writes" },
+  explains: ["cut-off-standby", "stalled-standby", "stopped-node", "unasked-node", "unreached-node"],
+  alert: "VaultNodeNotMember",
+  settlesMs: 60_000,
+  doubt: (seen) => {
+    const { members } = seen.facts;
+    return "untold" in members && topologyOf(seen).ha === "raft" ? members.untold.message : undefined;
+  },
+  find: ({ nodes, last, at }) => {
+    const { nonMembers = [], rollback } = last.raftHistory?.value ?? {};
+    if (rollback !== undefined) return [];
+    return nonMembers
+      .filter(({ name }) => nodes.some((node) => node.name === name && !hasOwnProblem(node)))
+      .map(({ name, listedAt }) => ({
+        node: name,
+        ...(listedAt !== undefined && { since: listedAt, detail: `removed after ${timeOf(listedAt, at)}` }),
+      }));
+  },
+});
+
+/** `foreign-node`, `empty-node`, `removed-node` and `stale-node` say more. */
+function hasOwnProblem({ kin, word }: NodeView): boolean {
+  if (kin === "stranger" || kin === "disputed") return true;
+  if (word?.state === "standby") return word.health?.hasVaultOnlyKeys === false;
+  return word?.state === "empty" || word?.state === "removed";
+}

@@ -1,0 +1,104 @@
+import { z } from "zod";
+import type { Dated } from "./fact.ts";
+import type { Member } from "./facts/members.ts";
+import type { Progress } from "./facts/progress.ts";
+import { viewOf } from "./lead.ts";
+import type { NodeView } from "./picture.ts";
+import { findRollback, followRollback, LeaderPosition, Rollback, type Observation } from "./raft-rollback.ts";
+
+const NonMember = z.object({
+  name: z.string(),
+  /** When a leader last listed it; absent if sealwatch never saw that. */
+  listedAt: z.number().optional(),
+});
+
+export type NonMember = z.infer<typeof NonMember>;
+
+/**
+ * Which nodes have the cluster's current data. After a recovery with `peers.json` the nodes that were left out still
+ * believe in the old member list, so what they report must not replace what the recovered leader reported.
+ */
+export const RaftHistory = z.object({
+  trackedSince: z.number(),
+  /** The nodes that a leader last listed, with their raft ids. */
+  members: z.array(z.object({ name: z.string(), id: z.string(), listedAt: z.number() })),
+  nonMembers: z.array(NonMember),
+  leader: LeaderPosition.optional(),
+  rollback: Rollback.optional(),
+});
+
+export type RaftHistory = z.infer<typeof RaftHistory>;
+
+type HistoryInput = Observation & {
+  readonly last: {
+    readonly raftHistory?: Dated<RaftHistory>;
+    readonly members?: Dated<readonly Member[]>;
+    readonly progress?: Dated<Progress>;
+  };
+};
+
+/** A pod that discovery no longer finds can return with its volume, so its name is kept. Machines get new names for ever. */
+const MAX_NON_MEMBERS = 50;
+
+/** Adds one observation to the history in `seen.last`. */
+export function followRaftHistory(seen: HistoryInput): RaftHistory {
+  const { lead, nodes, at } = seen;
+  const stored = seen.formerId === undefined ? seen.last.raftHistory?.value : undefined;
+  const before = stored ?? firstHistory(seen);
+  const suspected = before.rollback ?? findRollback(seen, before);
+  const rollback = suspected && followRollback(seen, suspected);
+  if (rollback !== undefined) {
+    const others = rollback.staleNodes.filter((node) => before.nonMembers.every(({ name }) => name !== node));
+    return { ...before, rollback, nonMembers: [...before.nonMembers, ...others.map((name) => ({ name }))] };
+  }
+  // Of two leaders, neither one's list counts.
+  if (lead.by !== "itself" || lead.rivals.length > 0) return { ...before, rollback };
+  const index = viewOf(nodes, lead.node)?.word?.leader?.raftAppliedIndex;
+  const leader = index === undefined ? before.leader : { name: lead.node, index, at };
+  const listed = "value" in seen.facts.members ? withMembers(before, seen.facts.members, seen) : undefined;
+  const nonMembers = listed?.nonMembers ?? before.nonMembers.filter(({ name }) => !replicates(seen, name, before));
+  return { ...before, ...listed, nonMembers: nonMembers.filter(({ name }) => name !== lead.node), leader, rollback };
+}
+
+/** Versions before 1.2.0 remembered only the last member list. */
+function firstHistory(seen: HistoryInput): RaftHistory {
+  const empty = { trackedSince: seen.at, members: [], nonMembers: [] };
+  const { members } = seen.last;
+  return members === undefined || "value" in seen.facts.members ? empty : withMembers(empty, members, seen);
+}
+
+function withMembers(before: RaftHistory, list: Dated<readonly Member[]>, { nodes }: HistoryInput): RaftHistory {
+  const members = list.value.flatMap(({ node, id }) =>
+    node === undefined ? [] : { name: node, id, listedAt: list.at },
+  );
+  const left = before.members.filter(({ id }) => list.value.every((member) => member.id !== id));
+  const known: readonly NonMember[] = [...left.map(({ name, listedAt }) => ({ name, listedAt })), ...before.nonMembers];
+  const nonMembers = findNonMembers(nodes, list.value, known)
+    .map((name) => known.find((each) => each.name === name) ?? { name })
+    .slice(0, MAX_NON_MEMBERS);
+  return { ...before, members, nonMembers };
+}
+
+/**
+ * The nodes that are not among the leader's members. A member that matches no configured node could be any node, so
+ * while there is one, only those count that are known to have left and have not been unsealed since.
+ */
+export function findNonMembers(
+  nodes: readonly NodeView[],
+  members: readonly Member[],
+  known: readonly NonMember[],
+): readonly string[] {
+  if (members.length === 0) return [];
+  const active = nodes.find(({ kin, word }) => kin !== "stranger" && word?.state === "active")?.name;
+  const listed = members.map(({ node, leader }) => node ?? (leader ? active : undefined));
+  const candidates = listed.includes(undefined)
+    ? known.filter(({ name }) => viewOf(nodes, name)?.word?.leader === undefined)
+    : [...nodes, ...known];
+  return [...new Set(candidates.map(({ name }) => name))].filter((name) => !listed.includes(name));
+}
+
+/** Shows without a token that a node has rejoined: only a member receives the leader's writes. */
+function replicates({ last }: HistoryInput, name: string, { leader }: RaftHistory): boolean {
+  const { index = 0, movedAt } = last.progress?.value.nodes[name] ?? {};
+  return movedAt !== undefined && index >= (leader?.index ?? Infinity);
+}

@@ -1,0 +1,117 @@
+import { z } from "zod";
+import { DAY_MS } from "../lib/alert-thresholds.ts";
+import { quorum } from "../lib/raft.ts";
+import type { Dated, Told } from "./fact.ts";
+import type { Member } from "./facts/members.ts";
+import { isOpen } from "./facts/operations.ts";
+import { viewOf, type Lead } from "./lead.ts";
+import { isUnlisted } from "./membership.ts";
+import type { Look, NodeView } from "./picture.ts";
+
+/** The last leader that was seen, and the raft index that it had applied. */
+export const LeaderPosition = z.object({ name: z.string(), index: z.number(), at: z.number() });
+
+/** Nodes with old data have elected a leader, so the cluster has gone back to their data. */
+export const Rollback = z.object({
+  at: z.number(),
+  staleNodes: z.array(z.string()),
+  /** The nodes that have the lost writes, and the least index that each is known to have. */
+  holders: z.array(z.object({ name: z.string(), index: z.number() })),
+  /** When the stale nodes were last seen as members. */
+  lostFrom: z.number().optional(),
+  /** Since when every holder has followed one leader with the stale nodes. */
+  mergedAt: z.number().optional(),
+});
+
+export type Rollback = z.infer<typeof Rollback>;
+
+export type Observation = Look & {
+  readonly lead: Lead;
+  readonly facts: { readonly members: Told<readonly Member[]> };
+  readonly last: { readonly raftHistory?: Dated<unknown> };
+};
+
+type History = {
+  readonly members: readonly { readonly name: string }[];
+  readonly nonMembers: readonly { readonly name: string; readonly listedAt?: number | undefined }[];
+  readonly leader?: z.infer<typeof LeaderPosition> | undefined;
+};
+
+/** In a longer gap between two observations a node may have rejoined empty, got its vote and won an election. */
+const REJOIN_MS = 30_000;
+
+/** A holder that was emptied and rejoined between two observations looks like one that was not. */
+const MERGED_MS = DAY_MS;
+
+export function findRollback(seen: Observation, history: History): Rollback | undefined {
+  return findFormerMemberLeading(seen, history) ?? findNodeAheadOfQuorum(seen);
+}
+
+function findFormerMemberLeading(
+  seen: Observation,
+  { nonMembers, members, leader: last }: History,
+): Rollback | undefined {
+  const { lead, nodes, at } = seen;
+  if (lead.by !== "itself" || last === undefined) return undefined;
+  const former = nonMembers.find(({ name }) => name === lead.node || lead.rivals.includes(name));
+  const leader = former && viewOf(nodes, former.name);
+  if (leader?.kin !== "ours") return undefined;
+  const holders = [...new Set([last, ...members].map(({ name }) => name))];
+  const isBehind = (leader.word?.leader?.raftCommittedIndex ?? Infinity) < last.index;
+  const isSudden = at - (seen.last.raftHistory?.at ?? 0) < REJOIN_MS && "value" in seen.facts.members;
+  if (!isBehind && !(isSudden && holders.every((name) => !follows(viewOf(nodes, name), leader)))) return undefined;
+  return {
+    at,
+    staleNodes: nonMembers.map(({ name }) => name).filter((name) => viewOf(nodes, name) !== undefined),
+    holders: holders.map((name) => ({ name, index: name === last.name ? last.index : 0 })),
+    lostFrom: former?.listedAt,
+  };
+}
+
+/**
+ * Needs no history and no token. Raft applies an entry only when a quorum has it, so a node that is ahead of a whole
+ * quorum has another log. One that follows their leader was only asked a moment later.
+ */
+function findNodeAheadOfQuorum({ lead, nodes, at, facts }: Observation): Rollback | undefined {
+  const leader = lead.by === "itself" && lead.rivals.length === 0 ? viewOf(nodes, lead.node) : undefined;
+  if (leader === undefined) return undefined;
+  const ours = nodes.filter(({ kin }) => kin === "ours");
+  const followers = ours.filter((node) => follows(node, leader));
+  const voters = "value" in facts.members ? facts.members.value.filter(({ voter }) => voter) : nodes;
+  const newest = Math.max(...followers.map(({ word }) => word?.leader?.raftCommittedIndex ?? Infinity));
+  const holders = ours
+    .map(({ name, word }) => ({ name, index: word?.leader?.raftAppliedIndex ?? 0 }))
+    .filter(({ name, index }) => index > newest && followers.every((node) => node.name !== name));
+  if (followers.length < quorum(voters.length) || holders.length === 0) return undefined;
+  return { at, holders, staleNodes: followers.map(({ name }) => name) };
+}
+
+/**
+ * Undefined once people have decided: a holder leads without the stale nodes, or every holder was removed or emptied.
+ * Equal indexes prove nothing, because a holder applies the stale leader's later writes on top of its own.
+ */
+export function followRollback(seen: Observation, rollback: Rollback): Rollback | undefined {
+  const { lead, nodes, at } = seen;
+  const leader = lead.by === "itself" && lead.rivals.length === 0 ? viewOf(nodes, lead.node) : undefined;
+  const holders = rollback.holders.filter(({ name, index }) => {
+    const { word } = viewOf(nodes, name) ?? {};
+    const isEmptied = word?.state === "empty" || (word?.leader?.raftAppliedIndex ?? Infinity) < index;
+    return !isEmptied && !(leader !== undefined && isUnlisted(seen, name));
+  });
+  if (holders.length === 0) return undefined;
+  if (leader === undefined) return { ...rollback, holders };
+  if (holders.some(({ name }) => name === leader.name) && leadsWithout(seen, rollback.staleNodes)) return undefined;
+  const mergedAt = holders.every(({ name }) => follows(viewOf(nodes, name), leader))
+    ? (rollback.mergedAt ?? at)
+    : undefined;
+  return at - (mergedAt ?? at) > MERGED_MS ? undefined : { ...rollback, holders, mergedAt };
+}
+
+function leadsWithout(seen: Observation, names: readonly string[]): boolean {
+  return seen.nodes.every((node) => !names.includes(node.name) || !isOpen(node) || isUnlisted(seen, node.name));
+}
+
+function follows(node: NodeView | undefined, leader: NodeView): boolean {
+  const address = node?.word?.leader?.leaderClusterAddress ?? "";
+  return address !== "" && address === leader.word?.leader?.leaderClusterAddress;
+}
