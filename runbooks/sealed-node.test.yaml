@@ -526,3 +526,12 @@ tests:
     cluster: { nodes: 5 }
     changes: [{ when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }]
     expect: { neverReaches: [tolerance], outcome: resolved }
+
+  - name: a stopped node that a recovery left out is not started
+    cluster: { faults: [{ stop: [vault-1, vault-2] }, { recover: vault-0 }, { unseal: vault-0 }] }
+    expect: { reaches: [left_out], neverReaches: [silent], outcome: stopped }
+
+  - name: a sealed node that raft does not list is not unsealed along with a member
+    cluster: { nodes: 5, faults: [{ expel: vault-4 }, { seal: [vault-2, vault-4] }] }
+    changes: [{ when: "each[0].key_shares", after: 20s, do: [{ unseal: vault-2 }] }]
+    expect: { neverReaches: ["each[1].key_shares"], outcome: resolved, cluster: { sealed: [vault-4] } }

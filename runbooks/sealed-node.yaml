@@ -34,6 +34,7 @@ names:
   # OpenBao does not tell a node that it was removed, and leaves it unsealed.
   is_stale: has(steps.look.problems) && inputs.node in steps.look.problems.nodes.stale_node
   spared: "has(steps.deliberate) ? steps.deliberate.nodes.sealed_on_purpose : []"
+  left_sealed: spared + nodes.non_member_names
   intent_unknown: '!has(steps.deliberate) || steps.deliberate.is.sealed_on_purpose == "unknown"'
   shares_rejected: has(steps.look.problems) && steps.look.problems.is.rejected_shares == "there"
   by_kms: "!has(steps.seal) || (steps.seal.auto_unseal && !steps.seal.migration)"
@@ -78,6 +79,14 @@ steps:
       find it with `${program} status` on each machine.
     finish: stopped
   - { id: answers, title: Does the node answer?, check: vault.health, with: *node }
+  - id: left_out
+    title: It is not a raft member
+    when: inputs.node in nodes.non_member_names && !(steps.answers.reachable && leader.known)
+    say:
+      - Do not start or unseal `${inputs.node}` with its old data.
+      - { when: leader.known, say: &rejoin It can rejoin only with empty raft data. Do not wipe any other node. }
+      - else: It can rejoin only empty, once the members have a leader. Start the runbook no-leader.
+    finish: stopped
   - id: neighbour
     title: Read the seal type from another node
     when: "!steps.answers.reachable && nodes.unsealed + nodes.sealed > 0"
@@ -130,7 +139,7 @@ steps:
           - { when: has(steps.spare) && steps.spare.objection == "", say: Stop it now. }
           - elseWhen: has(steps.spare)
             say: "Take it out of the load balancer. Do not stop it: ${steps.spare.objection}"
-          - &rejoin It can rejoin only with empty raft data. Do not wipe any other node.
+          - *rejoin
         finish: stopped
       - { id: seal, title: Read its seal, check: vault.seal-status, with: *node }
   - id: not_sealed
@@ -198,14 +207,14 @@ steps:
     check: vault.cluster-nodes
   - id: several
     title: Several nodes are sealed
-    when: has(steps.queue) && steps.queue.sealed_nodes.filter(n, !(n in spared)).size() > 1
+    when: has(steps.queue) && steps.queue.sealed_nodes.filter(n, !(n in left_sealed)).size() > 1
     say: Each node needs the key shares. Ask the key holders to stay until the last one is unsealed.
   - id: each
     title: Unseal the nodes
     when: has(steps.queue)
     forEach: >-
       steps.queue.sealed_nodes.filter(n, n == inputs.node)
-      + steps.queue.sealed_nodes.filter(n, n != inputs.node && !(n in spared))
+      + steps.queue.sealed_nodes.filter(n, n != inputs.node && !(n in left_sealed))
     as: node
     steps: [{ use: unseal, with: { node: "${node}" } }]
   - id: kms
@@ -235,7 +244,7 @@ steps:
         say: >-
           Whether it has caught up was not verified: run `${program} operator raft autopilot state`. sealwatch needs
           `clusters[].token` with the policy from `sealwatch policy all`, and `raftNodeId` where raft's ids differ.
-      - when: steps.after.sealed_nodes.exists(n, !(n in spared))
-        say: "Still sealed: ${steps.after.sealed_nodes.filter(n, !(n in spared))}. Start this runbook for one of them."
+      - when: steps.after.sealed_nodes.exists(n, !(n in left_sealed))
+        say: "Still sealed: ${steps.after.sealed_nodes.filter(n, !(n in left_sealed))}. Start this runbook for one of them."
       - when: "!by_kms"
         say: "Find out why it was sealed: check its log for a restart, and its audit log for `sys/seal`."

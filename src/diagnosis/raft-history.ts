@@ -4,7 +4,14 @@ import type { Member } from "./facts/members.ts";
 import type { Progress } from "./facts/progress.ts";
 import { viewOf } from "./lead.ts";
 import type { NodeView } from "./picture.ts";
-import { findRollback, followRollback, LeaderPosition, Rollback, type Observation } from "./raft-rollback.ts";
+import {
+  findRollback,
+  followRollback,
+  LeaderPosition,
+  Rollback,
+  soleLeader,
+  type Observation,
+} from "./raft-rollback.ts";
 
 const NonMember = z.object({
   name: z.string(),
@@ -42,7 +49,6 @@ const MAX_NON_MEMBERS = 50;
 
 /** Adds one observation to the history in `seen.last`. */
 export function followRaftHistory(seen: HistoryInput): RaftHistory {
-  const { lead, nodes, at } = seen;
   const stored = seen.formerId === undefined ? seen.last.raftHistory?.value : undefined;
   const before = stored ?? firstHistory(seen);
   const suspected = before.rollback ?? findRollback(seen, before);
@@ -51,13 +57,19 @@ export function followRaftHistory(seen: HistoryInput): RaftHistory {
     const others = rollback.staleNodes.filter((node) => before.nonMembers.every(({ name }) => name !== node));
     return { ...before, rollback, nonMembers: [...before.nonMembers, ...others.map((name) => ({ name }))] };
   }
-  // Of two leaders, neither one's list counts.
-  if (lead.by !== "itself" || lead.rivals.length > 0) return { ...before, rollback };
-  const index = viewOf(nodes, lead.node)?.word?.leader?.raftAppliedIndex;
-  const leader = index === undefined ? before.leader : { name: lead.node, index, at };
+  const leader = soleLeader(seen);
+  return { ...(leader === undefined ? before : withLeader(before, leader, seen)), rollback };
+}
+
+function withLeader(before: RaftHistory, leader: NodeView, seen: HistoryInput): RaftHistory {
+  const index = leader.word?.leader?.raftAppliedIndex;
   const listed = "value" in seen.facts.members ? withMembers(before, seen.facts.members, seen) : undefined;
   const nonMembers = listed?.nonMembers ?? before.nonMembers.filter(({ name }) => !replicates(seen, name, before));
-  return { ...before, ...listed, nonMembers: nonMembers.filter(({ name }) => name !== lead.node), leader, rollback };
+  return {
+    ...(listed ?? before),
+    nonMembers: nonMembers.filter(({ name }) => name !== leader.name),
+    leader: index === undefined ? before.leader : { name: leader.name, index },
+  };
 }
 
 /** Versions before 1.2.0 remembered only the last member list. */

@@ -9,7 +9,7 @@ import { isUnlisted } from "./membership.ts";
 import type { Look, NodeView } from "./picture.ts";
 
 /** The last leader that was seen, and the raft index that it had applied. */
-export const LeaderPosition = z.object({ name: z.string(), index: z.number(), at: z.number() });
+export const LeaderPosition = z.object({ name: z.string(), index: z.number() });
 
 /** Nodes with old data have elected a leader, so the cluster has gone back to their data. */
 export const Rollback = z.object({
@@ -57,7 +57,7 @@ function findFormerMemberLeading(
   const leader = former && viewOf(nodes, former.name);
   if (leader?.kin !== "ours") return undefined;
   const holders = [...new Set([last, ...members].map(({ name }) => name))];
-  const isBehind = (leader.word?.leader?.raftCommittedIndex ?? Infinity) < last.index;
+  const isBehind = newestIndex(leader) < last.index;
   const isSudden = at - (seen.last.raftHistory?.at ?? 0) < REJOIN_MS && "value" in seen.facts.members;
   if (!isBehind && !(isSudden && holders.every((name) => !follows(viewOf(nodes, name), leader)))) return undefined;
   return {
@@ -73,12 +73,12 @@ function findFormerMemberLeading(
  * quorum has another log. One that follows their leader was only asked a moment later.
  */
 function findNodeAheadOfQuorum({ lead, nodes, at, facts }: Observation): Rollback | undefined {
-  const leader = lead.by === "itself" && lead.rivals.length === 0 ? viewOf(nodes, lead.node) : undefined;
+  const leader = soleLeader({ lead, nodes });
   if (leader === undefined) return undefined;
   const ours = nodes.filter(({ kin }) => kin === "ours");
   const followers = ours.filter((node) => follows(node, leader));
   const voters = "value" in facts.members ? facts.members.value.filter(({ voter }) => voter) : nodes;
-  const newest = Math.max(...followers.map(({ word }) => word?.leader?.raftCommittedIndex ?? Infinity));
+  const newest = Math.max(...followers.map(newestIndex));
   const holders = ours
     .map(({ name, word }) => ({ name, index: word?.leader?.raftAppliedIndex ?? 0 }))
     .filter(({ name, index }) => index > newest && followers.every((node) => node.name !== name));
@@ -92,7 +92,7 @@ function findNodeAheadOfQuorum({ lead, nodes, at, facts }: Observation): Rollbac
  */
 export function followRollback(seen: Observation, rollback: Rollback): Rollback | undefined {
   const { lead, nodes, at } = seen;
-  const leader = lead.by === "itself" && lead.rivals.length === 0 ? viewOf(nodes, lead.node) : undefined;
+  const leader = soleLeader({ lead, nodes });
   const holders = rollback.holders.filter(({ name, index }) => {
     const { word } = viewOf(nodes, name) ?? {};
     const isEmptied = word?.state === "empty" || (word?.leader?.raftAppliedIndex ?? Infinity) < index;
@@ -109,6 +109,16 @@ export function followRollback(seen: Observation, rollback: Rollback): Rollback 
 
 function leadsWithout(seen: Observation, names: readonly string[]): boolean {
   return seen.nodes.every((node) => !names.includes(node.name) || !isOpen(node) || isUnlisted(seen, node.name));
+}
+
+/** The node that says it is active, unless another says so too. */
+export function soleLeader({ lead, nodes }: Pick<Observation, "lead" | "nodes">): NodeView | undefined {
+  return lead.by === "itself" && lead.rivals.length === 0 ? viewOf(nodes, lead.node) : undefined;
+}
+
+/** A node that does not report it is never taken to be behind. */
+function newestIndex({ word }: NodeView): number {
+  return word?.leader?.raftCommittedIndex ?? Infinity;
 }
 
 function follows(node: NodeView | undefined, leader: NodeView): boolean {
