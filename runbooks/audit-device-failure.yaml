@@ -143,6 +143,7 @@ steps:
           - The device's target is in the `audit` stanzas of the server's configuration.
           - SIGHUP, removing the device and killing a pipe's reader do not unblock it.
     labels: { skip: Cannot unblock it }
+    ifSkipped: Requests keep hanging. The run may then ask you to kill the blocked node.
     watch: &until_all_answer
       check: vault.answer-time
       with: *reads
@@ -203,6 +204,7 @@ steps:
             Continue only if the device works on the other nodes, or the next leader blocks too. `${stuck_node}` needs its
             key shares or a working KMS to come back.
         commands: [kill -KILL SERVER_PID]
+        rollback: Its data stays. The next steps start `${stuck_node}` again.
         manual:
           - when: product == "vault"
             say: Use this only if `vault audit disable` hangs. The server then ignores SIGTERM too.

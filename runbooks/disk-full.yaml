@@ -141,6 +141,7 @@ steps:
       - *Snapshots:* do not move those in `raft/snapshots`.
       - *`vault.db` or `raft.db`:* grow the volume. They never shrink, even after deletions. If they grow fast, start the runbook lease-explosion afterwards.
     labels: { skip: Cannot free it quickly }
+    ifSkipped: The node may stop when its disk is full. The run goes on without more space.
     watch:
       check: vault.disks
       with: &disk { mountpoint: "${disk.mountpoint}", percent: "${inputs.percent}" }

@@ -216,6 +216,7 @@ steps:
             say: "*It is a root token: make sure that an administrator can log in without it.*"
         commands: [*revoke_old]
         labels: { skip: "Keep it: still in use" }
+        ifSkipped: The old token stays valid until it expires or you revoke it.
         watch: { check: vault.token, with: *old, until: "!result.exists", every: 2s }
       - id: revoke_unseen
         title: Revoke the old token
@@ -223,6 +224,7 @@ steps:
         manual: *revoke
         commands: [*revoke_old]
         labels: { done: Revoked, skip: "Keep it: still in use" }
+        ifSkipped: The old token stays valid until it expires or you revoke it.
       - id: still
         title: Does the new token still work?
         check: sealwatch.read-access

@@ -80,6 +80,7 @@ steps:
       - *Access denied:* restore the password and privileges of Vault's account.
       - *Cannot drop the user:* reassign what it owns (PostgreSQL: `REASSIGN OWNED`, then `DROP OWNED`), or correct the role's revocation statements.
     labels: { done: Backend is fixed, skip: It cannot be fixed }
+    ifSkipped: The credentials stay valid in the backend until someone removes them there.
   - { id: before, phase: Revoke, title: Are they still there?, check: vault.irrevocable-leases, with: *mount }
   - id: revoke
     title: Retry the revocations

@@ -207,6 +207,7 @@ steps:
       - { when: steps.key.deletion_time != "", say: "*Deadline: ${steps.key.deletion_time}.*" }
       - { when: steps.key.command != "", say: "```\n${steps.key.command}\n```" }
     labels: { skip: Key is lost or unused }
+    ifSkipped: The run stops waiting for this key. No node that needs it can unseal.
     watch:
       check: kms.keys
       until: result.state == "enabled"
@@ -287,6 +288,7 @@ steps:
           - when: azure && answer == "disabled"
             run: az keyvault key set-attributes --vault-name VAULT --name KEY --enabled true
         labels: { skip: "Fixed, but no node unseals" }
+        ifSkipped: The run takes the KMS as working, and may ask you to restart the sealed nodes.
         help: *help
         watch: { check: vault.cluster-nodes, until: result.unsealed > nodes.unsealed }
       - id: heals

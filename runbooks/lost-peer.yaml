@@ -261,7 +261,13 @@ steps:
         onFailure: continue
       - id: joined
         title: Start the replacement for `${inputs.node}`
-        remedy: { kind: wipe, node: "${inputs.node}", irreversible: false }
+        remedy:
+          kind: wipe
+          node: ${inputs.node}
+          typed: "!on_kubernetes || claim_by_hand" # otherwise the volume is already deleted
+          irreversible: You erase any old raft data of `${inputs.node}`. It gets a new copy from the active node.
+        rollback: Erased data does not come back, and the other nodes have all of it. If the join fails, start it empty again.
+        ifSkipped: ${inputs.cluster} stays one node short. Do not start `${inputs.node}` with its old data.
         manual:
           - when: "!on_kubernetes"
             say: >-

@@ -158,6 +158,16 @@ tests:
         - '{"id":"vault-0","address":"vault-0.prod.example:8201","non_voter":false}'
         - "Take a snapshot now."
 
+  - name: a recovery that is aborted still warns of the old data
+    cluster: { faults: [{ stop: [vault-1, vault-2] }] }
+    changes: [{ when: stop, after: 1m, do: [{ stop: vault-0 }] }]
+    people:
+      - { at: way, answer: "no" }
+      - { at: copies, confirm: true }
+      - { at: stop, answer: prod }
+      - { at: peers, abort: we finish by hand }
+    expect: { outcome: aborted, says: ["Do not start vault-1, vault-2 with the old data"] }
+
   - name: it cannot be brought back after all, and the survivors are sealed, so that people fill in the blanks
     cluster: { nodes: 5, faults: [{ stop: [vault-2, vault-3, vault-4] }] }
     changes:

@@ -36,7 +36,9 @@ escalate: If data may be lost, wake the cluster's owner before you touch what is
 departs: >-
   The usual advice is to restart all nodes, or to restore a backup into a new cluster. A restart seals every Shamir node
   and fixes no network, and a restore discards the newest data. This runbook finds the cause first, and wipes nothing.
-rollback: A step-down needs none. The old leader stands for election again after 10 s.
+rollback: >-
+  Only a recovery with peers.json changes data. To undo it, stop every node, and replace the raft directory of each
+  survivor with its archive. That loses all writes since, and there is no quorum until the lost nodes return.
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 90d
@@ -55,6 +57,7 @@ names:
   survivors: steps.alive.survivor_names
   lost: steps.alive.lost_names
   closed: steps.alive.to_unseal
+  still_sealed: steps.after.sealed_nodes.filter(node, !has(steps.stop) || node in survivors)
   voters_left: nodes.voters - nodes.lost_voter_names.size()
   kube: steps.kube
   replicas: "nodes.voters > nodes.expected ? nodes.voters : nodes.expected" # discovery misses pods without an address
@@ -82,6 +85,8 @@ goal:
             `${result.leader}` stepped down, and won the election again. It may win the next one too, so fix its host.
             Do not stop it unless ${count(nodes.quorum, "other node that can lead is", "other voters are")} unsealed.
         - else: "`${result.leader}` is still the active node."
+        - when: has(steps.stop)
+          say: &old_data "*Do not start ${lost} with the old data* while a survivor has the data of a peers.json recovery. Removed nodes only rejoin empty."
 steps:
   - { id: look, phase: Diagnose, title: Take a first look, include: first-look }
   - id: deliberate
@@ -222,6 +227,9 @@ steps:
             run: kubectl exec -it -n ${kube.namespace} ${closed[2].pod} -- ${program} operator unseal
           - { elseWhen: shamir && closed.size() > 2, run: "${program} operator unseal -address=${closed[2].address}" }
         labels: { skip: The data is gone }
+        ifSkipped: >-
+          You give up ${lost}. Next is a recovery from ${survivors} alone, which may lose the newest writes. Nothing
+          changes until you type the cluster's name.
         help:
           - *ways_back
           - when: "!kube.configured"
@@ -270,12 +278,14 @@ steps:
           - ${program} status -address=NODE_ADDRESS
           - tar -C RAFT_PATH -czpf /OTHER_DISK/NODE_NAME-raft.tar.gz .
         labels: { done: Copied and verified, skip: Wait for the lost nodes }
+        ifSkipped: Nothing is recovered. ${inputs.cluster} stays down until enough of ${lost} are back.
       - id: stop
         title: Stop ${survivors}
         when: has(steps.copies)
         remedy:
           kind: peers.json
           node: ${survivors}
+          typed: true
           irreversible: >-
             You stop ${survivors} and rebuild the cluster without ${lost}. Writes that only the lost nodes had are lost
             for good. The only way back is your copies, on all survivors, before anything new is written.
@@ -291,6 +301,19 @@ steps:
               --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
               kubectl scale statefulset -n ${kube.namespace} ${kube.stateful_set} --replicas=0
           - else: ${stopCommand(survivors)}
+        rollback: &restore_copy
+          - Until a survivor has started with peers.json, delete that file and start it as it was.
+          - "After that, restore your copies. *This loses everything written since the recovery.*"
+          - |
+            Stop every node. Then run this as root on *every* survivor:
+            ```
+            tar -tzf /OTHER_DISK/NODE_NAME-raft.tar.gz &&
+            mkdir -m 700 /OTHER_DISK/NODE_NAME-recovered &&
+            mv RAFT_PATH/* /OTHER_DISK/NODE_NAME-recovered &&
+            tar -C RAFT_PATH -xzpf /OTHER_DISK/NODE_NAME-raft.tar.gz
+            ```
+          - { when: kube.configured, say: Use a temporary pod that mounts the survivor's claim. }
+          - Abort this run, and start the survivors. They then need ${lost} for a quorum again.
         watch: { check: vault.cluster-nodes, until: result.reachable == 0 }
       - id: peers
         title: Recover ${survivors} with peers.json
@@ -323,6 +346,7 @@ steps:
             run: ${program} operator unseal -address=${steps.seal.address}
           - { elseWhen: shamir, run: "${program} operator unseal -address=NODE_ADDRESS" }
         help: Each node reads the file once and deletes it. A leader needs a majority of the nodes in the file unsealed.
+        rollback: *restore_copy
         watch:
           check: vault.stability
           until: result.known
@@ -472,16 +496,23 @@ steps:
   - id: done
     title: What comes next
     say:
+      - when: has(steps.peers)
+        say: "*Never start ${lost} with the old data:* that loses all writes since the recovery. Removed nodes only rejoin empty."
+      - elseWhen: has(steps.stop)
+        say: *old_data
       - { when: has(steps.members), say: "Failure tolerance: ${steps.members.margin}." }
       - elseWhen: on_raft
         say: "Not every voter is known to be healthy: check `${program} operator raft autopilot state`."
       - else: Not every node is known to be healthy.
-      - when: steps.after.sealed > 0
-        say: "Still sealed: ${steps.after.sealed_nodes}. Start the runbook sealed-node."
+      - when: still_sealed.size() > 0
+        say: "Still sealed: ${still_sealed}. Start the runbook sealed-node."
       - when: has(steps.peers)
         say: >-
           Take a snapshot now. Tell users that the last writes may be lost, and unconfirmed ones may appear. Then add new
           nodes with the same configuration and an *empty* data directory, each after the last is a healthy voter.
-      - elseWhen: steps.after.unreachable > 0
+      - elseWhen: steps.after.unreachable > 0 && !has(steps.stop)
         say: Bring back ${steps.after.unreachable_nodes} (unreachable), or start the runbook lost-peer.
       - Record the cause, and what would have shown it earlier.
+onCancel:
+  steps:
+    - { id: removed, title: The lost nodes, when: has(steps.stop), say: *old_data }

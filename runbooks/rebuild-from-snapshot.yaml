@@ -142,6 +142,7 @@ steps:
       - Then reload sealwatch. The ID keeps its token away from the temporary cluster, and proves that the old one is back.
     commands: [systemctl reload sealwatch]
     labels: { skip: Continue without the ID }
+    ifSkipped: sealwatch may then send its token to the temporary cluster, and has less proof that the old one is back.
     watch:
       check: vault.identity
       until: result.known
@@ -226,7 +227,15 @@ steps:
     watch: { check: vault.cluster-nodes, until: result.reachable == 0, every: 2s }
   - id: first
     title: Start `${inputs.node}` empty
-    remedy: { kind: wipe, node: "${inputs.node}", outage: true, irreversible: false }
+    remedy:
+      kind: wipe
+      node: ${inputs.node}
+      outage: true
+      typed: true
+      irreversible: You empty the raft directory of `${inputs.node}`, and rebuild ${inputs.cluster} from the snapshot.
+    rollback: >-
+      Stop every node, and put back what you moved aside on `${inputs.node}`. That loses all writes since the restore.
+      The snapshot is only read.
     manual:
       - First move aside whatever is left in the raft directory of `${inputs.node}`. *Do not delete it.*
       - Give it an empty directory, the binary, plugins, audit paths and the old configuration.
@@ -314,6 +323,7 @@ steps:
       - { when: kube.configured, run: "kubectl delete pod ${kube.stateful_set}-0 -n ${kube.namespace}" }
       - else: ${stopCommand(inputs.node)}
     labels: { skip: It has already restarted }
+    ifSkipped: Without a restart after the restore, it rejects the old key shares, or other nodes cannot join.
     watch: { check: vault.restore-target, with: { node: "${inputs.node}" }, until: result.state == "silent", every: 1s }
   - id: reopen
     title: Start `${inputs.node}` with the old keys
@@ -414,6 +424,7 @@ steps:
       - else: ${startCommand("")}
       - { when: "!unseals_itself", run: "${program} operator unseal -address=NODE_ADDRESS" }
     labels: { skip: Add them later }
+    ifSkipped: The rebuild stays unfinished, and one failure may take the cluster down.
     help: |
       - Without `retry_join`, run `${program} operator raft join ${address}` on the new node.
       - `tls: unrecognized name` in the log of `${inputs.node}`: it was not restarted after the restore. No node can join until it is.

@@ -235,6 +235,7 @@ steps:
           - vault write -address=OLD_PRIMARY -f sys/replication/dr/primary/demote
           - vault read -address=OLD_PRIMARY sys/replication/dr/status
         labels: { done: "Saved, and now a secondary", skip: Already saved and demoted }
+        ifSkipped: The next step connects it as a secondary, which discards its unreplicated data for good.
       - id: rejoin
         title: Connect the old primary as a secondary
         manual: |-

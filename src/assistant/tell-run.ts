@@ -1,12 +1,12 @@
 import { toIso } from "../lib/iso-time.ts";
 import { listedSteps } from "../runs/engine/finish.ts";
+import { shownStateText } from "../runs/engine/sealed-outcome.ts";
 import { viewRun } from "../runs/engine/view.ts";
 import type { LoadedRun } from "../runs/runner/ports.ts";
 
 /** What the run's page shows, without what an approval needs: the gate's id, its plan's hash and the command. */
 export function tellRun({ run }: LoadedRun, publicUrl: string | undefined): object {
-  const { id, title, cluster, state, stateText, nextActor, progress, gate, question, assignee, dryRun, drill } =
-    viewRun(run);
+  const { id, title, cluster, state, nextActor, progress, gate, question, assignee, dryRun, drill } = viewRun(run);
   const manual = run.status === "open" && run.phase.name === "manual" ? run.phase : undefined;
   return {
     id,
@@ -20,7 +20,7 @@ export function tellRun({ run }: LoadedRun, publicUrl: string | undefined): obje
     startedBy: run.startedBy.name,
     inCharge: assignee,
     state,
-    says: stateText,
+    says: shownStateText(run),
     progress,
     next: nextActor,
     question: question?.text,

@@ -16,6 +16,7 @@ export function goalSteps({ goal = [] }: Runbook): readonly (CheckStep & { reado
   }));
 }
 
+/** Also that of an included runbook, such as `fix.$goal1`. */
 export function isGoalPath(path: string): boolean {
-  return path.startsWith(GOAL);
+  return path.includes(GOAL);
 }

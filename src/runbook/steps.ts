@@ -1,4 +1,5 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
+import type { ManualRemedy } from "../lib/manual-remedy.ts";
 import { goalSteps, isGoalPath } from "./goal.ts";
 import type { ForEachStep, IncludeStep, Runbook, Step } from "./schema.ts";
 import type { Text } from "./text.ts";
@@ -30,11 +31,25 @@ export type RunbookWithIncludes = { readonly runbook: Runbook; readonly included
 
 /** `path` may have rounds or not. */
 export function stepAtPath(book: RunbookWithIncludes, path: string): Step | undefined {
-  if (isGoalPath(path)) return goalSteps(book.runbook).find(({ id }) => id === path);
+  if (isGoalPath(path)) return goalsOf(book, parentOf(path)?.path).find(({ id }) => id === path);
   const [first = "", ...rest] = definitionPath(path).split(".");
   const [steps, ids] =
     first === CANCEL ? [book.runbook.onCancel?.steps ?? [], rest] : [book.runbook.steps, [first, ...rest]];
   return find(steps, ids, book);
+}
+
+/** The goal of the runbook that a block includes, or else of the run's own. Each check has its path as its id. */
+export function goalsOf(book: RunbookWithIncludes, block: string | undefined): ReturnType<typeof goalSteps> {
+  if (block === undefined) return goalSteps(book.runbook);
+  const step = stepAtPath(book, block);
+  const inner = step !== undefined && "include" in step ? book.included[step.include] : undefined;
+  return inner === undefined ? [] : goalSteps(inner).map((check) => ({ ...check, id: childPath(block, check.id) }));
+}
+
+/** The kind of remedy that a task declares. */
+export function remedyAt(book: RunbookWithIncludes, path: string): ManualRemedy | undefined {
+  const step = stepAtPath(book, path);
+  return step !== undefined && "manual" in step ? step.remedy?.kind : undefined;
 }
 
 function find(steps: readonly Step[], [id, ...rest]: readonly string[], book: RunbookWithIncludes): Step | undefined {

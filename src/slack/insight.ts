@@ -37,6 +37,8 @@ export type Insight = {
   readonly cluster: (name: string) => Promise<ToldCluster | undefined>;
   /** Who has sealed the cluster on purpose or is upgrading it, as of the last look. Waits for no node. */
   readonly notices?: (cluster: string) => Promise<readonly string[]>;
+  /** Whether a seal on purpose has set off the alert with these labels. */
+  readonly isOfSeal?: (labels: Readonly<Record<string, string>>) => Promise<boolean>;
   readonly backups: () => Promise<readonly BackupFacts[]>;
   readonly leases: (cluster: string) => Promise<LeaseFacts>;
   readonly drills: () => Promise<readonly DrillFacts[]>;

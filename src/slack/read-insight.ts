@@ -2,7 +2,7 @@ import type { LookAtCluster } from "../actions/services.ts";
 import type { BackupWatch } from "../backup/watch.ts";
 import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import { committedIndexOf } from "../diagnosis/facts/progress.ts";
-import { operationSentences } from "../diagnosis/on-purpose.ts";
+import { ALERTS_OF_A_SEAL, operationSentences, sealsInForce } from "../diagnosis/on-purpose.ts";
 import { backupFacts } from "../diagnosis/told-backup.ts";
 import { tellCluster } from "../diagnosis/told-cluster.ts";
 import type { Collector, Family } from "../exporter/collector.ts";
@@ -71,6 +71,9 @@ export function createSlackInsight(options: SlackInsightOptions): Insight {
   return {
     cluster: async (name) => (await looks(name)?.())?.told,
     notices: async (name) => operationSentences(await options.lastOperations?.(name), clock.now()),
+    isOfSeal: async ({ alertname, vault_cluster: cluster = "", vault_node: named }) =>
+      ALERTS_OF_A_SEAL.has(alertname) &&
+      sealsInForce(await options.lastOperations?.(cluster)).some(({ node }) => node === undefined || node === named),
     leases: async (name) => (await counts(name)?.()) ?? noLeases(name, "no such cluster is configured"),
     drills,
     backups: async () => await Promise.all(backups.map(factsOf)),

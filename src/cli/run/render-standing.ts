@@ -2,6 +2,7 @@ import { shellWord } from "../../lib/shell-word.ts";
 import { allSteps } from "../../runbook/steps.ts";
 import { LAST_LINES, printedNow, viewPrinted, type PrintedView } from "../../runs/engine/printed.ts";
 import type { FinishedRun, LockHolder, Manual, OpenRun } from "../../runs/engine/run.ts";
+import { REOPEN_RUNBOOK, shownState } from "../../runs/engine/sealed-outcome.ts";
 import { choiceCommand, expectedAnswer, viewRun } from "../../runs/engine/view.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { answerOptions, exitLabels, skipConsequence, taskOf } from "../../runs/screen/request.ts";
@@ -74,12 +75,14 @@ function workLines(run: OpenRun, phase: Parameters<typeof progressLines>[0], dra
 
 function endLine(run: FinishedRun, draw: Draw): RunLine {
   const { word, text } = outcomeOf(run);
-  return { key: "finished", lines: [draw(`${word.toUpperCase()}: ${text}`, undefined).join("\n"), ...offerLines(run)] };
+  const heading = shownState(run) === "sealed" ? word : word.toUpperCase();
+  return { key: "finished", lines: [draw(`${heading}: ${text}`, undefined).join("\n"), ...offerLines(run)] };
 }
 
 /** A terminal may not know the catalog, so it names only what a step offers; a text names its runbook itself. */
 function offerLines(run: AnyRun): readonly string[] {
   const offered = new Set(allSteps(run).map(({ step }) => step.offer));
+  if (shownState(run) === "sealed") offered.add(REOPEN_RUNBOOK);
   const { offers } = screenOf(run, { now: run.startedAt, titleOf: (id) => (offered.has(id) ? id : undefined) });
   return offers.map(({ id }) => `    next: sealwatch run ${shellWord(id)} ${shellWord(`cluster=${run.cluster}`)}`);
 }

@@ -1,4 +1,5 @@
 import { toFailure } from "../../lib/failure.ts";
+import { shownState, shownStateText } from "../../runs/engine/sealed-outcome.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import type { ListedRun, LoadedRun, RunService } from "../../runs/runner/ports.ts";
 import { EXIT, table, type Io } from "../io.ts";
@@ -49,15 +50,14 @@ async function tellEach<T>(
 const HEADINGS = ["RUN", "RUNBOOK", "CLUSTER", "STATE", "STARTED", "BY", ""];
 
 function asRow({ run }: LoadedRun): readonly string[] {
-  const view = viewRun(run);
   return [
     run.id,
     run.runbook.id,
     run.cluster,
-    `${view.state}${marks(run)}`,
+    `${shownState(run)}${marks(run)}`,
     new Date(run.startedAt).toISOString(),
     run.startedBy.name,
-    view.stateText,
+    shownStateText(run),
   ];
 }
 

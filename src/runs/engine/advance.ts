@@ -7,7 +7,7 @@ import { NotKnownYet } from "../../runbook/expression/evaluate.ts";
 import { inputDefault, readInputValue } from "../../runbook/input-value.ts";
 import type { CheckStep, DoStep, ForEachStep, IncludeStep, ManualStep, Step, WaitStep } from "../../runbook/schema.ts";
 import { allSteps, CANCEL } from "../../runbook/steps.ts";
-import { countInside, isInside, pathsInside, stepOf, valuesAt } from "./blocks.ts";
+import { countInside, includeAround, isInside, pathsInside, stepOf, valuesAt } from "./blocks.ts";
 import { followedBy } from "./decision.ts";
 import { endOfDryRun, leftOutChange, plannedStep } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
@@ -39,11 +39,15 @@ function goOnce(run: OpenRun, at: Timestamp, program: Program): readonly RunEven
   const stop = staleStop(run);
   if (stop !== undefined) return begin(run, stop, at, program);
   const block = endedBlock(run);
-  if (block !== undefined) return [endOfBlock(run, block, at, program)];
+  if (block !== undefined)
+    return [requestGoal(run, { since: at }, program, block.id) ?? endOfBlock(run, block, at, program)];
   const next = run.steps.find((step) => step.status === "pending" && isDue(run, step));
-  const reading = isClosing(run, next) ? requestGoal(run, { since: at }, program) : undefined;
-  if (reading !== undefined) return [reading];
-  if (next === undefined) return [endOfRun(run, at, program)];
+  if (next === undefined) return [requestGoal(run, { since: at }, program) ?? endOfRun(run, at, program)];
+  const reading = isClosing(run, next) && requestGoal(run, { since: at }, program, includeAround(run, next.id));
+  return reading ? [reading] : beginIfDue(run, next, at, program);
+}
+
+function beginIfDue(run: OpenRun, next: StepRecord, at: Timestamp, program: Program): readonly RunEvent[] {
   const due = attemptEvaluation(() => stepProgram(program, next.id).when(valuesAt(run, next.id, at)));
   if (!due.ok) {
     const started: RunEvent = { type: "StepStarted", at, step: next.id, title: next.title };

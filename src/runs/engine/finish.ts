@@ -2,9 +2,9 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { childPath, stepAtPath } from "../../runbook/steps.ts";
 import { includeAround, isInside, valuesAt } from "./blocks.ts";
 import type { RunEvent } from "./events.ts";
-import { requestGoal } from "./goal.ts";
+import { requestGoal, withResult } from "./goal.ts";
 import { stepProgram, type Program } from "./program.ts";
-import type { FinishedRun, OpenRun, StepRecord, Values } from "./run.ts";
+import type { FinishedRun, GoalReading, OpenRun, StepRecord, Values } from "./run.ts";
 
 type Succeeded = Extract<RunEvent, { type: "StepSucceeded" }>;
 
@@ -24,17 +24,32 @@ export function finishEarly(
   { finish, ended, message, told }: Finishing,
   program: Program,
 ): readonly RunEvent[] {
-  const { step, at } = ended;
-  const include = includeAround(run, step);
-  const after = { ...run, results: { ...run.results, [step]: ended.result } };
-  if (include === undefined || finish === "stopped") {
-    const reading = finish === "resolved" ? requestGoal(after, { since: at, ending: message }, program) : undefined;
-    if (reading !== undefined) return [ended, reading];
-    const text = run.dryRun ? `Dry run: it would end here (${finish}). ${message}` : message;
-    return [ended, { type: "RunFinished", at, result: run.dryRun ? "planned" : finish, text, by: undefined }];
-  }
+  const { type: _type, by: _by, at, ...deferred } = ended;
+  const include = includeAround(run, ended.step);
+  if (include !== undefined && finish === "resolved")
+    return finishInclude(run, include, { since: at, ending: told, deferred }, program);
+  const reading = finish === "resolved" && requestGoal(withResult(run, ended), { since: at, ending: message }, program);
+  if (reading) return [ended, reading];
+  const text = run.dryRun ? `Dry run: it would end here (${finish}). ${message}` : message;
+  return [ended, { type: "RunFinished", at, result: run.dryRun ? "planned" : finish, text, by: undefined }];
+}
+
+/** Asks for what is left of an included runbook's goal, and then ends that runbook early. */
+export function finishInclude(
+  run: OpenRun,
+  include: string,
+  goal: Required<GoalReading>,
+  program: Program,
+): readonly RunEvent[] {
+  const { since: at, ending: told, deferred } = goal;
+  const ended: Succeeded = { ...deferred, type: "StepSucceeded", at, by: undefined };
+  const after = withResult(run, deferred);
+  const reading = requestGoal(after, goal, program, include);
+  if (reading !== undefined) return reading.type === "RunFinished" ? [ended, reading] : [reading];
   const skipped = run.steps
-    .filter(({ id, status }) => id !== step && isInside(id, include) && (status === "pending" || status === "running"))
+    .filter(
+      ({ id, status }) => id !== ended.step && isInside(id, include) && (status === "pending" || status === "running"),
+    )
     .map(({ id }): RunEvent => ({ type: "StepSkipped", at, step: id, text: "not needed any more", by: undefined }));
   const result = { ...givenBy(after, include, at, program), result: "resolved" };
   return [

@@ -84,7 +84,10 @@ export function flowOf(book: RunbookWithIncludes, summaries: Summaries, inputs: 
   return {
     summary: summaryOf(all, wantsLock(book, summaries)),
     steps,
-    ends: endsOf(all, runbook.goal !== undefined),
+    ends: endsOf(
+      all,
+      [runbook, ...Object.values(book.included)].some(({ goal }) => goal !== undefined),
+    ),
     onAbort: { says: abortWords(book, all), steps: tellSteps(numbered(runbook.onCancel?.steps ?? [], "A"), after) },
     names: namesOf(book, own),
   };

@@ -1,26 +1,30 @@
 import { toFailure } from "../../lib/failure.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { goalSteps } from "../../runbook/goal.ts";
-import { valuesAt } from "./blocks.ts";
+import { allSteps, definitionPath, goalsOf, stepAtPath } from "../../runbook/steps.ts";
+import { isInside, runbookAt, valuesAt } from "./blocks.ts";
 import type { RunEvent } from "./events.ts";
 import { stepProgram, type Program } from "./program.ts";
-import type { GoalReading, OpenRun, StepRecord } from "./run.ts";
+import type { GoalReading, OpenRun, StepEnd, StepRecord } from "./run.ts";
 
-/** Whether nothing is left but, at most, a closing `say`. That would announce success, so the goal is read before it. */
-export function isClosing({ runbook }: OpenRun, next: StepRecord | undefined): boolean {
-  const last = runbook.steps.at(-1);
-  return next === undefined || (next.id === last?.id && "say" in last && last.finish !== "stopped");
+/** Whether a step is the closing `say` of its runbook. That would announce success, so the goal is read before it. */
+export function isClosing(run: OpenRun, { id, kind }: StepRecord): boolean {
+  if (kind !== "say") return false;
+  const last = runbookAt(run, id).steps.at(-1);
+  return last !== undefined && last === stepAtPath(run, id) && "say" in last && last.finish !== "stopped";
 }
 
 /**
- * Asks for the next check of the goal; undefined if none is left, and the run may end as resolved. Only the goal of the
- * run's own runbook counts, not that of an included one.
+ * Asks for the next check of the goal of the runbook that `block` includes, or else of the run's own. Undefined if none
+ * is left, and that runbook may end as resolved.
  */
-export function requestGoal(run: OpenRun, goal: GoalReading, program: Program): RunEvent | undefined {
+export function requestGoal(run: OpenRun, goal: GoalReading, program: Program, block?: string): RunEvent | undefined {
   if (run.dryRun || run.cancelling !== undefined) return undefined;
   const at = goal.since;
+  const missed = run.steps.find((step) => (block === undefined || isInside(step.id, block)) && missesGoal(run, step));
+  if (missed !== undefined) return notVerified(`"${missed.title}" was not carried out.`, at);
   try {
-    const next = goalSteps(run.runbook).find(
+    const next = goalsOf(run, block).find(
       ({ id }) => !Object.hasOwn(run.results, id) && stepProgram(program, id).when(valuesAt(run, id, at)),
     );
     if (next === undefined) return undefined;
@@ -29,6 +33,19 @@ export function requestGoal(run: OpenRun, goal: GoalReading, program: Program): 
   } catch (error) {
     return notVerified(toFailure(error).message, at);
   }
+}
+
+/** A block that could not begin has read none of the goals in it. One that was not needed has none to reach. */
+function missesGoal(run: OpenRun, { id, kind, status, by }: StepRecord): boolean {
+  const isLeftOut = status === "failed" || (status === "skipped" && by !== undefined);
+  if (!isLeftOut || (kind !== "include" && kind !== "forEach")) return false;
+  const block = definitionPath(id);
+  return allSteps(run).some(({ path }) => (path === block || isInside(path, block)) && goalsOf(run, path).length > 0);
+}
+
+/** A goal may read the result of the step that ends its runbook. */
+export function withResult(run: OpenRun, end: StepEnd | undefined): OpenRun {
+  return end === undefined ? run : { ...run, results: { ...run.results, [end.step]: end.result } };
 }
 
 export function notVerified(why: string, at: Timestamp): RunEvent {

@@ -1,3 +1,5 @@
+import { isGoalPath } from "../../runbook/goal.ts";
+import { parentOf } from "../../runbook/steps.ts";
 import { isInside } from "./blocks.ts";
 import { guardOf } from "./guard.ts";
 import type { OpenRun, StepRecord } from "./run.ts";
@@ -54,7 +56,9 @@ export function rewound(
   const undone = since.filter(({ attempts }) => attempts > 0).map(({ id, attempts }) => ({ id, attempts, question }));
   return {
     steps,
-    results: Object.fromEntries(Object.entries(run.results).filter(([id]) => ended.has(id))),
+    results: Object.fromEntries(
+      Object.entries(run.results).filter(([id]) => ended.has(isGoalPath(id) ? (parentOf(id)?.path ?? id) : id)),
+    ),
     blocks: Object.fromEntries(Object.entries(run.blocks).filter(([id]) => !begunBlocks.includes(id))),
     ...(run.stops && { stops: run.stops.filter(({ step }) => since.every(({ id }) => id !== step)) }),
     undone: [...(run.undone ?? []), ...undone],

@@ -137,8 +137,21 @@ export type Checking = {
   readonly goal?: GoalReading;
 };
 
-/** A check of the goal is being read. `ending` has the last words of a step that ends the run early. */
-export type GoalReading = { readonly since: Timestamp; readonly ending?: string };
+/** A check of a goal is being read. */
+export type GoalReading = {
+  readonly since: Timestamp;
+  /** The last words of a step that ends its runbook early. */
+  readonly ending?: string;
+  /** That step, in an included runbook. It would announce success, so it ends only after the reading. */
+  readonly deferred?: StepEnd;
+};
+
+export type StepEnd = {
+  readonly step: string;
+  readonly result: Values;
+  readonly text: string;
+  readonly unexpected?: true;
+};
 
 /** Where a manual step with a remedy stands. Only in state `shown` does the phase have its text and commands. */
 export type Guard = {

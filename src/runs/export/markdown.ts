@@ -1,22 +1,25 @@
 import { formatDuration } from "../../lib/duration.ts";
+import { redact } from "../../lib/secret.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { formatForeign, formatLine, formatWritten, type Formatted } from "../../runbook/formatting.ts";
 import type { RunbookWithIncludes } from "../../runbook/steps.ts";
 import { viewPrinted } from "../engine/printed.ts";
 import { showValue } from "../engine/program.ts";
+import type { FinishedRun, OpenRun } from "../engine/run.ts";
+import { shownState, shownStateText } from "../engine/sealed-outcome.ts";
 import { stepDepth } from "../engine/view.ts";
 import { drawCell, drawLine, drawText, fenced } from "./draw-text.ts";
 import type { ExportFile } from "./export-file.ts";
 import type { Report, ReportedGate, ReportedStep } from "./format-1/record.ts";
 
 /** The whole record of a run. */
-export function exportMarkdown(file: ExportFile, book: RunbookWithIncludes): string {
+export function exportMarkdown(file: ExportFile, book: OpenRun | FinishedRun): string {
   const { report } = file;
   const steps = report.steps.map((step) => stepRow(step, book));
   const parts = [
-    `# ${line(report.runbook.title)}: ${report.state}`,
+    `# ${line(report.runbook.title)}: ${shownState(book)}`,
     ...marks(report),
-    drawText(formatRunText(book, report.text)),
+    drawText(formatRunText(book, redact(shownStateText(book)))),
     facts(file),
     `## What it was about\n\n${drawText(formatWritten(report.runbook.meaning))}\n\n${drawText(formatWritten(report.runbook.impact))}`,
     `## Steps\n\n${table(["", "step", "result", "started", "took", "what was seen"], steps)}`,

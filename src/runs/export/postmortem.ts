@@ -4,9 +4,11 @@ import { formatDuration } from "../../lib/duration.ts";
 import { redact } from "../../lib/secret.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { formatWritten } from "../../runbook/formatting.ts";
+import { remedyAt } from "../../runbook/steps.ts";
 import { chartsOf } from "../charts.ts";
 import type { RunEvent } from "../engine/events.ts";
 import type { FinishedRun, OpenRun } from "../engine/run.ts";
+import { shownState, shownStateText } from "../engine/sealed-outcome.ts";
 import { drawText, fenced } from "./draw-text.ts";
 import type { ExportFile } from "./export-file.ts";
 import type { Impact, Window } from "./impact.ts";
@@ -41,7 +43,7 @@ export function draftPostmortem(facts: Facts): string {
       : ["**The stored timeline was changed after it was written. Do not rely on it.**"]),
     "## Summary",
     summary(facts),
-    drawText(formatRunText(run, report.text)),
+    drawText(formatRunText(run, redact(shownStateText(run)))),
     "## Impact",
     `From ${time(impact.from)} to ${time(impact.to)} UTC, as Prometheus recorded it:`,
     impactLines(impact),
@@ -52,7 +54,7 @@ export function draftPostmortem(facts: Facts): string {
     "## Timeline",
     entries(facts, isMilestone),
     "## Left undone",
-    leftUndone(report),
+    leftUndone(report, run),
     "## For the team to write",
     [
       "What caused it?",
@@ -67,14 +69,16 @@ export function draftPostmortem(facts: Facts): string {
   return `${parts.join("\n\n")}\n`;
 }
 
-function summary({ file: { report }, alertAt }: Facts): string {
-  const { startedAt, startedBy, tookMs, state, runbook } = report;
+function summary({ run, file: { report }, alertAt }: Facts): string {
+  const { startedAt, startedBy, tookMs, runbook } = report;
   const alert =
     alertAt === undefined
       ? ""
       : `The alert began to fire at ${time(alertAt)} UTC, ${formatDuration(startedAt - alertAt)} before the run. `;
   const end =
-    tookMs === undefined ? "**It is still open:**" : `It ended after ${formatDuration(tookMs)} as **${state}**:`;
+    tookMs === undefined
+      ? "**It is still open:**"
+      : `It ended after ${formatDuration(tookMs)} as **${shownState(run)}**:`;
   return `${alert}${line(startedBy)} started the runbook \`${runbook.id}\` at ${time(startedAt)} UTC. ${end}`;
 }
 
@@ -171,14 +175,34 @@ function entries({ run, file, events }: Facts, isWanted: (event: RunEvent, entry
   );
 }
 
+const AFTER_PEERS_JSON = [
+  "Take a snapshot once peers.json has restored a leader.",
+  "Replace the nodes that peers.json leaves out. Never start them with their old data: they may only rejoin empty.",
+];
+
+/**
+ * Set once people were told to recover with peers.json. `replaced` has the work on nodes that they gave up before it,
+ * such as bringing the lost ones back, which would now lose data.
+ */
+function peersRecovery(run: Facts["run"]): { readonly replaced: ReadonlySet<string> } | undefined {
+  const tasks = run.steps.filter(({ kind }) => kind === "manual");
+  const index = tasks.findIndex(({ id, status }) => status === "done" && remedyAt(run, id) === "peers.json");
+  if (index === -1) return undefined;
+  return { replaced: new Set(tasks.slice(0, index).flatMap(({ id }) => (remedyAt(run, id) === undefined ? [] : id))) };
+}
+
 /** A step that the runbook did not need is not undone. One that a person skipped, or that an early end cut off, is. */
-function leftUndone({ steps, gates, state, alert }: Report): string {
+function leftUndone({ steps, gates, state, alert }: Report, run: Facts["run"]): string {
+  const recovery = peersRecovery(run);
   const isCutOff = state !== "resolved" && state !== "planned";
   const unreached = steps.filter(
     ({ status, kind }) => isCutOff && status === "pending" && (kind === "do" || kind === "manual"),
   );
   const items = [
+    ...(shownState(run) === "sealed" ? [`Reopen ${run.cluster}: it was left sealed.`] : []),
+    ...(recovery === undefined ? [] : AFTER_PEERS_JSON),
     ...steps
+      .filter(({ id }) => recovery?.replaced.has(id) !== true)
       .filter(
         ({ status, by }) => status === "failed" || status === "running" || (status === "skipped" && by !== undefined),
       )

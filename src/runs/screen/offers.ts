@@ -1,5 +1,6 @@
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { StepRecord } from "../engine/run.ts";
+import { REOPEN_RUNBOOK, sealedOutcome } from "../engine/sealed-outcome.ts";
 import type { AnyRun } from "./remarks.ts";
 
 /** A runbook that people are told to start. */
@@ -22,6 +23,7 @@ export function offersIn(
   // A second run of the same runbook is of no use while this one is open.
   const same = run.status === "finished" ? run.runbook.id : [];
   const ids = [
+    ...(sealedOutcome(run) === undefined ? [] : [REOPEN_RUNBOOK]),
     ...shown.steps.flatMap(({ id }) => stepAtPath(run, id)?.offer ?? []),
     ...[...texts.matchAll(MENTION)].flatMap(({ groups }) => groups?.["id"] ?? same),
   ];
@@ -30,4 +32,8 @@ export function offersIn(
     return title === undefined ? [] : [{ id, title }];
   });
   return known.slice(0, MOST);
+}
+
+export function offerLabel({ id, title }: RunbookOffer): string {
+  return id === REOPEN_RUNBOOK ? "Reopen…" : `Start: ${title}`;
 }

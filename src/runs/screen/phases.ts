@@ -1,5 +1,6 @@
 import { allSteps, CANCEL, definitionPath, ownSteps } from "../../runbook/steps.ts";
 import type { StepRecord } from "../engine/run.ts";
+import { sealedOutcome } from "../engine/sealed-outcome.ts";
 import type { AnyRun, Tone } from "./remarks.ts";
 
 export type ShownPhase = { readonly name: string; readonly tone: Tone };
@@ -24,7 +25,7 @@ function phaseTone(run: AnyRun, steps: readonly StepRecord[], isLatest: boolean)
   if (begun.some(({ status }) => status === "failed" || status === "skipped")) return "warning";
   if (run.status === "open") return "neutral";
   // That a phase is over says nothing about the cluster until the run is resolved.
-  if (run.result === "resolved") return "good";
+  if (run.result === "resolved") return sealedOutcome(run) === undefined ? "good" : "neutral";
   return isLatest ? "warning" : "neutral";
 }
 

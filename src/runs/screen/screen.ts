@@ -3,6 +3,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { DRILL_WARNING } from "../engine/drill-warning.ts";
 import { changeableAnswer } from "../engine/rewind.ts";
 import type { FinishedRun, OpenRun, Phase, StepRecord } from "../engine/run.ts";
+import { sealedOutcome, type RunOutcome } from "../engine/sealed-outcome.ts";
 import { viewRun } from "../engine/view.ts";
 import type { Blocker } from "./blocker.ts";
 import { offersIn, type RunbookOffer, type TitleOf } from "./offers.ts";
@@ -77,8 +78,11 @@ export function nextOf(run: OpenRun): NonNullable<Screen["next"]> {
   return { action: `${PREFIXES[run.phase.name] ?? ""}${currentTitle(run)}`, who };
 }
 
-/** The word for how a run ended, and the rest. A stopped run may bring its own word, such as "Not fixed". */
-export function outcomeOf({ result, text }: FinishedRun): { readonly word: string; readonly text: string } {
+/** The heading for how a run ended, and the rest. A stopped run may bring its own, such as "Not fixed". */
+export function outcomeOf(run: FinishedRun): RunOutcome {
+  const sealed = sealedOutcome(run);
+  if (sealed !== undefined) return sealed;
+  const { result, text } = run;
   const own = result === "stopped" ? /^(?<bold>\*?)(?<word>Not fixed|Not verified|Stopped): /u.exec(text) : null;
   const { word = result.charAt(0).toUpperCase() + result.slice(1), bold = "" } = own?.groups ?? {};
   return { word, text: bold + text.slice(own?.[0].length ?? 0) };

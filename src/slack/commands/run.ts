@@ -9,7 +9,7 @@ import { buttons, context, say, section, type Block, type Button, type Content }
 import { gateMessage } from "../draw/gate.ts";
 import { bold, code, line, link, time } from "../draw/mrkdwn.ts";
 import { requestBlocks } from "../draw/questions.ts";
-import { choiceButtons, detailsButton } from "../draw/run-buttons.ts";
+import { choiceButtons, detailsButton, reopenButtons } from "../draw/run-buttons.ts";
 import { pageOf } from "../draw/run-card.ts";
 import { NO_APPROVERS } from "../draw/run-context.ts";
 import { markWords, nowWords, type AnyRun } from "../draw/run-words.ts";
@@ -55,7 +55,7 @@ async function draw(bot: Bot, found: AnyRun, actor: Actor): Promise<Content> {
   const title = `${bold(`${markWords(found)}${found.runbook.title}`)} on ${code(found.cluster, 80)}`;
   const page = link(pageOf(found, bot.externalUrl), "Run on the web");
   const gate = await gateBlocks(bot, found, actor);
-  const row = found.status === "open" ? runButtons(found, actor) : [];
+  const row = found.status === "open" ? runButtons(found, actor) : reopenButtons(found);
   const details = gate.length === 0 ? [detailsButton(found)] : [];
   return {
     text: `Run ${code(found.id, 80)}`,

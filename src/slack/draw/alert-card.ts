@@ -1,6 +1,7 @@
 import { alertText, isInfo, valuesOf } from "../../alerting/records/read-alerts.ts";
 import { mutingOf, type GroupSilences, type Muting } from "../../alerting/records/silences.ts";
 import { formatDuration } from "../../lib/duration.ts";
+import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";
 import type { AlertFact, Incident } from "../../runs/runner/ports.ts";
 import { ACTIONS, KEYS } from "../ids.ts";
 import {
@@ -49,6 +50,8 @@ export type AlertCard = {
   readonly broken?: string | undefined;
   /** What people are doing to its cluster on purpose. */
   readonly notices?: readonly string[];
+  /** A seal on purpose explains every firing alert, so the reopening replaces their runbooks. */
+  readonly reopens?: boolean;
   /** Runs of this group, newest first. */
   readonly runs: readonly AnyRun[];
   /** Undefined if silences cannot be made from Slack. */
@@ -168,6 +171,8 @@ function stateWords(group: Incident, state: State, { unknown }: Muting): string 
 /** One row per button, because Slack refuses the same action id twice in a row. */
 export function openButtons(card: AlertCard, runbook: OfferedRunbook): readonly Block[] {
   const value = `alert:${card.id}`;
+  if (card.reopens === true)
+    return [buttons({ action: ACTIONS.openRunbookForm, text: "Reopen…", value: `${value}:${REOPEN_RUNBOOK}` })];
   const asks = runbook.asks === true;
   const action = asks ? ACTIONS.openRunbookForm : ACTIONS.openRunbook;
   const text = `Open runbook: ${runbook.title}${asks ? "…" : ""}`;

@@ -2,8 +2,9 @@ import { requiredPhrase } from "../../runs/engine/guard.ts";
 import { stepTarget } from "../../runs/engine/prompt.ts";
 import { changeableAnswer } from "../../runs/engine/rewind.ts";
 import type { OpenRun } from "../../runs/engine/run.ts";
+import { REOPEN_RUNBOOK, sealedOutcome } from "../../runs/engine/sealed-outcome.ts";
 import type { RunChoice } from "../../runs/engine/view.ts";
-import type { RunbookOffer } from "../../runs/screen/offers.ts";
+import { offerLabel, type RunbookOffer } from "../../runs/screen/offers.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { answerOptions, exitLabels, skipConsequence } from "../../runs/screen/request.ts";
 import { ACTIONS, numbered, writeTarget, writeValue } from "../ids.ts";
@@ -80,9 +81,14 @@ export function changeButtons(run: AnyRun): readonly Button[] {
 export function offerButtons(run: AnyRun, offers: readonly RunbookOffer[]): readonly Button[] {
   return offers.map(({ id, title }, index) => ({
     action: numbered(ACTIONS.followUp, index),
-    text: `Start: ${title}`,
+    text: offerLabel({ id, title }),
     value: writeValue(run.id, id),
   }));
+}
+
+/** For a run that left its cluster sealed. */
+export function reopenButtons(run: AnyRun): readonly Button[] {
+  return sealedOutcome(run) === undefined ? [] : offerButtons(run, [{ id: REOPEN_RUNBOOK, title: "" }]);
 }
 
 /** Names the run whose lock is in the way, with the way through. */

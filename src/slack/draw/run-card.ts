@@ -12,7 +12,7 @@ import { buttons, context, header, section, type Block, type Button, type Conten
 import { isAsked, shortageWords } from "./gate.ts";
 import { MAX } from "./limits.ts";
 import { bold, code, line, link } from "./mrkdwn.ts";
-import { blockerBlocks, changeButtons, choiceButtons, detailsButton } from "./run-buttons.ts";
+import { blockerBlocks, changeButtons, choiceButtons, detailsButton, reopenButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
 import { markWords, nowWords, pageOf, TONE_SIGNS } from "./run-words.ts";
 
@@ -31,7 +31,7 @@ export function runCard(run: AnyRun, draw: RunContext, remarks: readonly Block[]
     section(now),
     ...(screen.phases.length === 0 ? [] : [draw.steps === "plan" ? planOf(screen) : phaseLine(screen)]),
     context(screen.checks, ...facts(run), link(pageOf(run, draw.externalUrl), run.id)),
-    buttons(detailsButton(run), ...(run.status === "open" ? cardButtons(run) : [])),
+    buttons(...reopenButtons(run), detailsButton(run), ...(run.status === "open" ? cardButtons(run) : [])),
   ];
   const text = `${markWords(run)}${line(run.runbook.title)} on ${line(run.cluster, 100)}: ${nowWords(run)}`;
   return { text, blocks };

@@ -1,6 +1,7 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { FinishedRun, Phase, RunResult, StepRecord } from "../../runs/engine/run.ts";
+import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import { toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
 import { nextOf, outcomeOf } from "../../runs/screen/screen.ts";
@@ -46,9 +47,10 @@ export function resultWords(result: RunResult): string {
   }
 }
 
-/** Like `resultWords`, with the run's own word if its goal was not reached. */
+/** Like `resultWords`, with the run's own word if its goal was not reached, or was a seal. */
 export function outcomeSign(run: FinishedRun): string {
   const { word } = outcomeOf(run);
+  if (shownState(run) === "sealed") return `:lock: *${line(word)}*`;
   return word.startsWith("Not ") ? `:x: *${word}*` : resultWords(run.result);
 }
 

@@ -2,6 +2,7 @@ import { alertId, findIncident, INFO_SEVERITIES, valuesOf } from "../../alerting
 import { readGroupSilences, silencesKey, type GroupSilences, type Silencer } from "../../alerting/records/silences.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
+import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";
 import type {
   AlertGroup,
   AlertStore,
@@ -26,7 +27,7 @@ export type AlertPlanner = {
   readonly alerts: AlertStore;
   readonly records: RecordStore;
   readonly runs: Pick<RunService, "get">;
-  readonly insight?: Pick<Insight, "notices">;
+  readonly insight?: Pick<Insight, "notices" | "isOfSeal">;
   readonly groups: RunGroups;
   readonly match: MatchAlert;
   /** The runbook for an alert group, and others that also list it. */
@@ -52,7 +53,8 @@ export async function planAlert(planner: AlertPlanner, groupKey: string, at?: Ti
   const silences = planner.silencer && readGroupSilences(await planner.records.get(silencesKey(id)));
   const drawing = { group, id, records, silences, runs: await readRuns(planner, groupKey) };
   const card = records.get(KEYS.alertCard(id, group.incidentAt));
-  const current = currentMessages(planner, drawing, await readNotices(planner, group));
+  const [notices, reopens] = await Promise.all([readNotices(planner, group), offersReopening(planner, group)]);
+  const current = currentMessages(planner, drawing, { notices, reopens });
   const severity = severityOf(group);
   const calls = await planMessages(planner.sender, {
     subject: `alert:${groupKey}`,
@@ -75,6 +77,12 @@ async function readNotices({ insight }: AlertPlanner, group: AlertGroup): Promis
   return (await Promise.all(notices)).flat();
 }
 
+async function offersReopening({ insight, match }: AlertPlanner, group: AlertGroup): Promise<boolean> {
+  const firing = group.alerts.filter(({ status }) => status === "firing");
+  const intended = await Promise.all(firing.map(async ({ labels }) => await insight?.isOfSeal?.(labels)));
+  return firing.length > 0 && intended.every(Boolean) && match(group, REOPEN_RUNBOOK) !== undefined;
+}
+
 type Drawing = {
   readonly group: AlertGroup;
   readonly id: string;
@@ -87,7 +95,7 @@ type Drawing = {
 function currentMessages(
   { offered, externalUrl }: AlertPlanner,
   drawing: Drawing,
-  notices: readonly string[],
+  intent: Pick<AlertCard, "notices" | "reopens">,
 ): readonly Wanted[] {
   const { group, id, records, silences } = drawing;
   // "Resolved" from before the alert came back must not stand beside "Firing".
@@ -97,7 +105,7 @@ function currentMessages(
   );
   const isKnown = records.has(KEYS.alertCard(id, group.incidentAt));
   if (!isKnown && group.status === "resolved" && runs.length === 0) return [];
-  const card = { group, id, ...offered(group), runs, silences, notices, externalUrl };
+  const card = { group, id, ...offered(group), runs, silences, ...intent, externalUrl };
   const again = againMessages(card, records);
   // Post "fires again" before editing the card: only the card's "resolved" shows that this reply is still due.
   if (again.some(({ key }) => records.get(key)?.ts === undefined)) return again;

@@ -61,7 +61,7 @@ export type PublisherOptions = Omit<RunDrawing, "facts" | "permalink"> & {
   readonly records: RecordStore;
   readonly outbox: Outbox;
   readonly lock: TimedLock;
-  readonly insight: Pick<Insight, "cluster" | "notices">;
+  readonly insight: Pick<Insight, "cluster" | "notices" | "isOfSeal">;
   readonly match: MatchAlert;
   /** The runbook for an alert group, and others that also list it. */
   readonly offered: (group: AlertGroup) => Required<Pick<AlertCard, "runbook" | "others">>;

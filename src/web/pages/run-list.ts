@@ -2,7 +2,8 @@ import { html, type Html } from "../../lib/html.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { showValue } from "../../runs/engine/program.ts";
 import type { FinishedRun, OpenRun } from "../../runs/engine/run.ts";
-import { viewRun, type RunView } from "../../runs/engine/view.ts";
+import { shownState, shownStateText } from "../../runs/engine/sealed-outcome.ts";
+import { viewRun } from "../../runs/engine/view.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { distance, inline, type Read, type Reader } from "./text.ts";
 
@@ -18,9 +19,9 @@ export function runList(runs: readonly LoadedRun[], reader: Reader): Html {
 
 function runRow({ run }: LoadedRun, { now, mayRead }: Reader): Html {
   const view = viewRun(run);
-  const standing = html`<div class="soft">${inline(formatRunText(run, view.stateText, view.currentStep))}${view.nextActor !== undefined && html` · next: <b>${view.nextActor}</b>`}</div>`;
+  const standing = html`<div class="soft">${inline(formatRunText(run, shownStateText(run), view.currentStep))}${view.nextActor !== undefined && html` · next: <b>${view.nextActor}</b>`}</div>`;
   return html`<li>
-    <div class="row">${runChip(view.state)}${run.dryRun && html`<span class="chip idle">dry run</span>`}${run.drill && html`<span class="chip idle">drill</span>`}<a class="grow" href="/runs/${encodeURIComponent(run.id)}">${view.title}</a>
+    <div class="row">${runChip(shownState(run))}${run.dryRun && html`<span class="chip idle">dry run</span>`}${run.drill && html`<span class="chip idle">drill</span>`}<a class="grow" href="/runs/${encodeURIComponent(run.id)}">${view.title}</a>
       <span class="soft">${mayRead ? runTarget(run) : run.cluster} · ${run.id} · started ${distance(run.startedAt, now)}${mayRead && ` by ${run.startedBy.name}`}</span></div>
     ${mayRead && standing}
   </li>`;
@@ -30,11 +31,12 @@ const TONES: Readonly<Record<string, string>> = {
   running: "warn",
   waiting: "bad",
   resolved: "ok",
+  sealed: "warn",
   stopped: "idle",
   failed: "bad",
   aborted: "idle",
   planned: "idle",
-} satisfies Record<RunView["state"], string>;
+} satisfies Record<ReturnType<typeof shownState>, string>;
 
 /** Red means that a person has to act. */
 export function runChip(state: string): Html {

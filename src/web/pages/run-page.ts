@@ -9,6 +9,7 @@ import { CONFIRMED } from "../../runs/engine/guard.ts";
 import { viewPrinted, type PrintedView } from "../../runs/engine/printed.ts";
 import { showValue } from "../../runs/engine/program.ts";
 import type { Evidence, FinishedRun, GateRecord, OpenRun, Origin, StepRecord } from "../../runs/engine/run.ts";
+import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import { standingShortage } from "../../runs/engine/shortage.ts";
 import { stepDepth, stepPlace, viewRun, type RunView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
@@ -61,7 +62,7 @@ export function runPage(loaded: LoadedRun, around: Around): Page {
     ${evidencePanel(run.evidence, run.startedAt)}
     ${chain(loaded)}</details>`;
   return {
-    title: `${view.state}: ${view.title}`,
+    title: `${shownState(run)}: ${view.title}`,
     body,
     ...liveness(loaded),
     ...(refusal !== undefined && { status: 409 }),
@@ -71,7 +72,7 @@ export function runPage(loaded: LoadedRun, around: Around): Page {
 /** For a visitor without a role: nothing that a person, a node or a program wrote. */
 export function briefRunPage(loaded: LoadedRun, now: Timestamp): Page {
   const { run } = loaded;
-  const { title, state } = viewRun(run);
+  const [title, state] = [run.runbook.title, shownState(run)];
   const body = html`<h1>${title}</h1>
     <p>${runChip(state)} on cluster ${run.cluster}, started ${distance(run.startedAt, now)}</p>
     <p><a href="/runbooks/${encodeURIComponent(run.runbook.id)}?${query({ cluster: run.cluster })}">The runbook, and the cluster now</a></p>`;

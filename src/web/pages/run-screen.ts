@@ -2,7 +2,9 @@ import type { Condition } from "../../diagnosis/condition.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import type { FinishedRun, StepRecord } from "../../runs/engine/run.ts";
+import { shownState, shownStateText } from "../../runs/engine/sealed-outcome.ts";
 import { viewRun } from "../../runs/engine/view.ts";
+import { offerLabel } from "../../runs/screen/offers.ts";
 import { toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
 import type { Screen } from "../../runs/screen/screen.ts";
 import { runChip } from "./run-list.ts";
@@ -38,7 +40,7 @@ export function standingPanel(run: AnyRun, { situation, phases, checks, next }: 
 }
 
 function outcome(run: FinishedRun): Html {
-  return html`<p>${runChip(run.result)}</p>${prose(formatRunText(run, run.text))}`;
+  return html`<p>${runChip(shownState(run))}</p>${prose(formatRunText(run, shownStateText(run)))}`;
 }
 
 export function remarkList(run: AnyRun, remarks: readonly StepRecord[]): Html {
@@ -49,5 +51,5 @@ export function remarkList(run: AnyRun, remarks: readonly StepRecord[]): Html {
 }
 
 export function offerLinks({ cluster }: AnyRun, { offers }: Screen): Html {
-  return html`${offers.map(({ id, title }) => html`<a class="button" href="/runbooks/${encodeURIComponent(id)}?cluster=${encodeURIComponent(cluster)}">Start: ${title}</a>`)}`;
+  return html`${offers.map(({ id, title }) => html`<a class="button" href="/runbooks/${encodeURIComponent(id)}?cluster=${encodeURIComponent(cluster)}">${offerLabel({ id, title })}</a>`)}`;
 }

@@ -1,6 +1,7 @@
 import type { RequestHandler, Response } from "express";
 import { findSecret, redact } from "../../lib/secret.ts";
-import type { LoadedRun } from "../../runs/runner/ports.ts";
+import { shownState } from "../../runs/engine/sealed-outcome.ts";
+import type { ListedRun, LoadedRun } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import type { Surroundings } from "../../runs/screen/screen.ts";
@@ -27,9 +28,17 @@ export function showRuns(web: Web): RequestHandler {
       from: Math.max(0, Number(from) || 0),
     };
     const titleOf = (id: string): string => web.catalog().get(id)?.runbook.title ?? id;
+    // A summary does not tell a run that sealed its cluster from one that fixed it.
+    const stateOf = async ({ id, summary: { state } }: ListedRun): Promise<string> => {
+      const loaded = state === "resolved" ? await web.runs.get(id).catch(() => undefined) : undefined;
+      return loaded === undefined ? state : shownState(loaded.run);
+    };
     sendPage(
       response,
-      runsPage({ listed, search, titleOf }, { now: web.clock.now(), mayRead: visitorOf(response).mayRead }),
+      await runsPage(
+        { listed, search, titleOf, stateOf },
+        { now: web.clock.now(), mayRead: visitorOf(response).mayRead },
+      ),
     );
   };
 }

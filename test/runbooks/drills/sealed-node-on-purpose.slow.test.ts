@@ -1,5 +1,9 @@
 import { expect, it } from "@jest/globals";
+import { waitFor } from "../../../src/demo/wait-for.ts";
+import { ACTIONS } from "../../../src/slack/ids.ts";
 import { describeOnBoth } from "../../support/real.ts";
+import { holds } from "../../support/slack-hands.ts";
+import { PEOPLE } from "../../support/slack-people.ts";
 import { answeredBy, carryOut, doneBy, skippedBy } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
@@ -10,7 +14,6 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
   it("sealed on purpose: it stops at once and names who did it, while the emergency is open and after it ended", async () => {
     await using world = await startDrill({ product, nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } });
     const { cluster } = world;
-    const labels = { vault_node: "vault-1" };
     const stopped: string[] = [];
 
     const emergency = await carryOut(
@@ -23,7 +26,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
         seal_all: sealedByTwo,
         stop_open: closedByHand,
         "rounds[0].guard": async (moment) => {
-          const { ended } = await carryOut(world, { alert: "VaultNodeSealed", labels }, {});
+          const { ended } = await carryOut(world, { command: "runbook sealed-node prod vault-1" }, {});
           stopped.push(wordsOf(ended));
           await skippedBy("erin", "the watch goes on elsewhere")(moment);
         },
@@ -42,11 +45,23 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
         sealed: true,
         progress: 0,
       });
+    await world.slack.waitForMessage((message) =>
+      holds(message, "Emergency seal (prod)", "Sealed by erin at", "Reopen…"),
+    );
+    await world.scrape();
+    await world.alert("firing", { alertname: "VaultClusterSealed", runbook: "no-leader" });
+    const card = await world.slack.waitForMessage((message) => holds(message, "VaultClusterSealed", "Reopen…"));
+    expect(holds(card, "Leader loss")).toBe(false);
+    await world.slack.as(PEOPLE.alice).click(card.ts, ACTIONS.openRunbookForm);
+    await waitFor(
+      "the reopening",
+      async () => (await world.app.core.runs.list({ runbook: "reopen-after-seal", limit: 1 }))[0],
+    );
     await endDrill(world, carried, {
       name: "sealed-node-on-purpose",
       fault: "all nodes were sealed by a run of emergency-seal",
       cluster: "3 nodes, Shamir 2 of 3",
-      begun: "alert VaultNodeSealed, and a command after the emergency's run had ended",
+      begun: "a command during the emergency's run, and one after it",
       verified: "every node's own sys/seal-status says sealed, and no key share was entered",
     });
   }, 180_000);

@@ -92,11 +92,11 @@ describe("a goal", () => {
     });
   });
 
-  it("of an included runbook does not change the outcome", async () => {
+  it("of an included runbook counts too", async () => {
     const steps = [{ id: "inner", include: "diagnose" }];
     const { run } = await played({ steps }, { ...sealed, people: [{ at: "inner.mend", skip: "tomorrow" }] });
 
-    expect(run).toMatchObject({ result: "resolved", text: "Every step is done." });
+    expect(run).toMatchObject({ result: "stopped", text: expect.stringMatching(/^Not fixed: .*vault-2/u) });
   });
 });
 

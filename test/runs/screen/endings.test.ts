@@ -1,0 +1,139 @@
+import { writeFile } from "node:fs/promises";
+import { describe, expect, it, jest } from "@jest/globals";
+import { stringify } from "yaml";
+import { renderRun } from "../../../src/cli/run/render-run.ts";
+import { loadTests } from "../../../src/rehearsal/load-tests.ts";
+import { play } from "../../../src/rehearsal/play.ts";
+import type { Rehearsed } from "../../../src/rehearsal/test-file.ts";
+import type { RunEvent } from "../../../src/runs/engine/events.ts";
+import type { OpenRun } from "../../../src/runs/engine/run.ts";
+import { viewRun } from "../../../src/runs/engine/view.ts";
+import { exportRun } from "../../../src/runs/export/export-file.ts";
+import { readImpact } from "../../../src/runs/export/impact.ts";
+import { draftPostmortem } from "../../../src/runs/export/postmortem.ts";
+import { helpOf } from "../../../src/runs/screen/request.ts";
+import { runList } from "../../../src/web/pages/run-list.ts";
+import { runPage } from "../../../src/web/pages/run-page.ts";
+import { draw, loaded } from "../../slack/draw/draw.ts";
+import { temporaryDirectory } from "../../support/temporary-directory.ts";
+import { actor } from "../engine/run-specification.ts";
+
+jest.setTimeout(60_000);
+
+const HEAD = { id: "own", title: "Own", meaning: "-", impact: "-", verify: "-", escalate: "-", rollback: "Xyzzy." };
+
+async function played(steps: readonly object[], test: object): Promise<readonly RunEvent[]> {
+  await using folder = await temporaryDirectory();
+  const tests = [{ name: "-", ...test, expect: { outcome: "resolved" } }];
+  await writeFile(`${folder.path}/own.yaml`, stringify({ ...HEAD, inputs: { cluster: { type: "cluster" } }, steps }));
+  await writeFile(`${folder.path}/own.test.yaml`, stringify({ runbook: "own", inputs: { cluster: "prod" }, tests }));
+  const { suites, findings } = await loadTests([`${folder.path}/own.yaml`]);
+  expect(findings).toEqual([]);
+  const { events, problems } = await play(suites[0]?.tests[0] as Rehearsed);
+  expect(problems).toEqual([]);
+  expect(viewRun(loaded(events).run).state).toBe("resolved");
+  return events;
+}
+
+async function postmortemOf(events: readonly RunEvent[]): Promise<string> {
+  const { run } = loaded(events);
+  const stored = events.map((event, index) => ({ event, sequence: index + 1, hash: "0" }));
+  const file = exportRun({ run, head: "0", stored, firstBreak: undefined, exportedAt: 0 });
+  const impact = await readImpact(undefined, "prod", { from: 0, to: 1 });
+  return draftPostmortem({ run, file, events, alertAt: undefined, impact });
+}
+
+const VISITOR = {
+  now: 0,
+  actor: actor("alice"),
+  signInUrl: undefined,
+  breakGlass: false,
+  onCall: [],
+  nodes: [],
+  slackUrl: undefined,
+  vitals: [],
+  titleOf: (id: string) => id,
+};
+
+function screensOf(events: readonly RunEvent[]): readonly string[] {
+  const now = loaded(events);
+  const { messages } = draw(events);
+  return [
+    JSON.stringify([messages[0], messages.at(-1)]),
+    String(runPage(now, VISITOR).body),
+    JSON.stringify(renderRun(now.run)),
+  ];
+}
+
+describe("a run that seals the cluster", () => {
+  const nodes = ["vault-0", "vault-1", "vault-2"];
+  const shipped = [{ id: "fix", include: "emergency-seal", with: { reason: "a leak" } }];
+  const own = [
+    { id: "look", check: "vault.leader" },
+    { id: "seal", do: "vault.seal-cluster", with: { cluster: "${inputs.cluster}" } },
+  ];
+  const approval = { at: "seal", by: ["approver", "second"], approve: "prod" };
+  const endWatch = { at: "fix.rounds[0].guard", skip: "End the watch" };
+  const people = [{ at: "fix.measure", answer: "seal everything" }, { ...approval, at: "fix.seal_all" }, endWatch];
+  const byStarter = /Sealed by the starter at \d\d:\d\d UTC/u;
+
+  it.each([
+    ["through the shipped runbook", shipped, { people }, byStarter],
+    ["with a call of its own", own, { people: [approval] }, byStarter],
+    [
+      "that it found sealed",
+      shipped,
+      { cluster: { faults: [{ seal: nodes }] }, people: [endWatch] },
+      /Sealed on purpose/u,
+    ],
+  ])("%s says so everywhere, and offers the reopening", async (_how, steps, test, heading) => {
+    const events = await played(steps, test);
+    const [slack, page, terminal] = screensOf(events);
+    const list = String(runList([loaded(events)], { now: 0, mayRead: true }));
+
+    for (const screen of [slack, page, terminal, list, await postmortemOf(events)]) expect(screen).toMatch(heading);
+    for (const screen of [slack, page, terminal, list])
+      expect(screen).not.toMatch(/\*Resolved|RESOLVED|chip ok|phase good/u);
+    expect(slack).toContain(':reopen-after-seal"');
+    expect(page).toContain("/runbooks/reopen-after-seal?cluster=prod");
+    expect(terminal).toContain("sealwatch run reopen-after-seal 'cluster=prod'");
+  });
+
+  it("and unseals it again is resolved", async () => {
+    const reopen = { id: "open", manual: "Open it.", watch: { check: "vault.leader", until: "result.known" } };
+    const events = await played([...own, reopen], {
+      people: [approval],
+      changes: [{ when: "open", do: [{ unseal: nodes }] }],
+    });
+
+    for (const screen of screensOf(events)) expect(screen).toMatch(/\*Resolved|RESOLVED|chip ok/u);
+  });
+});
+
+describe("a recovery with peers.json", () => {
+  it("states its consequence and its way back, and never asks for the old nodes afterwards", async () => {
+    const events = await played([{ id: "fix", include: "no-leader" }], {
+      cluster: { faults: [{ stop: ["vault-1", "vault-2"] }] },
+      changes: [
+        { when: "fix.stop", after: "1m", do: [{ stop: "vault-0" }] },
+        { when: "fix.peers", after: "1m", do: [{ recover: "vault-0" }, { unseal: "vault-0" }] },
+      ],
+      people: [
+        { at: "fix.way", answer: "yes" },
+        { at: "fix.bring_back", skip: "The data is gone" },
+        { at: "fix.stop", answer: "continue", refused: "phrase" },
+      ],
+    });
+    const until = (step: string) =>
+      events.slice(0, events.findIndex((event) => event.type === "ManualBegun" && event.step === step) + 1);
+    const helpAt = (step: string) => JSON.stringify(helpOf(loaded(until(step)).run as OpenRun));
+    const [, undone] = (await postmortemOf(events)).split("## Left undone");
+
+    for (const screen of screensOf(until("fix.bring_back"))) expect(screen).toContain("You give up vault-1, vault-2");
+    expect(helpAt("fix.peers")).toContain("tar -C RAFT_PATH -xzpf");
+    expect(helpAt("fix.peers") + helpAt("fix.copies")).not.toMatch(/step-down|Xyzzy/u);
+    for (const screen of screensOf(events)) expect(screen).toMatch(/Never start vault-1, vault-2.*rejoin empty/u);
+    expect(undone).toContain("rejoin empty");
+    expect(undone).not.toContain("Bring back");
+  });
+});
