@@ -148,7 +148,11 @@ steps:
         title: Rate limit `${measured.client_mount}`
         do: vault.rate-limit-quota-set
         with:
-          { name: high-latency, path: "${measured.client_mount}", rate: "${measured.mount_limit}", interval_seconds: 1 }
+          name: high-latency
+          path: ${measured.client_mount}
+          rate: ${measured.mount_limit}
+          interval_seconds: 1
+          strict: true
       - id: limited
         title: Wait for the load to drop
         when: has(steps.limit)

@@ -42,6 +42,7 @@ path "sys/mounts/pki-int/tune" { capabilities = ["read"] }
 path "sys/mounts/pki/tune" { capabilities = ["read"] }
 path "sys/mounts/pki_int/tune" { capabilities = ["read"] }
 path "sys/namespaces/" { capabilities = ["list"] }
+path "sys/quotas/config" { capabilities = ["read"] }
 path "sys/quotas/rate-limit/" { capabilities = ["list"] }
 path "sys/quotas/rate-limit/*" { capabilities = ["read", "update", "delete"] }
 path "sys/rekey-recovery-key/init" { capabilities = ["read"] }

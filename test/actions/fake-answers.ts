@@ -28,6 +28,7 @@ const ANSWERS: Readonly<Record<string, (question: Json | undefined) => unknown>>
   "sys/rotate/recovery/init": () => ({ data: { started: false, required: 2 } }),
   "sys/seal-backend-status": () => ({ healthy: true }),
   "sys/leases": () => ({ data: { leases: [{ lease_id: "database/creds/stuck/1", mount_id: "database_1a2b3c4d" }] } }),
+  "sys/quotas/config": () => ({ data: { rate_limit_exempt_paths: ["sys/health"] } }),
   "sys/quotas/rate-limit": () => ({ data: { keys: ["everybody"] } }),
   "sys/key-status": () => ({ data: { term: 3, install_time: "2026-01-01T00:00:00Z", encryptions: 12 } }),
   "sys/in-flight-req": () => ({

@@ -38,6 +38,7 @@ export function changesContract({ product, server, open }: SystemContractOptions
       await node.change(quotaUpdate("contract", { ...QUOTA, rate: 1 }));
       await node.change(quotaUpdate("contract", QUOTA));
       expect(await node.read(rateLimitQuota("contract"))).toEqual(QUOTA);
+      await expect(node.change(quotaUpdate("second", QUOTA))).rejects.toThrow("similar properties");
       await node.change(quotaDeletion("contract"));
       expect(await node.read(rateLimitQuotas)).toEqual([]);
       await node.change(quotaDeletion("contract"));

@@ -6,7 +6,16 @@ import { defineAction, type ActionContext, type Precondition, type Probe } from 
 import { pastSlowAudit } from "../shared/audit.ts";
 import { changeCall, orUnknown, refusedCall } from "../shared/calls.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
-import { describeQuota, isSameQuota, QUOTA_POLICY, QuotaName, quotaValue, readQuota } from "../shared/quotas.ts";
+import { readQuotaConflicts, type QuotaConflicts } from "../shared/quota-precedence.ts";
+import {
+  describeQuota,
+  effectiveInterval,
+  isSameQuota,
+  QUOTA_POLICY,
+  QuotaName,
+  quotaValue,
+  readQuota,
+} from "../shared/quotas.ts";
 
 const NAME = "vault.rate-limit-quota-set";
 
@@ -14,11 +23,19 @@ const Input = z.strictObject({
   name: QuotaName.describe("The quota's name below `sys/quotas/rate-limit`. A quota of this name is replaced."),
   path: z.string().default("").describe("What to limit: a mount, or a path below one. Empty only with `global`."),
   rate: z.number().positive().describe("Requests allowed per interval and client address."),
-  interval_seconds: z.int().min(1).default(1).describe("The interval to which `rate` applies."),
+  interval_seconds: z
+    .int()
+    .min(1)
+    .default(1)
+    .describe("The interval to which `rate` applies. Vault honours at most three to four minutes."),
   global: z
     .boolean()
     .default(false)
     .describe("Confirms that all paths are meant, including sealwatch's own calls and the call that clears the quota."),
+  strict: z
+    .boolean()
+    .default(false)
+    .describe("Refuse if a more specific quota or an exempt path lets more through. Otherwise the gate only warns."),
 });
 type Input = z.infer<typeof Input>;
 
@@ -34,12 +51,12 @@ const action = defineAction({
     rate: z.number().describe("How many requests it allows per interval and client address."),
     interval_seconds: z.number().describe("The interval to which `rate` applies."),
   }),
-  policy: QUOTA_POLICY,
+  policy: [...QUOTA_POLICY, { path: "sys/quotas/config", capabilities: ["read"], isOptional: true }],
   grants: [{ path: "sys/quotas/rate-limit/*", capabilities: ["update"] }],
   explain: (input) => ({
     call: `POST sys/quotas/rate-limit/${input.name} on the active node: ${describeQuota(quotaOf(input))}`,
-    cost: `Every client that exceeds ${input.name} gets HTTP 429, including legitimate ones. The quota stays until it is cleared.`,
-    proof: `sys/quotas/rate-limit/${input.name}, read again, has the same path, rate and interval.`,
+    cost: `Every client that exceeds ${input.name} gets HTTP 429, including legitimate ones and administrators.${intervalCaveat(quotaOf(input))} The quota stays until it is cleared.`,
+    proof: `sys/quotas/rate-limit/${input.name}, read again, has the same path, rate and interval. sealwatch sends no request to test the limit.`,
   }),
   preconditions: async (context, input) =>
     await readActivePreconditions(context, async (active) => await readFacts(context, active, input)),
@@ -62,13 +79,30 @@ function quotaOf({ path, rate, interval_seconds: intervalSeconds }: Input): Rate
   return { path, rate, intervalSeconds };
 }
 
+function intervalCaveat(quota: RateLimitQuota): string {
+  return effectiveInterval(quota) < quota.intervalSeconds
+    ? " Despite the interval, an address gets a new allowance every three to four minutes."
+    : "";
+}
+
 async function readFacts(context: ActionContext, active: VaultNode, input: Input): Promise<readonly Precondition[]> {
   const call: PolicyRule = { path: `sys/quotas/rate-limit/${input.name}`, capabilities: ["update"] };
-  const [current, permitted] = await Promise.all([
+  const [current, conflicts, permitted] = await Promise.all([
     readQuota(context, active, input.name),
+    readQuotaConflicts(context, active, input.name, quotaOf(input)),
     readPermittedPrecondition(context, active, [call], NAME),
   ]);
-  return [scopeFact(input), currentFact(input, current), permitted];
+  return [scopeFact(input), currentFact(input, current), ...conflictFacts(input, conflicts), permitted];
+}
+
+function conflictFacts({ strict }: Input, { collisions, overrides }: QuotaConflicts): readonly Precondition[] {
+  if (collisions.length > 0) {
+    const text = `Vault allows one quota per path, and ${collisions.join(", ")} exists; lower its rate by hand, or delete it and retry`;
+    return [{ name: "conflicts", ok: false, value: [...collisions], text }];
+  }
+  if (overrides.length === 0) return [];
+  const text = `it does not limit requests that fall under ${overrides.join(" or ")}; tighten or remove that first`;
+  return [{ name: "conflicts", ok: !strict, value: [...overrides], text }];
 }
 
 function scopeFact({ path, global }: Input): Precondition {
@@ -100,5 +134,8 @@ async function lookAtQuota(context: ActionContext, input: Input): Promise<Probe>
   const found = await readQuota(context, active, input.name);
   if (found === undefined) return { verdict: "not-done", evidence: `${active.name} lists no quota ${input.name}` };
   const evidence = `the quota ${input.name} on ${active.name} is ${describeQuota(found)}`;
-  return { verdict: isSameQuota(found, quotaOf(input)) ? "done" : "not-done", evidence };
+  if (!isSameQuota(found, quotaOf(input))) return { verdict: "not-done", evidence };
+  const [conflict] = conflictFacts(input, await readQuotaConflicts(context, active, input.name, found));
+  if (conflict === undefined) return { verdict: "done", evidence };
+  return { verdict: conflict.ok ? "done" : "unknown", evidence: `${evidence}, but ${conflict.text}` };
 }

@@ -25,15 +25,25 @@ export async function readQuota(
   return names.includes(name) ? await ifThere(active.read(rateLimitQuota(name), nodeRead(context))) : undefined;
 }
 
-export function describeQuota({ rate, intervalSeconds, path }: RateLimitQuota): string {
+/** Vault and OpenBao forget a client's requests after three to four minutes, whatever the quota's interval. */
+const LONGEST_INTERVAL_SECONDS = 180;
+
+export function effectiveInterval({ intervalSeconds }: RateLimitQuota): number {
+  return Math.min(intervalSeconds, LONGEST_INTERVAL_SECONDS);
+}
+
+export function describeQuota({ rate, intervalSeconds, path, role }: RateLimitQuota): string {
   const where = path === "" ? "on every path of the cluster" : `on ${path}`;
-  return `${rate} requests every ${intervalSeconds} s ${where}`;
+  return `${rate} requests every ${intervalSeconds} s ${where}${role === undefined ? "" : ` for the role ${role}`}`;
 }
 
 /** Ignores slashes around the path: Vault appends one to a mount, and strips it from any other path. */
 export function isSameQuota(left: RateLimitQuota, right: RateLimitQuota): boolean {
   return (
-    left.rate === right.rate && left.intervalSeconds === right.intervalSeconds && bare(left.path) === bare(right.path)
+    left.rate === right.rate &&
+    left.role === right.role &&
+    left.intervalSeconds === right.intervalSeconds &&
+    bare(left.path) === bare(right.path)
   );
 }
 
@@ -42,6 +52,6 @@ export function quotaValue(quota: RateLimitQuota | undefined) {
   return { rate: quota.rate, interval_seconds: quota.intervalSeconds, path: quota.path };
 }
 
-function bare(path: string): string {
+export function bare(path: string): string {
   return path.replaceAll(/^\/+|\/+$/gu, "");
 }

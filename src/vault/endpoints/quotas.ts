@@ -2,13 +2,15 @@ import { z } from "zod";
 import { enveloped, PACE, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
 
 const RateLimitQuota = z
-  .object({ rate: z.number(), interval: z.number(), path: z.string().default("") })
-  .transform(({ rate, interval, path }) => ({
+  .object({ rate: z.number(), interval: z.number(), path: z.string().default(""), role: z.string().default("") })
+  .transform(({ rate, interval, path, role }) => ({
     /** Requests per interval; the rest get a 429. */
     rate,
     intervalSeconds: interval,
     /** The namespace, mount or path that it limits; empty for the whole server. */
     path,
+    /** Set if it limits only the logins of this role. */
+    ...(role !== "" && { role }),
   }));
 export type RateLimitQuota = Parsed<typeof RateLimitQuota>;
 

@@ -49,6 +49,38 @@ describe("vault.rate-limit-quota-set", () => {
     }
   });
 
+  const LOGINS = "auth/approle/";
+  it.each([
+    { path: LOGINS, other: { path: LOGINS, role: "shop" }, conflicts: true },
+    { path: `${LOGINS}login`, other: { path: LOGINS, role: "shop" }, conflicts: true },
+    { path: LOGINS, other: { path: `${LOGINS}login` }, conflicts: true },
+    { path: LOGINS, other: { path: `${LOGINS}*` }, conflicts: true },
+    { path: "auth/approle", other: { path: LOGINS, rate: 1 }, conflicts: true },
+    { path: "team/db/creds/*", other: { path: "team/db/creds/ro" }, conflicts: true },
+    { path: LOGINS, other: { path: LOGINS, role: "shop", rate: 1 }, conflicts: false },
+    { path: `${LOGINS}role/*`, other: { path: LOGINS, role: "shop" }, conflicts: false },
+    { path: `${LOGINS}login`, other: { path: `${LOGINS}*` }, conflicts: false },
+    { path: `${LOGINS}*`, other: { path: LOGINS }, conflicts: false },
+    { path: LOGINS, other: { path: "auth/approle-ci/" }, conflicts: false },
+    { path: LOGINS, other: { path: "" }, conflicts: false },
+  ])("on $path beside $other: conflicts is $conflicts", async ({ path, other, conflicts }) => {
+    const strict = askAction("vault.rate-limit-quota-set", { ...INPUT, path, strict: true });
+    const fake = well();
+    fake.answers.set("sys/quotas/rate-limit/everybody", { data: { rate: 100, interval: 1, ...other } });
+    expect(await strict.broken(fake)).toEqual(conflicts ? ["conflicts"] : []);
+    await strict.perform(fake);
+    expect(await strict.probe(fake)).toMatchObject({ verdict: conflicts ? "unknown" : "done" });
+  });
+
+  it("only warns of an exempt path unless it is strict", async () => {
+    const fake = well();
+    fake.answers.set("sys/quotas/config", { data: { rate_limit_exempt_paths: ["sys/health", "database/*"] } });
+    expect(await set.fact(fake, "conflicts")).toMatchObject({
+      ok: true,
+      value: [expect.stringContaining("database/*")],
+    });
+  });
+
   it("is not believed for an answer", async () => {
     const fake = Object.assign(well(), { lies: true });
     await set.perform(fake);

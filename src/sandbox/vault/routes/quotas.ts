@@ -38,6 +38,9 @@ function writeQuotaAnswer({ state, path, body }: RouteContext): SimulatedAnswer 
   const interval = typeof text === "string" ? Number.parseInt(text, 10) : 1;
   const limited = typeof body["path"] === "string" ? body["path"] : "";
   if (limited !== "" && !isMounted(state, limited)) return errors(400, `invalid mount path ${JSON.stringify(limited)}`);
+  const [taken] =
+    [...state.system.quotas].find(([name, quota]) => name !== nameIn(path) && quota.path === limited) ?? [];
+  if (taken !== undefined) return errors(400, `quota rule with similar properties exists under the name "${taken}"`);
   state.system.quotas.set(nameIn(path), { rate, interval, path: limited });
   return NO_CONTENT;
 }

@@ -1,0 +1,74 @@
+import { exemptPaths, rateLimitQuota, rateLimitQuotas, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
+import type { VaultNode } from "../../vault/node.ts";
+import type { ActionContext } from "../action.ts";
+import { ifThere, nodeRead, unlessFailed } from "./calls.ts";
+import { bare, describeQuota, effectiveInterval } from "./quotas.ts";
+
+/** What keeps a quota from taking effect, each entry described for people. */
+export type QuotaConflicts = {
+  /** Vault refuses a second quota for the same path. */
+  readonly collisions: readonly string[];
+  /** Vault applies only the most specific quota, and none on an exempt path. */
+  readonly overrides: readonly string[];
+};
+
+/** Limits concurrent reads, because the server may be overloaded already. */
+const BATCH_SIZE = 25;
+
+export async function readQuotaConflicts(
+  context: ActionContext,
+  active: VaultNode,
+  name: string,
+  quota: RateLimitQuota,
+): Promise<QuotaConflicts> {
+  const [others, exempt = []] = await Promise.all([
+    readOtherQuotas(context, active, name),
+    unlessFailed(context, async () => await active.read(exemptPaths, nodeRead(context)), ["denied", "not-found"]),
+  ]);
+  const describe = (matches: (other: RateLimitQuota) => boolean): string[] =>
+    others.filter(matches).map((other) => `the quota ${other.name} (${describeQuota(other)})`);
+  const collides = ({ path, role }: RateLimitQuota): boolean => role === undefined && bare(path) === bare(quota.path);
+  // Every server exempts a few paths of `sys/` from a global quota.
+  const exempted = bare(quota.path) === "" ? [] : exempt.filter((path) => overlaps(path, quota.path));
+  return {
+    collisions: describe(collides),
+    overrides: [
+      ...describe((other) => !collides(other) && isMoreSpecific(other, quota) && allowsMore(other, quota)),
+      ...exempted.map((path) => `the exempt path ${path} in sys/quotas/config`),
+    ],
+  };
+}
+
+type NamedQuota = RateLimitQuota & { readonly name: string };
+
+async function readOtherQuotas(context: ActionContext, active: VaultNode, own: string): Promise<NamedQuota[]> {
+  const names = (await active.read(rateLimitQuotas, nodeRead(context))).filter((name) => name !== own).sort();
+  const quotas: NamedQuota[] = [];
+  for (let start = 0; start < names.length; start += BATCH_SIZE) {
+    const batch = names.slice(start, start + BATCH_SIZE).map(async (name) => {
+      const quota = await ifThere(active.read(rateLimitQuota(name), nodeRead(context)));
+      return quota === undefined ? [] : [{ ...quota, name }];
+    });
+    quotas.push(...(await Promise.all(batch)).flat());
+  }
+  return quotas;
+}
+
+/** A role's quota names only its auth mount, but outranks every quota on a login path. */
+function isMoreSpecific(other: RateLimitQuota, { path }: RateLimitQuota): boolean {
+  return other.role === undefined ? covers(path, other.path) : overlaps(path, `${bare(other.path)}/login`);
+}
+
+function allowsMore(other: RateLimitQuota, quota: RateLimitQuota): boolean {
+  return other.rate > quota.rate || other.rate / effectiveInterval(other) > quota.rate / effectiveInterval(quota);
+}
+
+function overlaps(left: string, right: string): boolean {
+  return covers(left, right) || covers(right, left);
+}
+
+function covers(outer: string, inner: string): boolean {
+  const pattern = bare(outer);
+  if (pattern.endsWith("*")) return bare(inner).startsWith(pattern.slice(0, -1));
+  return pattern === "" || `${bare(inner)}/`.startsWith(`${pattern}/`);
+}
