@@ -1,5 +1,6 @@
-import { FailureError } from "../lib/failure.ts";
+import { FailureError, refusal } from "../lib/failure.ts";
 import type { PolicyRule } from "../lib/vault-policy.ts";
+import { sysAudit } from "../vault/endpoints/audit.ts";
 import { ownOrigin, tokenAccessors, tokenByAccessor } from "../vault/endpoints/tokens.ts";
 import { HASHED } from "./audit-record.ts";
 import { hashValue, withEach, type HashOptions } from "./hash-values.ts";
@@ -62,6 +63,23 @@ export async function resolveAccessors(options: ResolveOptions): Promise<Resolve
     () => living.size >= total,
   );
   return { living, own, tokens: accessors.length };
+}
+
+/** With an empty `device`, tries the salt of each audit device until one finds a live token. */
+export async function resolveWithAnyDevice(options: ResolveOptions): Promise<Resolved & { readonly device: string }> {
+  const { node, signal, wanted } = options;
+  const isKnown = options.device !== "" || !wanted.some((accessor) => accessor.startsWith(HASHED));
+  const devices = isKnown
+    ? [options.device]
+    : (await node.read(sysAudit, { signal })).map(({ path }) => path.replace(/\/$/u, ""));
+  for (const device of devices) {
+    const resolved = await resolveAccessors({ ...options, device });
+    const isMatch = [...resolved.living.keys()].some((accessor) => accessor.startsWith(HASHED));
+    if (isMatch || device === devices.at(-1)) return { ...resolved, device: isMatch ? device : options.device };
+  }
+  throw refusal(
+    `cannot match the log with the living tokens of ${node.name}: no audit device is enabled, so the log's salt is gone; revoke by prefix`,
+  );
 }
 
 function tooMany(node: string, tokens: number, most: number): FailureError {

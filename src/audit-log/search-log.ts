@@ -22,8 +22,6 @@ export type SearchOptions = {
   readonly onProgress: (log: OpenLog, lines: number) => void;
   /** Called for every record, with the JSON that holds it. */
   readonly onRecord?: ((record: AuditRecord, text: string) => void) | undefined;
-  /** Called for every matching record. If it throws, the search ends. */
-  readonly onMatch?: (record: AuditRecord) => void;
   readonly limits?: TallyLimits;
   /** Longer lines are cut. */
   readonly longestLine?: number;
@@ -47,7 +45,7 @@ const LONGEST_LINE = 1024 * 1024;
 
 /** Streams the logs of one audit device in order. Memory use does not grow with their size. */
 export async function searchLogs(options: SearchOptions): Promise<Found> {
-  const { logs, filter, paths, onProgress, onRecord, onMatch, limits = TALLY_LIMITS } = options;
+  const { logs, filter, paths, onProgress, onRecord, limits = TALLY_LIMITS } = options;
   const tally = createTouchTally({ paths, limits });
   const leftOut = createLeftOutTally(filter);
   const matchRecord = createRecordMatcher(filter);
@@ -62,7 +60,6 @@ export async function searchLogs(options: SearchOptions): Promise<Found> {
     const match = matchRecord(record, text);
     if (match === undefined) return matches === 0 ? leftOut.add(record, text) : undefined;
     matches++;
-    onMatch?.(record);
     tally.add(record, match);
   };
   const reader = createRecordReader({ maxBytes: options.longestLine ?? LONGEST_LINE, onRecord: count });

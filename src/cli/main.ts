@@ -264,7 +264,10 @@ export function addAuditLogCommands(program: Command, { io, env, signal, done }:
       "--hash-of <file>",
       "only records that contain a value from this file (accessors, tokens or secrets, one per line; - reads stdin); Vault is asked to hash them",
     )
-    .option("--device <name>", "the audit device that wrote the log; its salt is needed to compare hashes")
+    .option(
+      "--device <name>",
+      "the audit device that wrote the log; --hash-of needs it, and --list tries each without it",
+    )
     .option("--paths", "also count the requests per path", false)
     .option(
       "--list <name>",
@@ -272,7 +275,7 @@ export function addAuditLogCommands(program: Command, { io, env, signal, done }:
     )
     .option("--most-tokens <number>", "compare at most this many live tokens", "50000")
     .option("--cluster <name>", "the cluster to ask; required if there are several")
-    .option("--token-file <file>", "file with your own token; default: the cluster's read token")
+    .option("--token-file <file>", "file with your own token; - reads stdin; default: the cluster's read token")
     .addOption(configOption(env))
     .addOption(jsonOption())
     .action(async ({ config, ...flags }: SearchFlags & { readonly config: string }) => {

@@ -211,15 +211,15 @@ export function leakedTokenSuite(product: ServerProduct): void {
     expect(leaked).toMatchObject({ accessor: `${tokens.leaked.accessor.slice(0, 6)}…`, requests: 4 });
   });
 
-  it.each([
-    { name: "a device that is not there", args: ["--device", "nowhere"], says: "sys/audit-hash/nowhere" },
-    { name: "no device", args: [], says: "say with --device which audit device wrote it" },
-  ])("is matched with no living token by $name", async ({ args, says }) => {
-    const listing = ["--list", "never", "--display-name", "token-leaked", "--token-file", file("investigator")];
-    const { code, err } = await search("--file", file("audit.log"), ...listing, ...args);
-    expect(code).toBe(1);
-    expect(err).toContain(says);
-  });
+  it.each([{ name: "a device that is not there", args: ["--device", "nowhere"], says: "sys/audit-hash/nowhere" }])(
+    "is matched with no living token by $name",
+    async ({ args, says }) => {
+      const listing = ["--list", "never", "--display-name", "token-leaked", "--token-file", file("investigator")];
+      const { code, err } = await search("--file", file("audit.log"), ...listing, ...args);
+      expect(code).toBe(1);
+      expect(err).toContain(says);
+    },
+  );
 
   it("is matched by a token that may do just what the printed policy says, and by no lesser one", async () => {
     const { code, out } = await call(["policy", "investigation", "--config", file("sealwatch.yaml")]);

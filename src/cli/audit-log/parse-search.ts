@@ -100,6 +100,8 @@ function wrongInput({ flags, mostTokens, accessors = [] }: Parts): string | unde
   const { file, hashOf, device } = flags;
   if ([...file, ...(hashOf === undefined ? [] : [hashOf])].filter((each) => each === "-").length > 1)
     return "only one of --file and --hash-of can be -, the standard input";
+  if (flags.tokenFile === "-" && [...file, hashOf].includes("-"))
+    return "--token-file - takes the standard input, so --file and --hash-of need files";
   if (accessors.some((each) => each.replace("hmac-sha256:", "").length < LEAST))
     return `--accessor takes an accessor as a search shows it, at least ${LEAST} characters of it`;
   if (hashOf !== undefined && device === undefined)

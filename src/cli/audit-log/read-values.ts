@@ -26,6 +26,16 @@ export async function readValues(file: string, stdin: AsyncIterable<Buffer>): Pr
   throw refusal(`cannot hash the values of ${name}: ${why}; give one value a line`);
 }
 
+export async function readPipedToken(stdin: AsyncIterable<Buffer>): Promise<string> {
+  const name = "the standard input";
+  const token = trimmed(decode(await readAll(stdin, name), name));
+  if (/^[!-~]+$/u.test(token)) return token;
+  const why = token === "" ? "it is empty" : "it has more than a token";
+  throw refusal(
+    `cannot read your token from ${name}: ${why}; log in, and pipe \`vault print token\` into this command`,
+  );
+}
+
 /** Headings of a column that holds values; `vault list` prints `Keys`. */
 const COLUMN = /^(?:(?:client[ _-])?token|(?:token[ _-])?accessor|key|value|secret|password)s?$/iu;
 /** A line of a table, or of a JSON array, that holds no value. */

@@ -4,8 +4,14 @@ import { systemClock } from "../../app/system.ts";
 import { HASHED } from "../../audit-log/audit-record.ts";
 import { createDirectoryLists } from "../../audit-log/directory-lists.ts";
 import { hashValue, prepareValueSearch, withOtherDevices, type ValueSearch } from "../../audit-log/hash-values.ts";
-import { findChildren, resolveAccessors, type Resolved, type ResolveOptions } from "../../audit-log/living-tokens.ts";
-import { openLog, type OpenLog } from "../../audit-log/open-log.ts";
+import {
+  findChildren,
+  resolveAccessors,
+  resolveWithAnyDevice,
+  type Resolved,
+  type ResolveOptions,
+} from "../../audit-log/living-tokens.ts";
+import { openLog, STDIN, type OpenLog } from "../../audit-log/open-log.ts";
 import { makeRevocationList } from "../../audit-log/revocation-list.ts";
 import { searchLogs } from "../../audit-log/search-log.ts";
 import type { Actor } from "../../audit-log/touch-tally.ts";
@@ -16,7 +22,7 @@ import { silentLogger } from "../../lib/logger.ts";
 import { MOST_REVOKED } from "../../lib/revocation-list.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { parseSearch, type ParsedSearch, type SearchFlags } from "../audit-log/parse-search.ts";
-import { readValues } from "../audit-log/read-values.ts";
+import { readPipedToken, readValues } from "../audit-log/read-values.ts";
 import { clean, foundJson, foundText, saltAdvice, wrongDevice, type SearchResult } from "../audit-log/render-found.ts";
 import { chooseCluster } from "../choose-cluster.ts";
 import { EXIT, type Io } from "../io.ts";
@@ -59,7 +65,7 @@ async function searchWithVault(
   { flags, search, progress }: Reading,
 ): Promise<number> {
   const { io } = context;
-  const cluster = { config: clusterOf(settings, flags.cluster), tokenFile: flags.tokenFile, env: context.env };
+  const cluster = await withOwnToken(context, clusterOf(settings, flags.cluster), flags.tokenFile);
   const values = await hashValues(context, cluster, flags);
   const answer = await read(context, { flags, search, progress, values });
   print(io, answer, flags.json);
@@ -83,7 +89,6 @@ type Reading = {
 
 async function read(context: SearchContext, { flags, search, progress, values }: Reading): Promise<SearchResult> {
   const { stdin, signal } = context;
-  const needsDevice = flags.list !== undefined && flags.device === undefined;
   const filter = { ...search.filter, values: values?.lookedFor };
   const found = await searchLogs({
     logs: flags.file.map((file) => async () => await openLog(file, { stdin, signal })),
@@ -91,10 +96,6 @@ async function read(context: SearchContext, { flags, search, progress, values }:
     paths: flags.paths,
     onProgress: progress.reading,
     onRecord: values?.see,
-    // Fail at the first match, not after reading gigabytes.
-    onMatch: ({ actor }) => {
-      if (needsDevice && actor.accessor.startsWith(HASHED)) throw hashedLog();
-    },
   });
   return { found, filter, values: values === undefined ? undefined : { ...values.result(), header: values.header } };
 }
@@ -120,18 +121,23 @@ function print(io: Io, answer: SearchResult, json: boolean): void {
   else for (const line of foundText(answer)) io.out(line);
 }
 
-function hashedLog(): FailureError {
-  return refusal(
-    "cannot match the log with living tokens: its accessors are hashed; say with --device which audit device wrote it (sys/audit lists them)",
-  );
-}
+export type AskedCluster = { readonly config: ClusterConfig; readonly env: Env };
 
-export type AskedCluster = {
-  readonly config: ClusterConfig;
-  /** File with the investigator's own token; default: the cluster's read token. */
-  readonly tokenFile: string | undefined;
-  readonly env: Env;
-};
+/** Exists only in the copy of the environment from which the cluster reads its token. */
+const PIPED_TOKEN = "STANDARD_INPUT";
+
+/** With `--token-file`, the investigator's own token replaces the cluster's logins. */
+async function withOwnToken(
+  { env, stdin }: SearchContext,
+  config: ClusterConfig,
+  file: string | undefined,
+): Promise<AskedCluster> {
+  if (file === undefined) return { config, env };
+  const anonymous = { ...config, auth: undefined, operator: undefined };
+  if (file !== STDIN) return { config: { ...anonymous, token: { file } }, env };
+  const token = await readPipedToken(stdin);
+  return { config: { ...anonymous, token: { env: PIPED_TOKEN } }, env: { ...env, [PIPED_TOKEN]: token } };
+}
 
 /** Finds a cluster by name, or the only one if no name is given. Throws reason `not-found`. */
 export function clusterOf(settings: ConfigSettings, name: string | undefined): ClusterConfig {
@@ -141,13 +147,11 @@ export function clusterOf(settings: ConfigSettings, name: string | undefined): C
 }
 
 export async function withActiveNode<T>(
-  { config, tokenFile, env }: AskedCluster,
+  { config, env }: AskedCluster,
   signal: AbortSignal,
   task: (node: VaultNode) => Promise<T>,
 ): Promise<T> {
-  const asked: ClusterConfig =
-    tokenFile === undefined ? config : { ...config, token: { file: tokenFile }, auth: undefined, operator: undefined };
-  const clusters = openClusters([asked], {
+  const clusters = openClusters([config], {
     env,
     identityMemory: { load: () => undefined, save: () => {} },
     login: loginDependencies(env, silentLogger),
@@ -160,6 +164,10 @@ export async function withActiveNode<T>(
     // Checks the configured clusterId first, so that the token is never sent to another cluster.
     await cluster.identity({ signal });
     return await task(await cluster.activeNode({ signal }));
+  } catch (error) {
+    if (!(error instanceof FailureError) || error.reason !== "denied") throw error;
+    const message = `${error.message}. Give --token-file a valid token with the rights that \`sealwatch policy investigation\` prints`;
+    throw new FailureError({ reason: "denied", retryable: false, message }, { cause: error });
   } finally {
     await clusters.close();
   }
@@ -167,7 +175,7 @@ export async function withActiveNode<T>(
 
 export type Listing = SearchResult & {
   readonly name: string;
-  /** Empty for a log with plain accessors. */
+  /** Empty to find it by its salt. */
   readonly device: string;
   readonly mostTokens: number;
   readonly cluster: AskedCluster;
@@ -177,19 +185,20 @@ export type Listing = SearchResult & {
 
 /** Matches the accessors from the log with live tokens, saves the list, and returns the exit code. */
 export async function writeList(io: Io, signal: AbortSignal, listing: Listing): Promise<number> {
-  const { found, filter, cluster, settings, name, device, mostTokens, progress } = listing;
+  const { found, filter, cluster, settings, name, mostTokens, progress } = listing;
   const { investigations } = settings.config;
   if (investigations === undefined)
     throw refusal(`cannot save the list ${name}: no directory is configured; set investigations.directory`);
   const sought = found.actors.filter((actor) => actor.wanted && actor.accessor !== "");
   const wanted = sought.map(({ accessor }) => accessor);
-  const { resolved, children, doubts } = await withActiveNode(cluster, signal, async (node) => {
-    const asked = { node, device, signal, wanted, mostTokens, onProgress: progress.hashing };
-    const told = await resolveAccessors(asked);
+  const { device, resolved, children, doubts } = await withActiveNode(cluster, signal, async (node) => {
+    const asked = { node, device: listing.device, signal, wanted, mostTokens, onProgress: progress.hashing };
+    const told = await resolveWithAnyDevice(asked);
     // Child tokens are left out only if the list is too long. Otherwise each is listed, so that its revocation is
     // verified.
     const isLong = told.living.size > MOST_REVOKED;
     return {
+      device: told.device,
       resolved: told,
       doubts: await checkSalt(asked, told, name),
       children: isLong ? await findChildren(asked, found.actors, told) : new Set<string>(),
@@ -221,6 +230,10 @@ export async function writeList(io: Io, signal: AbortSignal, listing: Listing): 
  */
 async function checkSalt(asked: ResolveOptions, { living }: Resolved, list: string): Promise<readonly string[]> {
   if (living.size > 0 || !asked.wanted.some((accessor) => accessor.startsWith(HASHED))) return [];
+  if (asked.device === "")
+    return [
+      "no audit device's salt finds a living token among them: all have expired or were revoked, or the log is from another cluster, or its device was enabled again since",
+    ];
   const others = await withOtherDevices(asked, async (other) => await resolveAccessors({ ...asked, ...other }));
   const [writtenBy] = [...(others ?? [])].find(([, resolved]) => resolved.living.size > 0) ?? [];
   if (writtenBy !== undefined) throw refusal(`cannot make the list ${list}: ${wrongDevice(asked.device, writtenBy)}`);
