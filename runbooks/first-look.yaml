@@ -27,7 +27,9 @@ steps:
   - id: nodes
     title: Look at all nodes
     check: vault.cluster-nodes
-    shows: ${result.unsealed} of ${result.expected} nodes unsealed, ${result.sealed} sealed, ${result.unreachable} unreachable.
+    shows:
+      - { when: result.blind_spot != "", say: "${result.blind_spot} What it can see:" }
+      - ${result.unsealed} of ${result.expected} nodes unsealed, ${result.sealed} sealed, ${result.unreachable} unreachable.
   - id: leader
     title: Does a node lead?
     check: vault.leader

@@ -95,6 +95,7 @@ import { survivors } from "./checks/survivors.ts";
 import { token } from "./checks/token.ts";
 import { upgradeOrder } from "./checks/upgrade-order.ts";
 import { versions } from "./checks/versions.ts";
+import { withBlindSpot } from "./shared/hidden-nodes.ts";
 import { ownCall } from "./own/own-call.ts";
 
 const CHECKS = [
@@ -109,14 +110,14 @@ const CHECKS = [
   backupSnapshot,
   capabilities,
   caughtUp,
-  certificates,
-  clocks,
-  clusterNodes,
+  withBlindSpot(certificates),
+  withBlindSpot(clocks),
+  withBlindSpot(clusterNodes),
   clusterPorts,
   clusterClientProblems,
   clusterProblems,
   clusterRemedy,
-  disks,
+  withBlindSpot(disks),
   databaseConnectionCheck,
   health,
   host,
@@ -124,7 +125,7 @@ const CHECKS = [
   identity,
   investigationList,
   irrevocableLeases,
-  keyCeremonies,
+  withBlindSpot(keyCeremonies),
   readAccess,
   rootGeneration,
   keyStatus,
@@ -150,7 +151,7 @@ const CHECKS = [
   mounts,
   oldestRequests,
   newMember,
-  openNodes,
+  withBlindSpot(openNodes),
   prometheusQuery,
   prometheusQueryRange,
   quota,
@@ -160,14 +161,14 @@ const CHECKS = [
   replication,
   restoreTarget,
   runLatest,
-  sealMigration,
+  withBlindSpot(sealMigration),
   sealStatus,
   serverLog,
   stability,
   survivors,
   token,
   upgradeOrder,
-  versions,
+  withBlindSpot(versions),
 ];
 
 const ACTIONS = [

@@ -29,6 +29,7 @@ export const authMethod = defineCheck({
     mount: z.string().describe("Its whole path from the root namespace, as a quota takes it: `team/auth/approle`."),
     namespace: z.string().describe("Its namespace, as `-namespace` takes it; empty for the root namespace."),
     name: z.string().describe("Its path within that namespace, without `auth/`."),
+    roles_path: z.string().describe("Where it lists who may log in, within that namespace: `auth/userpass/users`."),
     elsewhere: z
       .array(z.string())
       .describe("If it does not exist: the auth methods of up to 20 child namespaces, without `token/`."),
@@ -37,10 +38,11 @@ export const authMethod = defineCheck({
   policy: [...withChildNamespaces([{ path: "sys/auth", capabilities: ["read"] }]), ...NAMESPACES_POLICY],
   read: async (context, { path }) => {
     const active = await context.cluster.activeNode(nodeRead(context));
-    const { namespace, name, paths } = await findMethod(context, active, {
+    const { namespace, name, types } = await findMethod(context, active, {
       namespace: "",
       prefix: canonicalPrefix(path),
     });
+    const paths = [...types.keys()].sort();
     const exists = paths.includes(`${name}/`);
     return {
       exists,
@@ -49,28 +51,45 @@ export const authMethod = defineCheck({
       mount: fromRootNamespace(context, `${namespace}auth/${name}`),
       namespace: fromRootNamespace(context, namespace).slice(0, -1),
       name,
+      roles_path: `auth/${name}/${ROLE_LISTS.get(types.get(`${name}/`) ?? "") ?? "role"}`,
       elsewhere: exists ? [] : await readElsewhere(context, active, namespace),
     };
   },
 });
 
-/** `paths` are the methods of the deepest namespace that the given path names. */
-type Found = { readonly namespace: string; readonly name: string; readonly paths: string[] };
+/** The types of auth method that have no `role/`. */
+const ROLE_LISTS = new Map([
+  ["userpass", "users"],
+  ["radius", "users"],
+  ["ldap", "groups"],
+  ["okta", "groups"],
+  ["kerberos", "groups"],
+  ["cert", "certs"],
+  ["github", "map/teams"],
+  ["aws", "roles"],
+  ["cf", "roles"],
+  ["token", "roles"],
+]);
+
+/** Each method's type by its path. */
+type MethodTypes = ReadonlyMap<string, string>;
+
+/** `types` are the methods of the deepest namespace that the given path names. */
+type Found = { readonly namespace: string; readonly name: string; readonly types: MethodTypes };
 
 async function findMethod(context: ActionContext, active: VaultNode, place: LeasePlace): Promise<Found> {
   const { namespace, prefix } = place;
-  const paths = await readMethods(context, active, namespace);
+  const types = await readMethods(context, active, namespace);
   const name = prefix.replace(/^auth\//u, "").slice(0, -1);
-  const inner =
-    paths.includes(`${name}/`) || !name.includes("/") ? "none" : await enterNamespace(context, active, place);
+  const inner = types.has(`${name}/`) || !name.includes("/") ? "none" : await enterNamespace(context, active, place);
   if (inner === "hidden" && prefix.includes("/auth/"))
     throw refusedCall(`cannot look for ${namespace}${name}: ${NAMESPACES_HIDDEN}; add them to its token's policy`);
-  return typeof inner === "object" ? await findMethod(context, active, inner) : { namespace, name, paths };
+  return typeof inner === "object" ? await findMethod(context, active, inner) : { namespace, name, types };
 }
 
-async function readMethods(context: ActionContext, active: VaultNode, namespace: string): Promise<string[]> {
+async function readMethods(context: ActionContext, active: VaultNode, namespace: string): Promise<MethodTypes> {
   const methods = await active.read(inNamespace(namespace, sysAuthMethods), nodeRead(context));
-  return methods.map((method) => method.path.replace(/^auth\//u, "")).sort();
+  return new Map(methods.map(({ path, type = "" }) => [path.replace(/^auth\//u, ""), type]));
 }
 
 const MOST_NAMESPACES = 20;
@@ -79,7 +98,8 @@ const MOST_NAMESPACES = 20;
 async function readElsewhere(context: ActionContext, active: VaultNode, parent: string): Promise<string[]> {
   const children = (await unlessFailed(context, async () => await readChildNamespaces(context, active, parent))) ?? [];
   const found = children.slice(0, MOST_NAMESPACES).map(async (child) => {
-    const paths = (await unlessFailed(context, async () => await readMethods(context, active, child))) ?? [];
+    const types = await unlessFailed(context, async () => await readMethods(context, active, child));
+    const paths = [...(types?.keys() ?? [])];
     return paths.filter((path) => path !== "token/").map((path) => `${child}auth/${path}`);
   });
   return (await Promise.all(found)).flat().sort();

@@ -5,6 +5,7 @@ import { FailureError } from "../../lib/failure.ts";
 import type { Product } from "../../vault/cluster.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { counted, naming } from "../sentence.ts";
+import { ApiAddresses, listApiAddresses } from "../shared/api-addresses.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { describeRefusing, readNodeStates, type NodeReading, type NodeState } from "../shared/nodes.ts";
 import { RAFT_VIEW_POLICY } from "../shared/raft.ts";
@@ -56,6 +57,7 @@ export const clusterNodes = defineCheck({
     non_member_names: Names.describe("The nodes that raft does not list. They must not start with old data."),
     waiting_names: Names.describe("Voters whose pods are missing after a sealed one, as with `OrderedReady`."),
     recovery: z.enum(RECOVERIES).describe("The mildest measure that brings a quorum together."),
+    api: ApiAddresses.describe("The API addresses that sealwatch uses, for commands."),
     balancer: z.string().describe("The name of the only configured address, if it is no node's own; else empty."),
     hidden: z.boolean().describe("The cluster has nodes that cannot be asked, behind the only configured address."),
   }),
@@ -89,6 +91,7 @@ export const clusterNodes = defineCheck({
       removed_nodes: names("removed"),
       unreachable_nodes: names("unreachable"),
       unknown_nodes: names("unknown"),
+      api: listApiAddresses(context.cluster),
       ...describeQuorum(await readTopology(context, readings)),
     };
   },

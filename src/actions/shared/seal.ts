@@ -5,6 +5,7 @@ import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext, Precondition, Probe } from "../action.ts";
 import { auditedCall, nodeRead, pause, unlessFailed } from "./calls.ts";
+import { describeHiddenNodes } from "./hidden-nodes.ts";
 import { askWhoLeads, namedBy, readNodeStates, type NodeReading } from "./nodes.ts";
 import { readActiveIfLed } from "./preconditions.ts";
 import { readTopology } from "./topology.ts";
@@ -141,7 +142,7 @@ export async function lookAtEverySeal(context: ActionContext): Promise<Probe> {
   const seen = await Promise.all(cluster.nodes.map(async (node) => await look(context, node)));
   const said = seen.map(({ name, word }) => `${name} ${WORDS[word]}`).join(", ");
   const open = seen.filter(({ word }) => word === "unsealed");
-  if (hasUnfoundNodes(cluster))
+  if (describeHiddenNodes(cluster) !== "")
     return { verdict: "unknown", evidence: `${said}; the other nodes cannot be asked: check each on its machine` };
   if (open.length === 0) {
     const all = seen.length > 0 && seen.every(({ word }) => word === "sealed");
@@ -160,11 +161,6 @@ export async function lookAtEverySeal(context: ActionContext): Promise<Probe> {
     };
   const evidence = `${said}; with auto-unseal, a restart may have unsealed a sealed node again`;
   return { verdict: "not-done", evidence };
-}
-
-/** With one address, a member that was cut off from the leader was never found, and may run unsealed. */
-function hasUnfoundNodes({ oneAddress, nodes }: ActionContext["cluster"]): boolean {
-  return oneAddress?.entry()?.hidesNodes === true || (oneAddress?.survey()?.size ?? 0) > nodes.length;
 }
 
 const WORDS = { sealed: "is sealed", unsealed: "is unsealed", silent: "does not answer" } as const;
