@@ -176,7 +176,7 @@ tests:
     expect:
       reaches: [not_sealed]
       neverReaches: [by_hand, seal_all]
-      outcome: resolved
+      outcome: stopped
 
   - name: one prefix is misused, and everything below it is revoked
     people:
@@ -213,8 +213,32 @@ tests:
       reaches: [not_sealed]
       neverReaches: [seal_all]
       failures: [{ step: revoke_prefix, reason: refused }]
-      outcome: resolved
-      says: ["it covers the whole of database/: name a role below it"]
+      outcome: stopped
+      says:
+        ["it covers the whole of database/: name a role below it", "Not fixed: this run revoked and limited nothing"]
+
+  - name: an auth method that is enabled again is not resolved
+    people:
+      - { at: measure, answer: one auth method }
+      - { at: method, answer: userpass }
+      - { at: how, answer: disable }
+      - { at: enough, answer: it is over }
+    changes:
+      - { when: disable, after: 10s, do: [{ unmount: userpass }] }
+      - { when: enough, do: [{ mount: userpass }] }
+    expect: { outcome: stopped, says: [auth/userpass is enabled again] }
+
+  - name: a load balancer hides a node that is unsealed during the watch
+    cluster: { balancer: true, unconfigured: [vault-1, vault-2], faults: [{ seal: [vault-0, vault-1, vault-2] }] }
+    changes: [{ when: "rounds[0].guard", do: [{ unseal: vault-2 }] }]
+    people:
+      - { at: holders, confirm: true }
+      - { at: silent, confirm: true }
+      - { at: "rounds[0].guard", after: 5s, skip: we open it now }
+    expect:
+      outcome: stopped
+      says: ["Not verified: sealwatch cannot see every node", may miss one that comes back]
+      saysNot: [nodes report sealed, No node reports unsealed, alerts the channel]
 
   - name: nobody knows the prefix
     people:
@@ -224,9 +248,9 @@ tests:
     expect:
       reaches: [not_sealed]
       neverReaches: [revoke_prefix, seal_all]
-      outcome: resolved
+      outcome: stopped
 
-  - name: the logins of one auth method are blocked, which is taken back in a second
+  - name: the logins of one auth method are slowed down, which is taken back in a second
     people:
       - { at: measure, answer: one auth method }
       - { at: method, answer: userpass }
@@ -250,7 +274,7 @@ tests:
         - { step: block, danger: reversible, outcome: agreed }
       failures: [{ step: block, reason: refused }, { step: block, reason: refused }]
       outcome: resolved
-      says: ["1 requests every 3600 s on auth/userpass/", The quota sealwatch-emergency still blocks auth/userpass]
+      says: ["1 requests every 180 s on auth/userpass/", The quota sealwatch-emergency still slows down auth/userpass]
 
   - name: the token for actions may not block, and nobody is asked
     cluster: { faults: [{ deny: actions }] }
@@ -264,8 +288,8 @@ tests:
       reaches: [not_sealed]
       neverReaches: [seal_all]
       failures: [{ step: block, reason: refused }]
-      outcome: resolved
-      saysNot: [The quota sealwatch-emergency still blocks]
+      outcome: stopped
+      saysNot: [The quota sealwatch-emergency still slows down]
 
   - name: an auth method is disabled by hand, with its roles
     people:
@@ -281,7 +305,7 @@ tests:
       says: ["deletes the roles and configuration of auth/userpass", "Recreate the roles"]
       commands:
         - bao auth list -address=https://vault-0.prod.example:8200 -detailed
-        - bao list -address=https://vault-0.prod.example:8200 auth/userpass/role
+        - bao list -address=https://vault-0.prod.example:8200 auth/userpass/users
         - bao auth disable -address=https://vault-0.prod.example:8200 userpass
 
   - name: it is not disabled after all
@@ -294,7 +318,7 @@ tests:
     expect:
       reaches: [not_sealed]
       neverReaches: [seal_all]
-      outcome: resolved
+      outcome: stopped
 
   - name: an auth method of a namespace is disabled there, and not its namesake in the root namespace
     cluster: { namespaces: { team: unsealed } }
@@ -310,7 +334,7 @@ tests:
       says: ["configuration of team/auth/userpass"]
       commands:
         - bao auth list -address=https://vault-0.prod.example:8200 -namespace=team -detailed
-        - bao list -address=https://vault-0.prod.example:8200 -namespace=team auth/userpass/role
+        - bao list -address=https://vault-0.prod.example:8200 -namespace=team auth/userpass/users
         - bao auth disable -address=https://vault-0.prod.example:8200 -namespace=team userpass
 
   - name: nobody knows which method, or what to do with it
@@ -322,7 +346,7 @@ tests:
     expect:
       reaches: [not_sealed]
       neverReaches: [block, seal_all]
-      outcome: resolved
+      outcome: stopped
 
   - name: the method is not even named
     people:
@@ -332,7 +356,7 @@ tests:
     expect:
       reaches: [not_sealed]
       neverReaches: [which_list, seal_all]
-      outcome: resolved
+      outcome: stopped
 
   - name: an auth method that is not there is not disabled
     people:

@@ -57,6 +57,8 @@ names:
   measure: steps.?measure.?answer.orValue("seal everything")
   mounted: steps.mounted
   it_is_over: has(steps.enough) && steps.enough.answer == "it is over"
+  took_measure: >-
+    has(steps.revoke_tokens) || has(steps.by_hand) || has(steps.revoke_prefix) || has(steps.block) || has(steps.disable)
   seal: steps.seal
   seal_type: steps.?seal.?type.orValue("")
   shamir: has(seal) && !seal.auto_unseal
@@ -74,7 +76,9 @@ names:
   scaled: has(steps.scale) || has(steps.scale_rest)
   not_sealed: "has(steps.after_rest) ? steps.after_rest.open_nodes : steps.after.open_nodes"
   no_pods: has(steps.pods) && steps.pods.replicas == 0 && steps.pods.pods == 0
-  unproven: "!no_pods && (steps.closed.silent > 0 || steps.closed.expected == 0)"
+  # Raft may also have members that the configuration lacks.
+  hides_nodes: '!no_pods && (steps.closed.blind_spot != "" || nodes.voters > steps.closed.expected)'
+  unproven: "hides_nodes || (!no_pods && (steps.closed.silent > 0 || steps.closed.expected == 0))"
   at_zero: scaled || (has(steps.pods) && steps.pods.replicas == 0)
   # For the rounds of the watch.
   at_zero_now: at_zero || (has(steps.size) && steps.size.replicas == 0)
@@ -91,14 +95,36 @@ goal:
         - { when: result.open, say: "Unsealed: ${result.open_nodes}." }
         - { elseWhen: result.scaled_up, say: The StatefulSet is scaled up. }
         - { elseWhen: result.scale_unknown, say: "Kubernetes is unreachable, so sealwatch may miss a new pod." }
+        - { elseWhen: 'result.blind_spot != "" && !scaled', say: "${result.blind_spot}" }
         - else: No node reports unsealed.
         - { when: result.silent > 0, say: "Unreachable: ${result.silent_nodes}." }
+    unverified:
+      - when: hides_nodes || (!no_pods && result.blind_spot != "")
+        say: >-
+          sealwatch cannot see every node, so one may be unsealed. Run `${program} status` on each host. When you know
+          what to revoke, start the runbook reopen-after-seal.
   - check: vault.open-nodes
     when: "!it_is_over && unproven && !has(steps.silent)"
     expect: result.silent == 0 && result.expected > 0
     shows:
       yes: Every node is reachable.
       no: nobody has confirmed that the unreachable nodes are stopped, so they may be unsealed.
+  - check: vault.quota
+    when: it_is_over && has(steps.block)
+    with: { name: sealwatch-emergency }
+    expect: result.exists
+    shows: { yes: The quota is set., no: "the quota sealwatch-emergency is gone, so logins are not limited." }
+  - check: vault.auth-method
+    when: it_is_over && has(steps.disable)
+    with: &method { path: "${steps.method.answer}" }
+    expect: &disabled "!result.exists || result.mount != mounted.mount"
+    shows: { yes: "${mounted.mount} is disabled.", no: "${mounted.mount} is enabled again." }
+  - check: vault.leader
+    when: it_is_over && !took_measure
+    expect: took_measure
+    shows:
+      yes: A measure was taken.
+      no: this run revoked and limited nothing, so the attacker may still have access. Start the runbook emergency-seal again.
 steps:
   # No first-look, because seconds count. These checks need no token, so a blocked audit device does not delay them.
   - { id: situation, phase: Decide, title: Check the nodes, check: vault.cluster-nodes }
@@ -113,15 +139,22 @@ steps:
     labels:
       one token: Revoke tokens
       one prefix: Revoke a role's leases
-      one auth method: Stop logins
+      one auth method: Restrict logins
       seal everything: Seal the cluster
 
   - id: tokens
     when: measure == "one token"
     steps:
+      - id: how_to_list
+        title: Find the stolen tokens
+        say: &list_tokens |
+          To list the attacker's tokens, log in as a Vault admin and run this on sealwatch's host, as its user:
+          ```
+          ${program} print token | sealwatch audit-log search --cluster ${inputs.cluster} --token-file - --file AUDIT_LOG --accessor HASH_IN_THE_LOG --list leaked-${formatDate(now, "HHmmss")}
+          ```
       - id: which_list
         title: Which tokens?
-        ask: Name the list from `sealwatch audit-log search --list`, or answer `none` to revoke in a terminal.
+        ask: Name the list from that command, or answer `none` to revoke in a terminal.
         answer: { type: string, pattern: "[a-z0-9][a-z0-9_-]{0,62}", default: none }
       - id: listed
         title: Read the list
@@ -151,7 +184,7 @@ steps:
         manual: |
           Do not revoke the last admin token before you have tested another: from Vault 2.0, key shares alone make no root token.
           - With its accessor: run command 2 with your own token.
-          - With the token itself: enter it at command 1, then run command 3.
+          - With the token itself: in a new shell, enter it at command 1, then run command 3.
 
           Its children are revoked too. Then try the token.
         commands:
@@ -190,7 +223,7 @@ steps:
     title: Find the auth method
     when: has(steps.method)
     check: vault.auth-method
-    with: &method { path: "${steps.method.answer}" }
+    with: *method
     expect: result.exists
     otherwise:
       finish: stopped
@@ -198,18 +231,18 @@ steps:
         No auth method has the path `${steps.method.answer}`. There are ${result.paths + result.elsewhere}. Nothing was
         changed. Start the runbook emergency-seal again.
   - id: how
-    title: Block it, or disable it?
+    title: Slow it down, or disable it?
     when: has(mounted)
     ask: |
-      - Blocking limits ${mounted.mount} to one request an hour per address. It is reversible. Tokens stay valid.
+      - Slowing down *does not lock the attacker out*: each address still gets one request to ${mounted.mount} every 3 minutes, per serving node, and tokens stay valid. It limits you too, so first destroy the stolen secret ID or change the password.
       - Disabling revokes all its tokens, and deletes its configuration and roles for good.
     answer: { type: enum, options: [block, disable] }
-    labels: { block: Block new logins, disable: Disable and delete it }
+    labels: { block: Slow down logins, disable: Disable and delete it }
   - id: block
-    title: Block its logins
+    title: Slow down its logins
     when: has(steps.how) && steps.how.answer == "block"
     do: vault.rate-limit-quota-set
-    with: { name: sealwatch-emergency, path: "${mounted.mount}/", rate: 1, interval_seconds: 3600 }
+    with: { name: sealwatch-emergency, path: "${mounted.mount}/", rate: 1, interval_seconds: 180, strict: true }
   - id: disable
     title: Disable the auth method
     when: has(steps.how) && steps.how.answer == "disable"
@@ -223,17 +256,20 @@ steps:
         run: ${program} auth list -address=${leader.address} -detailed
       - else: ${program} auth list -address=${leader.address} -namespace=${mounted.namespace} -detailed
       - when: mounted.namespace == ""
-        run: ${program} list -address=${leader.address} auth/${mounted.name}/role
-      - else: ${program} list -address=${leader.address} -namespace=${mounted.namespace} auth/${mounted.name}/role
+        run: ${program} list -address=${leader.address} ${mounted.roles_path}
+      - else: ${program} list -address=${leader.address} -namespace=${mounted.namespace} ${mounted.roles_path}
       - when: mounted.namespace == ""
         run: ${program} auth disable -address=${leader.address} ${mounted.name}
       - else: ${program} auth disable -address=${leader.address} -namespace=${mounted.namespace} ${mounted.name}
-    watch: { check: vault.auth-method, with: *method, until: "!result.exists || result.mount != mounted.mount" }
+    watch: { check: vault.auth-method, with: *method, until: *disabled }
 
   - id: enough
     title: Is the attacker locked out?
     when: measure != "seal everything"
-    ask: Check the last minute of the audit log for their requests.
+    ask:
+      - { when: "!took_measure", say: "*This run has revoked and limited nothing.*" }
+      - { elseWhen: has(steps.block), say: "*Their tokens still work, and they can log in every 3 minutes.*" }
+      - sealwatch cannot tell. Check the last five minutes of the audit log for their requests.
     answer: { type: enum, options: [it is over, seal everything] }
     labels: { it is over: "Yes, end this run", seal everything: "No, seal the cluster" }
     help:
@@ -246,11 +282,12 @@ steps:
     when: it_is_over
     finish: resolved
     say:
+      - A person confirmed that the attacker is locked out; sealwatch has not verified it.
       - Find the secrets that the attacker read with `sealwatch audit-log search`, and change them where they are used.
       - when: has(steps.block)
         say: >-
-          The quota sealwatch-emergency still blocks ${mounted.mount}, whose tokens stay valid. Once the way in is
-          closed: `${program} delete sys/quotas/rate-limit/sealwatch-emergency`.
+          The quota sealwatch-emergency still slows down ${mounted.mount}, whose tokens stay valid. Once the way in is
+          closed: `${program} delete -address=${leader.address} sys/quotas/rate-limit/sealwatch-emergency`.
       - { when: has(steps.disable), say: "Recreate the roles of ${mounted.mount} before people need them." }
 
   - { id: kubernetes, phase: Seal, title: Check for Kubernetes, check: kubernetes.access }
@@ -310,6 +347,7 @@ steps:
           `read -rs VALUE && printf %s "$VALUE" | ${program} write -address=${leader.address} sys/audit-hash/DEVICE input=-`
       - when: has(seal) && !shamir
         say: "- Recovery keys do not unseal, but a new root token needs ${seal.threshold} of them."
+      - { when: leader.known, say: *list_tokens }
     meanwhile: &checklist
       - "Before the last approval, make sure that you can reopen it:"
       - &phone_holders
@@ -354,10 +392,6 @@ steps:
           - Enterprise performance secondaries keep serving, and each needs its own seal:
           `vault read sys/replication/performance/status` lists them.
       - &audit_logs "- Copy the audit logs off the nodes."
-      - when: leader.known
-        say: >-
-          - If there is time before the seal, list the attacker's tokens:
-          `sealwatch audit-log search --file AUDIT_LOG --from 24h --accessor HASH_IN_THE_LOG --list leaked`
   - { id: leader_now, title: Find the active node again, when: must_close && !has(steps.scale), check: vault.leader }
   - id: seal_all
     title: Seal every node
@@ -436,7 +470,7 @@ steps:
       - { when: k8s.configured, run: "kubectl delete pod -n ${k8s.namespace} ${not_sealed[0]}" }
     help: &other_ways
       - when: product != "vault"
-        say: "`bao operator seal -address=https://NODE:8200` needs no leader, only a token that may update sys/seal."
+        say: "`bao operator seal -address=NODE_URL` needs no leader, only a token that may update sys/seal."
       - when: "!k8s.configured"
         say: >-
           Kubernetes restarts a pod that exits or fails its liveness probe, until its StatefulSet has 0 replicas. Do not
@@ -457,7 +491,9 @@ steps:
     when: unproven
     remedy: *at_any_cost
     manual:
-      - { when: steps.closed.silent > 0, say: "Unreachable: ${steps.closed.silent_nodes}." }
+      - when: hides_nodes
+        say: sealwatch cannot see every node. Run `${program} status` on each host, and close those that are not sealed.
+      - { elseWhen: steps.closed.silent > 0, say: "Unreachable: ${steps.closed.silent_nodes}." }
       - else: sealwatch finds no node.
       - >-
         A hung or cut-off node may still be unsealed. From each host's console, end the process (SIGKILL if frozen) or
@@ -467,6 +503,7 @@ steps:
         say: This StatefulSet waits for pods that are not ready, so delete those yourself.
     commands:
       - { when: k8s.configured, run: "kubectl get pods -n ${k8s.namespace} -o wide" }
+      - { elseWhen: hides_nodes, run: '${stopCommand("")}' }
       - else: ${stopCommand(steps.closed.silent_nodes)}
       - { when: "k8s.configured && !at_zero && !may_lose_data", run: *scale_by_hand }
     help: *other_ways
@@ -475,6 +512,7 @@ steps:
     title: Result
     say:
       - { when: "no_pods && !steps.closed.open", say: The StatefulSet is scaled to 0 and has no pod. }
+      - { elseWhen: hides_nodes, say: sealwatch cannot verify that every node is sealed. }
       - else: ${steps.closed.shut} of ${steps.closed.expected} nodes report sealed.
       - { when: has(steps.silent), say: A person confirmed that the unreachable nodes are stopped. }
       - { elseWhen: unproven, say: "Warning: the unreachable nodes may be unsealed." }
@@ -493,7 +531,11 @@ steps:
         onFailure: continue
       - id: guard
         title: Keep this run open while you investigate
-        manual: sealwatch checks every second, and alerts the channel if a node comes back. End the watch before reopening.
+        manual:
+          - when: hides_nodes
+            say: "*sealwatch cannot see every node, and may miss one that comes back.* Keep checking each host yourself."
+          - else: sealwatch checks every second, and alerts the channel if a node comes back.
+          - End the watch before reopening.
         labels: { skip: End the watch }
         help: The watch may last for days, and survives a restart of sealwatch.
         watch:

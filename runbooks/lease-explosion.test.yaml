@@ -249,7 +249,7 @@ tests:
       outcome: resolved
       says: ["rose from 0 to 2", "Start the runbook irrevocable-leases."]
 
-  - name: metrics fail for a moment, which stops nothing
+  - name: metrics fail for a moment, and a client that nobody stopped is not resolved
     changes:
       - { when: queue, do: [{ fail: { path: sys/metrics, with: "500" } }] }
       - { when: left, do: [{ fail: { path: sys/metrics, with: "500" } }] }
@@ -268,7 +268,8 @@ tests:
         [vault.rate-limit-quota-set on vault-0, vault.revoke-prefix on vault-0, vault.rate-limit-quota-clear on vault-0]
       gates: [{ step: quota, outcome: agreed }, { step: revoke, outcome: agreed }, { step: clear, outcome: agreed }]
       failures: [{ step: queue, reason: server-error }, { step: left, reason: server-error }]
-      outcome: resolved
+      outcome: stopped
+      says: ["Not verified: the count is flat for now"]
 
   - name: who leaves the questions out changes nothing
     people:

@@ -48,6 +48,9 @@ goal:
         - when: is_counted
           say: "leases are still growing: ${steps.stopped.total} before, ${result.total} now."
         - else: the lease count is unknown, so it may still be growing.
+    unverified:
+      - when: has(target) && !has(steps.source) && !has(steps.client) && (!has(steps.quota) || has(steps.clear))
+        say: the count is flat for now, but the client was not stopped and no quota limits it. Check again in an hour.
 steps:
   - { id: look, phase: Find the source, title: Take a first look, include: first-look }
   - id: leaderless
@@ -134,7 +137,7 @@ steps:
     title: Rate limit `${target.path}`
     when: has(steps.limit) && steps.limit.answer == "limit it"
     do: vault.rate-limit-quota-set
-    with: { name: sealwatch-lease-explosion, path: "${target.path}", rate: 1, interval_seconds: 60 }
+    with: { name: sealwatch-lease-explosion, path: "${target.path}", rate: 1, interval_seconds: 60, strict: true }
   - { id: stopped, title: Count the leases again, check: vault.leases-count }
 
   - id: next

@@ -207,9 +207,9 @@ tests:
       - { at: credentials, skip: tomorrow }
       - { at: let_in, skip: tomorrow }
     expect:
-      reaches: ["first[0].start", "rest[0].open", done]
+      reaches: ["first[0].start", "rest[0].open", proof]
       failures: [{ step: "first[0].seal", reason: unreachable }, { step: "rest[0].its_seal", reason: unreachable }]
-      outcome: resolved
+      outcome: stopped
       says: ["`vault-0` is unreachable. Start only this node."]
 
   - name: it is open already, so the revocations come at once
@@ -227,12 +227,17 @@ tests:
       - { at: credentials, confirm: true }
       - { at: let_in, confirm: true }
     expect:
-      reaches: [done]
+      reaches: [proof]
       neverReaches: [revoke_list, keyring, rotate]
       failures:
         [{ step: listed, reason: refused }, { step: listed, reason: refused }, { step: revoke_prefix, reason: refused }]
-      outcome: resolved
-      says: ["Already unsealed: vault-0, vault-1, vault-2", "is missing or empty"]
+      outcome: stopped
+      says:
+        [
+          "Already unsealed: vault-0, vault-1, vault-2",
+          "is missing or empty",
+          "skipped revoking the list not-made, revoking database",
+        ]
 
   - name: the tokens may not do it, and the people do it by hand
     cluster: { lists: [{ name: old, tokens: 0, ended: 2 }], faults: [{ seal: vault-2 }, { deny: actions }] }
@@ -303,6 +308,32 @@ tests:
       failures: [{ step: "rest[1].its_seal", reason: unreachable }, { step: "rest[1].caught_up", reason: timeout }]
       outcome: stopped
       says: ["Unreachable: vault-4"]
+
+  - name: the firewall locks sealwatch out, and an abort names the undo
+    changes: [{ when: cut_off, do: [{ isolate: vault-1 }] }]
+    people:
+      - { at: findings, confirm: true }
+      - { at: storage, answer: "no" }
+      - { at: cut_off, confirm: true }
+      - { at: "first[0].shares", abort: not tonight }
+    expect: { outcome: aborted, says: [no longer reaches vault-1, nft delete table inet sealwatch] }
+
+  - name: an abort before the firewall has nothing to undo
+    people: [{ at: findings, abort: not tonight }]
+    expect: { outcome: aborted, saysNot: [nft] }
+
+  - name: a load balancer hides a node that is still sealed
+    cluster: { balancer: true, unconfigured: [vault-1, vault-2], faults: [{ seal: vault-2 }] }
+    people:
+      - { at: findings, confirm: true }
+      - { at: storage, answer: "no" }
+      - { at: cut_off, confirm: true }
+      - { at: which_list, answer: none }
+      - { at: prefix, answer: none }
+      - { at: by_hand, confirm: true }
+      - { at: credentials, confirm: true }
+      - { at: let_in, confirm: true }
+    expect: { outcome: stopped, says: ["Not verified: sealwatch cannot see the nodes behind"] }
 
   - name: a single server without raft
     cluster: { storage: file, faults: [{ seal: vault-0 }] }
@@ -401,10 +432,10 @@ tests:
         - { step: restore_healers, reason: refused }
       outcome: resolved
       commands:
-        - sealwatch audit-log search --file AUDIT_LOG --from 24h --paths
-        - sealwatch audit-log search --file AUDIT_LOG --from 24h --accessor HASH_IN_THE_LOG --list leaked
+        - sealwatch audit-log search --file AUDIT_LOG --paths
         - kubectl get services,networkpolicies -n vault
         - kubectl patch service -n vault NAME --type merge --patch '{"spec":{"selector":{"incident":"closed"}}}'
+        - kubectl get services -n vault -o wide
         - kubectl scale statefulset -n vault vault --replicas=3
         - kubectl exec -it -n vault vault-0 -- bao operator unseal
       says: ["Still suspended: Argo CD"]
@@ -465,10 +496,10 @@ tests:
         - { step: "rest[0].its_restart", approvals: 1, outcome: agreed }
       outcome: resolved
       commands:
-        - sealwatch audit-log search --file AUDIT_LOG --from 24h --paths
-        - sealwatch audit-log search --file AUDIT_LOG --from 24h --accessor HASH_IN_THE_LOG --list leaked
+        - sealwatch audit-log search --file AUDIT_LOG --paths
         - kubectl get services,networkpolicies -n vault
         - kubectl patch service -n vault NAME --type merge --patch '{"spec":{"selector":{"incident":"closed"}}}'
+        - kubectl get services -n vault -o wide
         - kubectl delete pod -n vault vault-0
         - kubectl describe pod -n vault vault-1
       says: ["`vault-2` has a new pod"]

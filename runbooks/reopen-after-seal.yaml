@@ -57,10 +57,31 @@ names:
   rekey_target: 'keys.auto_unseal ? "recovery" : "barrier"'
   rotation_unanswered: has(steps.rotate) && !has(steps.rotate.replaced_term)
   standby_pod: steps.?standby_pod.?name.orValue(node)
+  still_suspended: "!has(steps.restore_healers) && has(steps.healers) && steps.healers.stopped.size() > 0"
+  api: nodes.api
+  is_hidden: nodes.blind_spot != ""
+  api_ports: '(api.ports + (is_hidden || api.ports.size() == 0 ? ["NODE_PORT"] : [])).join(", ")'
+  api_hosts: '(api.hosts + (is_hidden ? ["NODE_HOSTS"] : [])).join(" ")'
+  api_urls: >-
+    (api.endpoints.map(each, each.url) + (is_hidden ? ["NODE_URLS"] : [])).join(" ")
+  node_url: (api.endpoints.filter(each, each.name == node).map(each, each.url) + ["NODE_URL"])[0]
+  skipped: >-
+    (has(steps.cut_off) ? [] : ["keeping clients out"])
+    + (has(steps.which_list) && list_name != "none" && !has(steps.revoke_list) ? ["revoking the list " + list_name] : [])
+    + (has(steps.prefix) && prefix != "none" && !has(steps.revoke_prefix) ? ["revoking " + prefix] : [])
+    + (has(steps.by_hand) ? [] : ["revoking the remaining access"])
+    + (has(steps.storage) && steps.storage.answer == "yes" && !has(steps.rotate) ? ["rotating the encryption key"] : [])
+    + (has(steps.credentials) ? [] : ["changing the stolen secrets"])
+    + (has(steps.cut_off) && !has(steps.let_in) ? ["letting clients in"] : [])
 goal:
   - check: vault.cluster-nodes
     expect: result.unsealed == result.expected
     shows: { yes: Every node is unsealed., no: "only ${result.unsealed} of ${result.expected} nodes are unsealed." }
+    unverified:
+      - { when: skipped.size() > 0, say: "${inputs.cluster} is unsealed, but this run skipped ${skipped}." }
+      - { when: result.blind_spot != "", say: "${result.blind_spot} Run `${program} status` on each host." }
+      - when: (skipped.size() > 0 || result.blind_spot != "") && still_suspended
+        say: &suspended "*Still suspended: ${steps.healers.stopped}.* Resume it yourself, or start this runbook again."
   - check: vault.leader
     expect: result.known
     shows: { yes: "`${result.node}` is active.", no: "${inputs.cluster} has no leader." }
@@ -82,9 +103,8 @@ steps:
 
         Then press "End the watch" in the emergency seal's run, which holds the lock.
     commands:
-      - sealwatch audit-log search --file AUDIT_LOG --from 24h --paths
-      - sealwatch audit-log search --file AUDIT_LOG --from 24h --accessor HASH_IN_THE_LOG --list leaked
-    help: "`--list` needs an active node. Keep that command ready: the run asks for the list once there is one."
+      - sealwatch audit-log search --file AUDIT_LOG --paths
+    help: Note the attacker's accessors. The run lists and revokes their tokens once a node is active.
   - id: storage
     title: Could the attacker read the storage?
     ask: That includes a disk, a volume snapshot, a backup file or a node's host.
@@ -99,20 +119,59 @@ steps:
   - id: cut_off
     title: Keep clients out
     manual:
-      - Stolen tokens work again from the first unseal, so let in only sealwatch and yourself.
+      - Stolen tokens work again from the first unseal. *sealwatch cannot verify that clients are out.*
       - when: k8s.configured
-        say: Patch each Service that clients use, but not the headless one. Only a NetworkPolicy also blocks pod addresses.
-      - else: Firewall port 8200 on every node, or empty the load balancer's pool.
-      - The nodes must still reach each other on 8200 and 8201. Leave automatic restarts off.
+        say: >-
+          Patch each Service that clients use, but not the headless one or one that sealwatch uses. Command 3 must show
+          `incident=closed` for each. *Pod addresses, the headless Service and open connections keep working*, so stop
+          the attacker's pods too.
+      - else: |
+          1. On every node, block the API port, until its next reboot or firewall reload.
+          2. There too, let in the nodes, sealwatch, and the hosts of admins and key holders.
+          3. Test from a client's host: every line must say `blocked`.
+      - when: '!k8s.configured && nodes.balancer != ""'
+        say: sealwatch needs the load balancer `${nodes.balancer}`, so restrict that in the same way.
+      - Leave automatic restarts off.
       - { when: at_zero, say: Enable the KMS key if it was disabled. }
     commands:
       - { when: k8s.configured, run: "kubectl get services,networkpolicies -n ${k8s.namespace}" }
-      - else: sudo nft add rule inet filter input tcp dport 8200 ip saddr != "{ SEALWATCH, OPERATOR, NODES }" drop
+      # No other table can accept what this one drops. Its priority is before the NAT of a container's published port.
+      - else: >-
+          sudo nft 'add table inet sealwatch; add chain inet sealwatch api { type filter hook prerouting priority -150; };
+          flush chain inet sealwatch api; add rule inet sealwatch api iif != lo fib daddr type local
+          tcp dport {' ${api_ports} '} drop'
       - when: k8s.configured
         run: >-
           kubectl patch service -n ${k8s.namespace} NAME --type merge
           --patch '{"spec":{"selector":{"incident":"closed"}}}'
+      - else: >-
+          echo ${api_hosts} SEALWATCH_HOST ADMIN_HOSTS | xargs getent ahosts
+          | awk '/STREAM/ { print "insert rule inet sealwatch api", (/^[^ ]*:/ ? "ip6" : "ip"), "saddr", $1, "accept" }'
+          | sudo nft -f -
+      - { when: k8s.configured, run: "kubectl get services -n ${k8s.namespace} -o wide" }
+      - else: >-
+          for url in $(echo ${api_urls}); do curl -gks -m 3 -o /dev/null "$url/v1/sys/health";
+          [ $? = 28 ] && echo "blocked $url" || echo "OPEN $url"; done
+    help:
+      - when: k8s.configured
+        say: Argo CD, Flux or an operator may undo the patch. A NetworkPolicy blocks only what no other policy allows.
+      - else: >-
+          The ports are those that sealwatch uses: add those of other listeners and of proxies on the nodes. Without
+          nftables, use your cloud's firewall. The nodes must still reach each other.
+      - &undo_patch
+        when: k8s.configured
+        say: >-
+          To let clients in again:
+          `kubectl patch service -n ${k8s.namespace} NAME --type merge --patch '{"spec":{"selector":{"incident":null}}}'`
+      - &undo_firewall { else: "To let clients in again, on every node: `sudo nft delete table inet sealwatch`" }
     labels: { done: Clients are out }
+  - id: own_access
+    title: Check that sealwatch is not locked out
+    when: has(steps.cut_off) && !k8s.configured
+    check: vault.open-nodes
+    expect: result.silent_nodes.all(name, !(name in nodes.sealed_nodes + nodes.unsealed_nodes))
+    otherwise:
+      say: sealwatch no longer reaches ${result.silent_nodes}. Run command 2 there again, with sealwatch's address.
 
   # With auto-unseal, starting the pods opens the cluster. So that needs two people, as the seal did.
   - id: scale_up
@@ -220,14 +279,21 @@ steps:
           - { elseWhen: "is_new_pod || !has(steps.seal)", run: "kubectl describe pod -n ${k8s.namespace} ${pod_name}" }
           - else: kubectl delete pod -n ${k8s.namespace} ${pod_name}
           - { when: "k8s.configured && !has(steps.seal)", run: *unseal_in_pod }
-          - { elseWhen: "!has(steps.seal)", run: &unseal "${program} operator unseal -address=https://NODE:8200" }
+          - { elseWhen: "!has(steps.seal)", run: &unseal "${program} operator unseal -address=${node_url}" }
         watch: *unsealed
   - { id: led, title: Wait for a leader, wait: vault.leader, until: result.known, every: 1s, timeout: 3m }
 
-  - id: which_list
+  - id: how_to_list
     phase: Revoke
+    title: Find the stolen tokens
+    say: |
+      To list the attacker's tokens, log in as a Vault admin and run this on sealwatch's host, as its user:
+      ```
+      ${program} print token | sealwatch audit-log search --cluster ${inputs.cluster} --token-file - --file AUDIT_LOG --accessor HASH_IN_THE_LOG --list leaked-${formatDate(now, "HHmmss")}
+      ```
+  - id: which_list
     title: Which tokens were stolen?
-    ask: Name the list from `sealwatch audit-log search --list`, or answer `none`. You can still make the list now.
+    ask: Name the list from that command, or answer `none`.
     answer: { type: string, pattern: "[a-z0-9][a-z0-9_-]{0,62}", default: none }
   - id: listed
     title: Read the list
@@ -392,8 +458,8 @@ steps:
     manual:
       - { when: k8s.acts, say: 1. Resume what people paused. sealwatch restores what it stopped in the next step. }
       - { elseWhen: k8s.configured, say: "1. Resume Argo CD, Flux, operators, autoscalers and pipelines." }
-      - else: "1. Switch back on what you switched off: supervisors (the command), start at boot, configuration management."
-      - 2. Undo what keeps clients out, in groups if you can, because they all reconnect at once.
+      - else: "1. Switch back on what you switched off: supervisors (command 1), start at boot, configuration management."
+      - 2. Undo what keeps clients out, wherever you set it. They all reconnect at once.
       - 3. Watch the audit log for the attacker's return.
     commands:
       - when: k8s.configured
@@ -402,6 +468,7 @@ steps:
       - else: >-
           sudo rm -f /run/systemd/system/openbao.service.d/90-incident.conf
           /run/systemd/system/vault.service.d/90-incident.conf && sudo systemctl daemon-reload
+      - { when: "!k8s.configured && has(steps.cut_off)", run: sudo nft delete table inet sealwatch }
   - id: proof
     title: Check that every node is unsealed
     check: vault.cluster-nodes
@@ -429,8 +496,7 @@ steps:
       - *nothing_revoked
       - when: rotation_unanswered && steps.proof.expected > 1
         say: Do not move the leadership to a standby whose restart you skipped, because it may lack the new key.
-      - when: "!has(steps.restore_healers) && has(steps.healers) && steps.healers.stopped.size() > 0"
-        say: "*Still suspended: ${steps.healers.stopped}.* Resume it yourself, or start this runbook again."
+      - { when: still_suspended, say: *suspended }
       - elseWhen: k8s.configured && !has(steps.healers)
         say: Self-healing may still be off. Check Argo CD, Flux or the operator.
 onCancel:
@@ -444,6 +510,11 @@ onCancel:
           say: >-
             Unsealed: ${result.open_nodes}. Stolen tokens work there unless they were revoked. To close the cluster
             again, start the runbook emergency-seal.
+        - { elseWhen: result.blind_spot != "", say: "${result.blind_spot}" }
         - else: No node reports unsealed.
         - when: has(steps.scale_up) && !result.open
           say: But this run scaled the StatefulSet up, and with auto-unseal its pods unseal themselves.
+    - id: still_cut_off
+      title: Clients may still be locked out
+      when: has(k8s) && !has(steps.let_in)
+      say: [*undo_patch, *undo_firewall]

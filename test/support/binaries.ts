@@ -161,6 +161,8 @@ export const TOOLS = {
   softhsm: { paths: [], names: ["softhsm2-util"], versionArgs: ["--version"], get: "apt-get install softhsm2" },
   bwrap: { paths: [], names: ["bwrap"], versionArgs: ["--version"], get: "apt-get install bubblewrap" },
   ip: { paths: [], names: ["ip"], directories: ["/usr/sbin"], versionArgs: ["-V"], get: "apt-get install iproute2" },
+  nft: { paths: [], names: ["nft"], directories: ["/usr/sbin"], versionArgs: ["-v"], get: "apt-get install nftables" },
+  curl: { paths: [], names: ["curl"], versionArgs: ["--version"], get: "apt-get install curl" },
   strace: { paths: [], names: ["strace"], versionArgs: ["-V"], get: "apt-get install strace" },
   zsh: { paths: [], names: ["zsh"], versionArgs: ["--version"], get: "apt-get install zsh" },
   zstd: { paths: [], names: ["zstd"], versionArgs: ["--version"], get: "apt-get install zstd" },
