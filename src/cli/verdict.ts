@@ -1,4 +1,4 @@
-import { toFailure } from "../lib/failure.ts";
+import { toFailure, type Failure } from "../lib/failure.ts";
 import { shortList } from "../lib/short-list.ts";
 import { table } from "./io.ts";
 
@@ -38,6 +38,11 @@ export function splitAdvice(message: string, otherwise: string): readonly [seen:
 /** The problem that one of our errors describes. */
 export function failed(error: unknown, otherwise: string): Verdict {
   return problem(...splitAdvice(toFailure(error).message, otherwise));
+}
+
+/** A check that got no response in time. It is neither passed nor failed. */
+export function notChecked(what: string, { message }: Pick<Failure, "message">, node?: string): Verdict {
+  return warning(`${what} not checked: ${splitAdvice(message, "")[0]}`, "run doctor again", node);
 }
 
 /** Names each only once. */

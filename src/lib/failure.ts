@@ -107,3 +107,8 @@ export function statusCodeOf(error: unknown): number | undefined {
   if (typeof cause !== "object" || cause === null || !("statusCode" in cause)) return undefined;
   return typeof cause.statusCode === "number" ? cause.statusCode : undefined;
 }
+
+/** The caller stopped waiting. That shows neither what the response would have been, nor why it was late. */
+export function isTimeout(failure: Pick<Failure, "reason"> | undefined): boolean {
+  return failure?.reason === "timeout" || failure?.reason === "aborted";
+}

@@ -96,6 +96,8 @@ export type ListenerProbe = {
   readonly certificate: ListenerCertificate | undefined;
   /** The machine answers, but nothing listens on the port: the process is not running. */
   readonly refused?: boolean;
+  /** The probe gave up before the connection or its handshake had ended. */
+  readonly timedOut?: boolean;
 };
 
 /** Counted since the program started. */

@@ -69,7 +69,7 @@ function explainCutOff(call: Call, limits: Limits, kind: CutOff["kind"]): Explan
       return uncertain(call, {
         reason: "timeout",
         why: `no complete answer within ${formatDuration(limits.timeoutMs)}`,
-        advice: "the node hangs or is overloaded: check its disk, its audit devices and the network",
+        advice: "check the node's load, its disk, its audit devices and the network",
       });
     case "aborted":
       return uncertain(call, { reason: "aborted", why: "the caller gave up", advice: "start it again when needed" });

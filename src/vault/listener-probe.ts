@@ -34,12 +34,12 @@ export async function probeListener(listener: Listener, options: CallOptions = {
   const laps = timeLaps(socket, host);
   let refused = false;
   socket.once("error", ({ code }: NodeJS.ErrnoException) => (refused = code === "ECONNREFUSED"));
-  await readyOrClosed(socket, options);
+  const { timedOut } = await readyOrClosed(socket, options);
   const certificate = socket instanceof TLSSocket ? readCertificate(socket, expected) : undefined;
   const { remoteAddress } = socket;
   // Flushes the end of the handshake first. A server that misses it would log a line at every scrape.
   socket.destroySoon();
-  return { ...laps(), remoteAddress, certificate, ...(refused ? { refused } : {}) };
+  return { ...laps(), remoteAddress, certificate, ...(refused ? { refused } : {}), ...(timedOut ? { timedOut } : {}) };
 }
 
 function openTls(target: TcpNetConnectOpts, { secureContext }: NodeTls, expected: string): TLSSocket {
@@ -76,9 +76,16 @@ function between(begun: number | undefined, ended: number | undefined): number |
 }
 
 /** Waits until the connection is made, fails or is aborted. At the timeout the socket is destroyed in any state. */
-async function readyOrClosed(socket: Socket, { signal, timeoutMs = TIMEOUT_MS }: CallOptions): Promise<void> {
+async function readyOrClosed(
+  socket: Socket,
+  { signal, timeoutMs = TIMEOUT_MS }: CallOptions,
+): Promise<{ timedOut: boolean }> {
   const { promise, resolve } = Promise.withResolvers<void>();
-  const giveUp = (): void => void socket.destroy();
+  let timedOut = false;
+  const giveUp = (): void => {
+    timedOut = true;
+    socket.destroy();
+  };
   const timer = setTimeout(giveUp, timeoutMs);
   signal?.addEventListener("abort", giveUp, { once: true });
   if (signal?.aborted === true) giveUp();
@@ -90,6 +97,7 @@ async function readyOrClosed(socket: Socket, { signal, timeoutMs = TIMEOUT_MS }:
     resolve();
   });
   await promise;
+  return { timedOut };
 }
 
 function readCertificate(socket: TLSSocket, expected: string): ListenerCertificate | undefined {

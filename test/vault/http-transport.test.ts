@@ -121,7 +121,7 @@ describe("time", () => {
       reason: "timeout",
       retryable: true,
       message:
-        "cannot read sys/leader on vault-0: no complete answer within 50ms; the node hangs or is overloaded: check its disk, its audit devices and the network",
+        "cannot read sys/leader on vault-0: no complete answer within 50ms; check the node's load, its disk, its audit devices and the network",
     });
   });
 

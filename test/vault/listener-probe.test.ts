@@ -210,7 +210,7 @@ describeWith(["openssl"], "what a TLS listener shows", () => {
 
     const found = await probe(`https://127.0.0.1:${listener.port}`, { caFile: ours.certFile }, { timeoutMs: 30 });
 
-    expect(found).toEqual({ ...NOTHING, connectMs: phase });
+    expect(found).toEqual({ ...NOTHING, connectMs: phase, timedOut: true });
     await listener.ended;
   });
 

@@ -8,6 +8,7 @@ import type { Backup } from "../../config/sections/backup/backup.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";
 import type { Judgement } from "../../diagnosis/judge.ts";
+import { isLed, viewOf } from "../../diagnosis/lead.ts";
 import { maskForeignNodes } from "../../diagnosis/picture.ts";
 import { isUnsealed, probeNodes, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
@@ -63,6 +64,7 @@ export type ClusterExam = {
   /** The same diagnosis that `status`, Slack and the alerts use. */
   readonly judgement: Judgement;
   readonly nodes: readonly NodeExam[];
+  /** Only a node that is known to belong to this cluster. */
   readonly active: Outcome<VaultNode>;
   /** The enabled collectors. */
   readonly collectors: readonly Pick<Collector, "name" | "policy">[];
@@ -123,8 +125,8 @@ const CALL_MS = 3000;
 /** Timeout for probing a node; each of the probe's calls gets a little more than half of it. */
 const PROBE_MS = 5000;
 
-/** Timeout for the whole examination. */
-const TOTAL_MS = 20_000;
+/** Timeout for the whole examination. The diagnosis has its own: cut off, it would take every node for silent. */
+const TOTAL_MS = 27_000;
 
 /** TTL of a trial token, as a step would request it. The token is revoked at once. */
 const MINTED_MS = 30_000;
@@ -137,10 +139,9 @@ const SLOW_MS = 1500;
  * logs in, and with `operator` it mints and revokes one token for each action in use.
  */
 export async function examineCluster(options: ExaminationOptions): Promise<Omit<ClusterExam, "backups">> {
-  const { config, cluster, diagnose, collectors, wantsStandbyMetrics, clock } = options;
+  const { config, cluster, collectors, wantsStandbyMetrics, clock } = options;
   const limits = { timeoutMs: CALL_MS, signal: AbortSignal.timeout(TOTAL_MS) };
-  const [judgement, looks, active, product] = await Promise.all([
-    diagnose(cluster, limits),
+  const [looks, first, product] = await Promise.all([
     Promise.all(cluster.nodes.map(async (node) => await lookAt(node, options, limits))),
     outcome(cluster.activeNode(limits)),
     cluster.product(limits),
@@ -149,8 +150,12 @@ export async function examineCluster(options: ExaminationOptions): Promise<Omit<
     cluster,
     looks.map(({ probe }) => probe),
   );
+  // Not beside the probes: on a slow storage or a busy machine, they would make its requests time out.
+  const judgement = await diagnoseAfter(probes, options);
+  const claimed = "failure" in first && isLed(judgement.lead) ? await outcome(cluster.activeNode(limits)) : first;
+  const active = ifOurs(claimed, probes, judgement);
   const isSecondary = probes.some(({ health }) => isDrSecondary(health));
-  const leader = isSecondary ? undefined : activeAmong(probes, valueOf(active));
+  const leader = isSecondary ? undefined : valueOf(active);
   // The requests below carry the token, so they MUST NOT go to nodes of another cluster. The active node comes first,
   // because a standby learns of a new token a moment later.
   const known = hasToken(config) && !isSecondary;
@@ -204,9 +209,26 @@ async function lookAt(
   return { probe, openMetrics };
 }
 
-/** The active node, provided that it answered the probe and belongs to this cluster. */
-function activeAmong(probes: readonly NodeProbe[], active: VaultNode | undefined): VaultNode | undefined {
-  return probes.some(({ node, failure }) => node === active && failure === undefined) ? active : undefined;
+/** If every node has just answered and now none does, it may be this process that stalled. */
+async function diagnoseAfter(
+  probes: readonly NodeProbe[],
+  { cluster, diagnose }: ExaminationOptions,
+): Promise<Judgement> {
+  const { signal } = new AbortController();
+  const judgement = await diagnose(cluster, { signal });
+  const isSudden =
+    probes.every(({ refusals }) => refusals.length === 0) &&
+    judgement.nodes.every(({ contact }) => contact === "silent");
+  return isSudden ? await diagnose(cluster, { signal }) : judgement;
+}
+
+/** Compares names, because behind a load balancer the active node is a new object at every search. */
+function ifOurs(active: Outcome<VaultNode>, probes: readonly NodeProbe[], { nodes }: Judgement): Outcome<VaultNode> {
+  if ("failure" in active) return active;
+  const { name } = active.value;
+  const failure = probes.find(({ node }) => node.name === name)?.failure;
+  const isOurs = failure?.reason !== "wrong-cluster" && viewOf(nodes, name)?.kin === "ours";
+  return failure === undefined || isOurs ? active : { failure };
 }
 
 async function tokenMetricsOf({ node, state }: NodeProbe, limits: Limits): Promise<NodeExam["tokenMetrics"]> {

@@ -2,8 +2,8 @@ import type { FoundProblem } from "../../diagnosis/judge.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { prohibitions } from "../../diagnosis/prohibitions.ts";
 import { problemAdvice, problemSentence } from "../../diagnosis/told-cluster.ts";
-import { problem, warning, type Verdict } from "../verdict.ts";
-import type { ClusterExam } from "./examine.ts";
+import { problem, splitAdvice, warning, type Verdict } from "../verdict.ts";
+import { failureOf, type ClusterExam } from "./examine.ts";
 
 /** Judges one aspect of an examination. It makes no requests. */
 export type Rule = {
@@ -11,6 +11,18 @@ export type Rule = {
   readonly name: string;
   readonly judge: (exam: ClusterExam) => readonly Verdict[];
 };
+
+/** For what needs the active node. Only the diagnosis says that there is none. */
+export function notTried(what: string, { active, judgement }: Pick<ClusterExam, "active" | "judgement">): Verdict {
+  const failure = failureOf(active);
+  if (judgement.lead.by === "nobody")
+    return warning(`${what} was not tried: no node is active`, "see the rule `leader`");
+  const why =
+    failure === undefined || failure.reason === "no-leader"
+      ? "the active node was not reached"
+      : splitAdvice(failure.message, "")[0];
+  return warning(`${what} was not tried: ${why}`, "see the rule `reachable`, and run doctor again");
+}
 
 /** Which rule reports which problems of the diagnosis. The rule `problems` reports all others. */
 export const BY_RULE = {

@@ -1,29 +1,29 @@
 import { withSnapshotLogin } from "../../app/snapshot-source.ts";
 import type { Take } from "../../config/sections/backup/take.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { toFailure } from "../../lib/failure.ts";
+import { isTimeout, toFailure } from "../../lib/failure.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import { renderPolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { raftSnapshot } from "../../vault/endpoints/raft.ts";
 import { ownCapabilities } from "../../vault/endpoints/tokens.ts";
 import type { Env } from "../settings.ts";
-import { ok, problem, splitAdvice, warning, type Verdict } from "../verdict.ts";
+import { notChecked, ok, problem, splitAdvice, type Verdict } from "../verdict.ts";
 import { valueOf, type ClusterExam } from "./examine.ts";
+import { notTried } from "./rule.ts";
 
 const CALL_MS = 3000;
 
 /** For each destination with `take`, asks the active node whether its login may take a snapshot. Takes none. */
 export async function judgeSnapshotLogins(
-  { config, active }: Pick<ClusterExam, "config" | "active">,
+  { config, active, judgement }: Pick<ClusterExam, "config" | "active" | "judgement">,
   cluster: VaultCluster,
   env: Env,
 ): Promise<readonly Verdict[]> {
   const node = valueOf(active)?.name;
   const { path } = raftSnapshot;
   const judge = async (name: string, take: Take): Promise<Verdict> => {
-    if (node === undefined)
-      return warning(`${name}: its login was not tried: no node is active`, "see the rule `leader`");
+    if (node === undefined) return notTried(`${name}: its login`, { active, judgement });
     try {
       const { [path]: held = [] } = await withSnapshotLogin(
         { config, login: take, cluster: () => cluster, env, logger: silentLogger },
@@ -36,6 +36,7 @@ export async function judgeSnapshotLogins(
         `add: ${renderPolicyRule({ path, capabilities: ["read"] })}`,
       );
     } catch (error) {
+      if (isTimeout(toFailure(error))) return notChecked(`${name}: its login`, toFailure(error));
       const [seen, fix] = splitAdvice(toFailure(error).message, `check ${loginOf(take)}`);
       return problem(`${name}: cannot check ${loginOf(take)}: ${seen}`, fix);
     }

@@ -4,7 +4,7 @@ import { withWorkingStorage } from "../storage-errors.ts";
 export const silentNode = defineProblem({
   name: "silent-node",
   severity: "warning",
-  says: "{node} of {cluster} accepts connections, but times out: it is busy or hangs, and still has its data.",
+  says: "{node} of {cluster} accepts connections, but times out: it is busy or hangs, or the network is slow. It still has its data.",
   helps: "Check its log, disk and CPU. Do not remove it.",
   forbids: { remove: "{node} times out, but is not lost", "peers.json": "{node} times out, but is not lost" },
   runbook: "lost-peer",

@@ -118,11 +118,12 @@ export function judgement(sketch: Sketch = {}, ...problems: readonly Problem[]):
 export function exam(changes: Partial<Omit<ClusterExam, "config">> & { readonly config?: object } = {}): ClusterExam {
   const { config, ...rest } = changes;
   const nodes = rest.nodes ?? [activeNode(), node("vault-1"), node("vault-2")];
+  const views = nodes.map(({ probe }) => [probe.node.name, { view: { certificate: probe.listener?.certificate } }]);
   const active = nodes.find(({ probe }) => probe.state === "active")?.probe.node;
   return {
     at: NOW,
     product: "openbao",
-    judgement: judgement(),
+    judgement: judgement({ nodes: Object.fromEntries(views) }),
     nodes,
     active:
       active === undefined

@@ -143,7 +143,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
     rule: "reachable",
     judged: exam({ judgement: judgement({ nodes: { "vault-0": "silent" } }, hangingLeader, silentNode) }),
     expected: [
-      "problem vault-0: vault-0 of prod accepts connections, but times out: it is busy or hangs, and still has its data. → fix its cause first: hanging-leader",
+      "problem vault-0: vault-0 of prod accepts connections, but times out: it is busy or hangs, or the network is slow. It still has its data. → fix its cause first: hanging-leader",
       expect.stringMatching(/^ok vault-1: standby, \S+, answers in 3 ms$/u) as unknown as string,
       expect.stringContaining("ok vault-2: standby") as unknown as string,
     ],
@@ -230,7 +230,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
     name: "a lookup that fails without advice",
     rule: "token",
     judged: exam({ token: tokenExam({ token: failed("timeout", "cannot read it: no answer in 2s") }) }),
-    expected: ["problem: cannot read it: no answer in 2s → run doctor again, and see the log of the active node"],
+    expected: ["warning: token not checked: cannot read it: no answer in 2s → run doctor again"],
   },
   {
     name: "a login that fails",
@@ -324,7 +324,9 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
     name: "minting that could not be tried",
     rule: "operator",
     judged: exam({ config: MINTING }),
-    expected: ["warning: minting was not tried: no node is active → see the rule `leader`"],
+    expected: [
+      "warning: minting was not tried: the active node was not reached → see the rule `reachable`, and run doctor again",
+    ],
   },
   {
     name: "minting that nobody needs",
@@ -383,7 +385,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
       ],
     }),
     expected: [
-      "problem: vault.seal-node: nobody knows; it ends by itself → `sealwatch policy operator` prints the policy that the login needs",
+      "problem: vault.seal-node: nobody knows; it ends by itself → if that was denied, `sealwatch policy operator` prints the policy that the login needs",
     ],
   },
   {
@@ -519,3 +521,24 @@ function settings(changes: { readonly prometheusRetentionMs?: number }) {
   const value = { clusterName: "prod", prometheusRetentionMs: undefined, usageGaugePeriodMs: 600_000, ...changes };
   return { value };
 }
+
+describe("a request that timed out", () => {
+  const late = failed("timeout");
+  const listener = { resolveMs: 0, connectMs: 1, tlsMs: undefined, certificate: undefined };
+
+  it.each([
+    ["certificate", { nodes: [activeNode({ listener: { ...listener, timedOut: true } })] }],
+    ["token", { token: tokenExam({ token: late }) }],
+    ["permissions", { token: tokenExam({ capabilities: late }) }],
+    ["members", { token: tokenExam({ raft: late }) }],
+    ["telemetry", { token: tokenExam({ settings: late }) }],
+  ])("neither passes nor fails the rule %s", (rule, changes) => {
+    expect(said(rule, exam(changes))).toEqual([expect.stringMatching(/^warning.* not checked/u)]);
+  });
+
+  it("differs from a handshake that failed", () => {
+    expect(said("certificate", exam({ nodes: [activeNode({ listener })] }))).toEqual([
+      expect.stringMatching(/^problem/u),
+    ]);
+  });
+});

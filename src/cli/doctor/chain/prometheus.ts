@@ -3,11 +3,11 @@ import { createPrometheusClient, type PrometheusClient } from "../../../alerting
 import { rulesOf, shippedRuleFiles } from "../../../alerting/rule-files.ts";
 import { systemClock } from "../../../app/system.ts";
 import type { Config } from "../../../config/schema.ts";
-import { toFailure, type Failure } from "../../../lib/failure.ts";
+import { isTimeout, toFailure, type Failure } from "../../../lib/failure.ts";
 import { plain } from "../../../lib/plain-text.ts";
 import { redact } from "../../../lib/secret.ts";
 import type { Env } from "../../settings.ts";
-import { failed, ok, problem, someOf, warning, type Verdict } from "../../verdict.ts";
+import { failed, notChecked, ok, problem, someOf, warning, type Verdict } from "../../verdict.ts";
 
 /** A shared Prometheus lists thousands of targets and rules. */
 const MAX_BYTES = 32 * 1024 * 1024;
@@ -41,18 +41,22 @@ export async function judgePrometheus(config: Config, { env, clusters }: Options
   try {
     const series = await client.query("count by (vault_cluster) (sealwatch_collector_success)", new AbortController());
     const seen = series.map(({ labels }) => labels["vault_cluster"] ?? "");
+    const skipped: Failure[] = [];
+    const skip = (error: unknown): undefined => void skipped.push(toFailure(error));
     // Thanos, Mimir and VictoriaMetrics lack some of these.
     const [runtime, sending, rules, targets] = await Promise.all([
-      client.read("status/runtimeinfo", Runtime).catch(() => undefined),
-      client.read("alertmanagers", Alertmanagers).catch(() => undefined),
+      client.read("status/runtimeinfo", Runtime).catch(skip),
+      client.read("alertmanagers", Alertmanagers).catch(skip),
       client.read("rules?type=alert&exclude_alerts=true", Rules).catch((error: unknown) => toFailure(error)),
       seen.length === 0 ? readOurTargets(client, config) : [],
     ]);
-    const isSettling = runtime !== undefined && systemClock.now() - runtime.lastConfigTime < SETTLING_MS;
+    const isSettling = hasJustLoaded(runtime);
     const isAlerting = config.alertmanager !== undefined;
     // Only a server that sends alerts itself is sure to be the one that evaluates the rules.
     const isEvaluator = sending !== undefined && runtime !== undefined;
     const scrape = seen.length === 0 ? judgeTargets(targets, isSettling) : judgeClusters(seen, clusters);
+    const timeout = skipped.find(isTimeout);
+    if (timeout !== undefined) return [scrape, notChecked("rules and Alertmanagers", timeout)];
     const loaded = "reason" in rules ? judgeUnlisted(rules) : await judgeRules(rules, { isAlerting, isEvaluator });
     // Right after a start, the scrape's finding already says to wait.
     const isTold = isSettling && scrape.level !== "ok" && sending?.activeAlertmanagers.length === 0;
@@ -60,6 +64,10 @@ export async function judgePrometheus(config: Config, { env, clusters }: Options
   } catch (error) {
     return [failed(error, "check the section prometheus")];
   }
+}
+
+function hasJustLoaded(runtime: z.infer<typeof Runtime> | undefined): boolean {
+  return runtime !== undefined && systemClock.now() - runtime.lastConfigTime < SETTLING_MS;
 }
 
 function judgeClusters(seen: readonly string[], clusters: readonly string[]): Verdict {
@@ -110,6 +118,7 @@ function judgeTargets(targets: readonly z.infer<typeof Target>[] | undefined, is
 const ELSEWHERE = "rules not checked: this server lists none of sealwatch's, and another may evaluate them";
 
 function judgeUnlisted({ reason, message }: Failure): Verdict {
+  if (isTimeout({ reason })) return notChecked("rules", { message });
   return reason === "not-found"
     ? ok(ELSEWHERE)
     : warning(`rules not checked: ${message}`, "let sealwatch read /api/v1/rules");

@@ -1,11 +1,13 @@
 import { beyondEntry } from "../../../diagnosis/beyond-entry.ts";
+import { viewOf } from "../../../diagnosis/lead.ts";
 import { MAX_CLOCK_SKEW_SECONDS } from "../../../diagnosis/limits.ts";
 import { claimOf, type NodeView } from "../../../diagnosis/picture.ts";
 import { tellCluster, unknownLines, unknownWorthSaying } from "../../../diagnosis/told-cluster.ts";
 import { sameServer } from "../../../lib/address.ts";
+import { isTimeout } from "../../../lib/failure.ts";
 import { matchRaftMembers } from "../../../lib/raft.ts";
-import { ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
-import { valueOf, type ClusterExam, type NodeExam } from "../examine.ts";
+import { notChecked, ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
+import { failureOf, valueOf, type ClusterExam, type NodeExam } from "../examine.ts";
 import { BY_RULE, tellOtherProblems, tellProblems, type Rule } from "../rule.ts";
 
 /** Every configured node answers. */
@@ -43,13 +45,14 @@ export const certificate: Rule = {
       const of = told.filter((each) => each.node === node.probe.node.name);
       const { entry } = exam.judgement.topology;
       const getsNoToken = entry?.kind === "node" && entry.name !== node.probe.node.name;
-      return of.length > 0 || getsNoToken ? of : judgeListener(node);
+      return of.length > 0 || getsNoToken ? of : judgeListener(node, exam);
     });
   },
 };
 
-function judgeListener({ probe: { node, listener } }: NodeExam): readonly Verdict[] {
-  const shown = listener?.certificate;
+function judgeListener({ probe: { node, listener } }: NodeExam, { judgement }: ClusterExam): readonly Verdict[] {
+  // Only the certificate that the diagnosis saw has been checked.
+  const shown = viewOf(judgement.nodes, node.name)?.certificate;
   if (node.address.startsWith("http:"))
     return [
       warning("plain HTTP: anyone on the network path can read the token", "use https:// and tls.caFile", node.name),
@@ -60,6 +63,8 @@ function judgeListener({ probe: { node, listener } }: NodeExam): readonly Verdic
     ];
   // The rule `reachable` reports nodes that accept no connection.
   if (listener?.connectMs === undefined) return [];
+  if (listener.timedOut === true || listener.certificate !== undefined)
+    return [notChecked("certificate", { message: "the TLS handshake did not finish in time" }, node.name)];
   return [
     problem("it accepts connections but presents no certificate", "check that it speaks TLS on this port", node.name),
   ];
@@ -71,7 +76,8 @@ export const sealed: Rule = {
   judge: (exam) => {
     const found = tellProblems(exam, "sealed");
     const isAny = exam.judgement.nodes.some(({ word }) => word?.state === "sealed" || word?.state === "empty");
-    return found.length > 0 || isAny ? found : [ok("no node that answers is sealed")];
+    const isUnknown = exam.judgement.nodes.every(({ word }) => word === undefined);
+    return found.length > 0 || isAny || isUnknown ? found : [ok("no node that answers is sealed")];
   },
 };
 
@@ -121,6 +127,8 @@ function judgeList(exam: ClusterExam): readonly Verdict[] {
   if (unseen !== undefined) return [warning(...splitAdvice(unseen, ""))];
   if (entry !== undefined)
     return [ok(`${seats.length} nodes were found through ${entry.name}, which alone gets the token`)];
+  const failure = failureOf(exam.token?.raft);
+  if (failure !== undefined && isTimeout(failure)) return [notChecked("raft's members", failure)];
   const servers = valueOf(exam.token?.raft)?.servers;
   if (servers === undefined) return judgeByLeader(exam);
   const nodes = exam.nodes.map(({ probe }) => probe.node);
@@ -186,7 +194,7 @@ export const problems: Rule = {
   judge: (exam) => {
     const unknown = unknownWorthSaying(exam.judgement).filter(({ name }) => !COVERED.has(name));
     const doubts = unknownLines(unknown).map((line) => warning(...splitAdvice(line, "try again in a moment")));
-    const { firing = [], upgrade, notChecked = "" } = tellCluster(exam.judgement);
+    const { firing = [], upgrade, notChecked: skipped = "" } = tellCluster(exam.judgement);
     const alerts = firing.map(({ says, runbook }) =>
       warning(
         `firing: ${says}`,
@@ -195,8 +203,6 @@ export const problems: Rule = {
     );
     const upgrading = upgrade === undefined ? [] : [warning(upgrade, "finish or abort that run")];
     const found = [...upgrading, ...tellOtherProblems(exam), ...alerts, ...doubts];
-    return found.length > 0
-      ? found
-      : [ok(notChecked === "" ? "no other problems" : `no other problems; ${notChecked}`)];
+    return found.length > 0 ? found : [ok(skipped === "" ? "no other problems" : `no other problems; ${skipped}`)];
   },
 };

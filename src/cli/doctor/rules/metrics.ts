@@ -1,7 +1,7 @@
 import type { NativeSample } from "../../../diagnosis/reads.ts";
 import { formatDuration } from "../../../lib/duration.ts";
-import type { FailureReason } from "../../../lib/failure.ts";
-import { ok, splitAdvice, warning, type Verdict } from "../../verdict.ts";
+import { isTimeout, type FailureReason } from "../../../lib/failure.ts";
+import { notChecked, ok, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { failureOf, USAGE_GAUGES, valueOf, type ClusterExam, type NodeExam } from "../examine.ts";
 import { tellProblems, type Rule } from "../rule.ts";
 
@@ -83,11 +83,18 @@ export const telemetry: Rule = {
       ...judgeRetention(exam),
       ...pages.flatMap(judgeName),
       ...judgeUsage(exam),
+      ...judgeTimeouts(exam),
     ];
     if (bad.length > 0) return bad;
     return pages.length === 0 ? [] : [ok("enabled, with no misleading settings")];
   },
 };
+
+function judgeTimeouts({ token, nodes }: ClusterExam): readonly Verdict[] {
+  const unread = nodes.filter((node) => metricsOf(node) === undefined).map(({ tokenMetrics }) => tokenMetrics);
+  const failure = [token?.settings, ...unread].map(failureOf).find(isTimeout);
+  return failure === undefined ? [] : [notChecked("settings", failure)];
+}
 
 function metricsOf({ tokenMetrics, openMetrics }: NodeExam): readonly NativeSample[] | undefined {
   return valueOf(tokenMetrics) ?? valueOf(openMetrics);
@@ -134,7 +141,7 @@ function judgeName(exam: NodeExam): readonly Verdict[] {
 }
 
 function judgeUsage({ active, nodes, at, token }: ClusterExam): readonly Verdict[] {
-  const exam = nodes.find(({ probe }) => probe.node === valueOf(active));
+  const exam = nodes.find(({ probe }) => probe.node.name === valueOf(active)?.name);
   const samples = exam === undefined ? undefined : metricsOf(exam);
   const since = Date.parse(exam?.probe.leader?.activeTime ?? "");
   if (exam === undefined || samples === undefined || Number.isNaN(since)) return [];

@@ -1,13 +1,13 @@
 import { formatDuration } from "../../../lib/duration.ts";
-import type { Failure } from "../../../lib/failure.ts";
+import { isTimeout, type Failure } from "../../../lib/failure.ts";
 import { isRequired, mergePolicy, renderPolicyRule, type PolicyRule } from "../../../lib/vault-policy.ts";
 import { DR_SECONDARY } from "../../../vault/endpoints/health.ts";
 import { LIST_NAMESPACES, namespacePath } from "../../../vault/endpoints/namespaces.ts";
 import type { OwnToken } from "../../../vault/endpoints/tokens.ts";
 import { asWritten, missingCapabilities, type HeldCapabilities } from "../../../vault/held-capabilities.ts";
-import { ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
+import { notChecked, ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { failureOf, hasToken, valueOf, type ClusterExam, type OperatorTrial } from "../examine.ts";
-import type { Rule } from "../rule.ts";
+import { notTried, type Rule } from "../rule.ts";
 
 /** Warn if a token that sealwatch does not renew expires within this time. */
 const SOON_S = 7 * 86_400;
@@ -18,10 +18,9 @@ export const token: Rule = {
   judge: (exam) => {
     if (exam.isDrSecondary) return [ok(`not tried: ${DR_SECONDARY.why}`)];
     if (!hasToken(exam.config)) return [judgeAbsence(exam)];
-    if (exam.token === undefined)
-      return [warning("the token was not tried: no node is active", "see the rule `leader`")];
+    if (exam.token === undefined) return [notTried("the token", exam)];
     const failure = failureOf(exam.token.token);
-    if (failure !== undefined) return [judgeFailure(failure)];
+    if (failure !== undefined) return [judgeFailure("token", failure)];
     return [judgeLife(exam)];
   },
 };
@@ -70,6 +69,7 @@ export const permissions: Rule = {
     const held = valueOf(token?.capabilities);
     // The rule `token` reports an invalid token.
     if (failure !== undefined && failureOf(token?.token) !== undefined) return [];
+    if (failure !== undefined && failure.reason !== "denied") return [judgeFailure("permissions", failure)];
     if (failure !== undefined)
       return [
         problem(
@@ -117,12 +117,13 @@ function allows(held: HeldCapabilities, rule: PolicyRule): boolean {
 /** For every action in use, a token with just that action's policy can be minted and revoked. */
 export const operator: Rule = {
   name: "operator",
-  judge: ({ config, operator: trials, isDrSecondary, isImplicit }) => {
+  judge: (exam) => {
+    const { config, operator: trials, isDrSecondary, isImplicit } = exam;
     if (isImplicit === true)
       return [ok("without a configuration no runbook can change anything; see `sealwatch init`")];
     if (isDrSecondary) return [ok(`not tried: ${DR_SECONDARY.why}`)];
     if (config.operator === undefined) return [ok(hasAnyToken(config) ? ONE_FOR_ALL : NONE)];
-    if (trials === undefined) return [warning("minting was not tried: no node is active", "see the rule `leader`")];
+    if (trials === undefined) return [notTried("minting", exam)];
     if (trials.length === 0) return [ok("no runbook in use has an action that calls Vault")];
     const found = Map.groupBy(trials.flatMap(judgeTrial), ({ cause }) => cause);
     if (found.size === 0) return [ok(`a token was minted and revoked for each of ${trials.length} actions in use`)];
@@ -146,7 +147,10 @@ function judgeTrial({ action, end }: OperatorTrial): readonly Judged[] {
   const failure = failureOf(end);
   const verdict =
     failure === undefined
-      ? problem(`${action}: ${ended?.text}`, "`sealwatch policy operator` prints the policy that the login needs")
+      ? problem(
+          `${action}: ${ended?.text}`,
+          "if that was denied, `sealwatch policy operator` prints the policy that the login needs",
+        )
       : judgeMinting(action, failure);
   const cause = JSON.stringify([verdict.seen, verdict.fix])
     .replaceAll(action, "")
@@ -165,7 +169,7 @@ const OPTIONAL_ACTIONS = new Set([
 ]);
 
 function judgeMinting(action: string, failure: Failure): Verdict {
-  const verdict = judgeFailure(failure);
+  const verdict = judgeFailure("minting", failure);
   return OPTIONAL_ACTIONS.has(action) && failure.reason === "refused" ? { ...verdict, level: "warning" } : verdict;
 }
 
@@ -175,6 +179,7 @@ function together({ verdict }: Judged, alike: readonly Judged[]): Verdict {
   return { ...verdict, level, seen: `${verdict.seen} (the same for ${alike.map(({ action }) => action).join(", ")})` };
 }
 
-function judgeFailure({ message }: Failure): Verdict {
-  return problem(...splitAdvice(message, "run doctor again, and see the log of the active node"));
+function judgeFailure(what: string, failure: Failure): Verdict {
+  if (isTimeout(failure)) return notChecked(what, failure);
+  return problem(...splitAdvice(failure.message, "run doctor again, and see the log of the active node"));
 }
