@@ -1,4 +1,4 @@
-import { toFailure } from "../lib/failure.ts";
+import { isTimeout, toFailure } from "../lib/failure.ts";
 import type { CallOptions } from "../vault/call.ts";
 import { forwardedCall, sysHaStatus } from "../vault/endpoints/health.ts";
 import type { VaultNode } from "../vault/node.ts";
@@ -12,6 +12,14 @@ export async function reachesLeader(standby: VaultNode, call: CallOptions): Prom
   return await standby
     .read(forwardedCall, call)
     .catch((error: unknown) => !["standby", "no-leader"].includes(toFailure(error).reason));
+}
+
+/** A forwarded request that times out says something about the leader only if the standby itself is quicker. */
+export async function isResponsive(standby: VaultNode, call: CallOptions): Promise<boolean> {
+  return await standby.health(call).then(
+    () => true,
+    (error: unknown) => !isTimeout(toFailure(error)),
+  );
 }
 
 /** Finds who leads. A leader that takes no connection from us counts only if a standby still reaches it. */
@@ -40,10 +48,14 @@ async function askThroughStandbys(reads: Reads, { nodes }: Look, lead: Named): P
     const answer = await askThrough(reads, standby);
     return answer === undefined || (await hasNewLeader(reads, standby, viewOf(nodes, name))) ? undefined : answer;
   };
-  const told = await Promise.all(standbys.map(ask));
+  const [told, responsive] = await Promise.all([
+    Promise.all(standbys.map(ask)),
+    Promise.all(standbys.map(async (name) => await isResponsive(reads.cluster.node(name), callBudget(reads, 0.1)))),
+  ]);
   const serving = standbys.filter((_name, index) => told[index] === "serves");
   if (serving.length > 0) return { ...lead, hearing: serving, throughStandby: "serves" };
-  return told.includes("answers") ? { ...lead, throughStandby: "answers" } : lead;
+  if (told.includes("answers")) return { ...lead, throughStandby: "answers" };
+  return standbys.length === 0 || responsive.includes(true) ? lead : { by: "unknown" };
 }
 
 /** OpenBao's standbys answer most reads themselves, but forward these two. */

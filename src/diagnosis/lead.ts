@@ -45,7 +45,11 @@ export function findLead(nodes: readonly NodeView[], entry?: Look["entry"]): Lea
   const way = own.find(({ word }) => word?.leader?.forwards === true);
   if (way !== undefined)
     return { by: "others", node: way.word?.leader?.leaderAddress ?? "", naming: [way.name], hearing: [way.name] };
-  return findNamed(own) ?? { by: entry?.hidesNodes !== true && areMostHeard(own) ? "nobody" : "unknown" };
+  return (
+    findNamed(own) ?? {
+      by: entry?.hidesNodes !== true && areMostHeard(own) && !mayLeadSlowly(own) ? "nobody" : "unknown",
+    }
+  );
 }
 
 /** The leader according to itself or to others; undefined if there is none or it is unknown. */
@@ -97,6 +101,15 @@ function mayLeadUnheard(contact: NodeView["contact"] | undefined, nodes: readonl
 export function hearsLeader({ word }: NodeView): boolean {
   const { haConnectionHealthy, heartbeatAgeMs = 0 } = word?.health ?? {};
   return word?.leader?.forwards === true || (haConnectionHealthy === true && heartbeatAgeMs < MAX_HEARTBEAT_AGE_MS);
+}
+
+/** `sys/leader` timed out on the active node, whose standbys still hear it, or on every unsealed node. */
+function mayLeadSlowly(nodes: readonly NodeView[]): boolean {
+  const timedOut = ({ refusals }: NodeView): boolean =>
+    refusals.some(({ path, reason }) => path === "sys/leader" && reason === "timeout");
+  const standbys = nodes.filter(({ word }) => word?.state === "standby");
+  const mayBeActive = nodes.some((node) => timedOut(node) && node.word?.state !== "standby");
+  return mayBeActive && standbys.length > 0 && standbys.every((node) => timedOut(node) || hearsLeader(node));
 }
 
 /** A node whose process is not running counts as heard from: we know that it does not lead. */

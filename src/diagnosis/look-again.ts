@@ -2,6 +2,9 @@ import { wait, type Clock, type Timers } from "../lib/clock.ts";
 import { DEVICE_MS } from "./facts/audit.ts";
 import type { Judgement } from "./judgement.ts";
 import { auditDeviceBlocks } from "./problems/audit-device-blocks.ts";
+import { hangingLeader } from "./problems/hanging-leader.ts";
+import { nodeWithoutStorage } from "./problems/node-without-storage.ts";
+import { storageDown } from "./problems/storage-down.ts";
 
 export const SECOND_LOOK_AFTER_MS = 2000;
 
@@ -32,8 +35,13 @@ function needsSecondLook({ problems, unknown, nodes }: Judgement): boolean {
   return unknown.some((each) => each.needsSecondLook) || (isQuick && isSudden);
 }
 
-/** The read that tells a slow device from a blocked one is still under way. Only a blocked one justifies SIGKILL. */
-function mayBeOnlySlow({ problems, auditing }: Judgement): boolean {
+/** The read that tells slow from blocked is still under way. Only what is blocked justifies SIGKILL. */
+function mayBeOnlySlow({ problems, auditing, nodes }: Judgement): boolean {
   const isWaiting = auditing !== undefined && "value" in auditing && auditing.value.answer === "waits";
-  return isWaiting && problems.some(({ name }) => name === auditDeviceBlocks.name);
+  const hasTimeouts = nodes.some(({ refusals }) => refusals.some(({ reason }) => reason === "timeout"));
+  return problems.some(
+    ({ name, isSettled }) =>
+      (isWaiting && [auditDeviceBlocks.name, hangingLeader.name].includes(name)) ||
+      (hasTimeouts && !isSettled && [storageDown.name, nodeWithoutStorage.name].includes(name)),
+  );
 }

@@ -1,6 +1,7 @@
 import type { Facts } from "./facts/index.ts";
 import { viewOf } from "./lead.ts";
 import type { Seen } from "./problem.ts";
+import { waitingForSlowStorage } from "./storage-errors.ts";
 import { topologyOf, votersThatAre, canElect } from "./topology.ts";
 
 /**
@@ -16,6 +17,7 @@ export function findSilentLeader(seen: Seen & Pick<Facts, "leaderless">): Silent
   const { nodes, lead, leaderless } = seen;
   if (lead.by !== "others" || viewOf(nodes, lead.node)?.contact !== "silent") return undefined;
   const { node } = lead;
+  if (waitingForSlowStorage(seen).includes(node)) return undefined;
   const { lastLeader, wasReplaced, servedAt } = leaderless;
   if (servedAt !== undefined) return { node, does: "serves" };
   // HashiCorp's standbys keep reporting the old leader's heartbeat for 15 s after it is gone.

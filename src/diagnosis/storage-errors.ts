@@ -1,3 +1,4 @@
+import { SLOW_WRITE_MS } from "./limits.ts";
 import type { NodeView } from "./picture.ts";
 import type { Seen } from "./problem.ts";
 import { topologyOf } from "./topology.ts";
@@ -6,6 +7,8 @@ type StorageErrors = {
   readonly failing: readonly { readonly node: string; readonly error: string }[];
   /** No node is seen to use the storage. */
   readonly isOutage: boolean;
+  /** No node has reported an error. */
+  readonly onlyTimeouts?: boolean;
 };
 
 /** What tells a storage's error from others while the storage type is not known. */
@@ -23,8 +26,8 @@ export function findStorageErrors(seen: Seen): StorageErrors {
   const asked = seen.nodes.filter(usesStorage);
   if (storage === "raft" || asked.some((node) => "followsRaft" in node)) return { failing: [], isOutage: false };
   // One node that waits may be taking over.
-  const { nodes: waiting = [] } = seen.last.storageWaits?.value ?? {};
-  const hangs = waiting.length > 1;
+  const { nodes: waiting = [], isOnlySlow = false } = seen.last.storageWaits?.value ?? {};
+  const hangs = waiting.length > 1 && !isOnlySlow;
   const failing = asked.flatMap((node) => {
     const error =
       errorOf(node, storage !== undefined) ?? (hangs && waiting.includes(node.name) ? TIMES_OUT : undefined);
@@ -32,14 +35,31 @@ export function findStorageErrors(seen: Seen): StorageErrors {
   });
   // While its storage hangs, a leader keeps its lock and answers from its cache.
   const works = (node: NodeView): boolean =>
-    !waits(node) && failing.every((each) => each.node !== node.name) && !(hangs && node.word?.state === "active");
-  return { failing, isOutage: failing.length > 0 && !asked.some(works) };
+    (isOnlySlow || !waits(node)) &&
+    failing.every((each) => each.node !== node.name) &&
+    !(hangs && node.word?.state === "active");
+  const onlyTimeouts = asked.every((node) => errorOf(node, storage !== undefined) === undefined);
+  return { failing, isOutage: failing.length > 0 && !asked.some(works), onlyTimeouts };
+}
+
+/** The nodes that time out only because their storage is slow. */
+export function waitingForSlowStorage({ last: { storageWaits } }: Seen): readonly string[] {
+  return storageWaits?.value.isOnlySlow === true ? storageWaits.value.nodes : [];
+}
+
+/** Every request with a token reads the storage, so it is then slow whatever the audit devices do. */
+export function hasSlowReads(seen: Seen): boolean {
+  const { storageSpeed } = seen.facts;
+  const readMs = "value" in storageSpeed ? (storageSpeed.value?.read.recent?.ms ?? 0) : 0;
+  return readMs >= SLOW_WRITE_MS.withoutRaft || waitingForSlowStorage(seen).length > 0;
 }
 
 /** The nodes whose failures the storage does not explain. */
 export function withWorkingStorage(seen: Seen): readonly NodeView[] {
   const { failing } = findStorageErrors(seen);
-  return seen.nodes.filter(({ name }) => failing.every(({ node }) => node !== name));
+  return seen.nodes.filter(
+    ({ name }) => failing.every(({ node }) => node !== name) && !waitingForSlowStorage(seen).includes(name),
+  );
 }
 
 function usesStorage({ kin, contact, word }: NodeView): boolean {

@@ -34,6 +34,7 @@ async function diagnose(firstMs: number, laterMs: number) {
   };
 
   const deciding = lookUntilDecided(look, { clock, timers, signal });
+  await advance(0);
   for (let second = 0; second < 20; second++) await advance(1000);
   return { problems: (await deciding).problems.map(({ name }) => name), looks };
 }

@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { notForwarding } from "../../src/diagnosis/facts/forwarding.ts";
 import { withLead } from "../../src/diagnosis/heartbeats.ts";
 import { judge, type Memory } from "../../src/diagnosis/judge.ts";
+import { findLead } from "../../src/diagnosis/lead.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
 import { FailureError, type FailureReason } from "../../src/lib/failure.ts";
@@ -11,9 +12,15 @@ const OPENBAO = { hasVaultOnlyKeys: false, haConnectionHealthy: undefined, heart
 
 const hasAlert = ({ alert }) => alert !== undefined;
 
+/** Among the answered requests, it makes `sys/health` of the standbys time out too. */
+const SLOW_LINK = "slow link";
+
 /** Reads in which only these requests, as `NODE PATH` or `PATH`, are answered. */
 function readsOf(answered: readonly string[], asked: string[] = [], reason: FailureReason = "timeout") {
   const node = (name: string) => ({
+    health: async () => {
+      if (answered.includes(SLOW_LINK)) throw new FailureError({ reason, retryable: true, message: reason });
+    },
     read: async ({ path }) => {
       asked.push(`${name} ${path}`);
       if (!answered.includes(path) && !answered.includes(`${name} ${path}`))
@@ -73,6 +80,13 @@ describe.each([
     expect((await follow(["sys/step-down"], [120, 120])).names).toEqual(["hanging-leader"]);
   });
 
+  it("is not to be killed if the standbys themselves are too slow to ask it", async () => {
+    expect(await follow([SLOW_LINK], [100, 100])).toEqual({
+      names: ["unseen-leader", "silent-node"],
+      condition: "Unknown",
+    });
+  });
+
   it("is not taken for a series of elections because the index grows", async () => {
     expect((await follow([], [120, 140, 160])).names).toEqual(["hanging-leader"]);
   });
@@ -122,8 +136,18 @@ describe("standbys that may not reach the leader", () => {
     },
   );
 
+  it("are not judged by a timeout if they are as slow without forwarding", async () => {
+    await expect(tried(["vault-1", "vault-2"], [SLOW_LINK])).rejects.toThrow("timeout");
+  });
+
   it("point to the leader's port if none gets through, and to the standby if only one does not", async () => {
     expect((await tried(["vault-1", "vault-2"], [])).told).toEqual(["forwarding-fails"]);
     expect((await tried(["vault-1", "vault-2"], ["vault-1 sys/step-down"])).told).toEqual(["cut-off-standby vault-2"]);
   });
+});
+
+it("does not say that there is no leader because sys/leader times out on every node", () => {
+  const refusals = [{ path: "sys/leader", reason: "timeout" }];
+  const nodes = seen().nodes.map((node) => ({ ...node, refusals, word: { ...node.word, leader: undefined } }));
+  expect(findLead(nodes)).toEqual({ by: "unknown" });
 });

@@ -1,5 +1,5 @@
 import type { Clock, Timestamp } from "../../lib/clock.ts";
-import { FailureError, statusCodeOf, toFailure, type Failure } from "../../lib/failure.ts";
+import { FailureError, isTimeout, statusCodeOf, toFailure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
 import { tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
@@ -37,14 +37,27 @@ export const auditing = defineFact<Auditing>({
     const { cluster, clock, slowly } = reads;
     const { name: leader } = await reads.active();
     const ended = await reads.auditedRead();
-    if (ended.failure?.reason !== "timeout") return { leader, answer: answerOf(ended) };
+    const healthMs = (await reads.everyProbe()).find(({ node }) => node.name === leader)?.healthMs ?? 0;
+    const toAuditing = (read: AuditedRead): Auditing => {
+      const answer = answerOf(read);
+      if (answer === "slow") ruleOutSlowNode(leader, read.ms, healthMs);
+      return { leader, answer };
+    };
+    if (ended.failure?.reason !== "timeout") return toAuditing(ended);
     const told = slowly("audited read", async (call) => await readAudited(cluster.node(leader), clock, call));
-    if (told !== undefined && "value" in told) return { leader, answer: answerOf(told.value) };
+    if (told !== undefined && "value" in told) return toAuditing(told.value);
     // A terminal command exits before its slow read ends, so it uses the result of the server's.
     const isRecent = before?.value.leader === leader && reads.look.at - before.at < RECENT_MS;
     return isRecent && before.value.answer !== "answered" ? before.value : { leader, answer: "waits" };
   },
 });
+
+/** `sys/health` is not audited. If it takes half as long as the audited read, the delay is not the audit log's. */
+function ruleOutSlowNode(leader: string, auditedMs: number, healthMs: number): void {
+  if (2 * healthMs < auditedMs) return;
+  const message = `cannot time the audit log of ${leader}: even sys/health takes ${healthMs} ms on ${leader}; check its load and the network to it`;
+  throw new FailureError({ reason: "timeout", retryable: true, message });
+}
 
 /** True if the read waits the way it does for a blocked device. */
 export function isBlocked({ answer }: Auditing): boolean {
@@ -96,6 +109,8 @@ export type AuditDevices = {
   readonly failures: number | undefined;
   /** The failed writes of the current incident. */
   readonly lost: Surge | undefined;
+  /** It has devices, and no metric of auditing at all, although it audits our own requests. */
+  readonly isFiltered?: boolean;
   /** There was no earlier look to compare with. */
   readonly isFirst?: boolean;
 };
@@ -114,12 +129,13 @@ export const auditDevices = defineFact<AuditDevices>({
     { path: "sys/audit", capabilities: ["read", "sudo"] },
     { path: "sys/metrics", capabilities: ["read"] },
   ],
-  native: ["audit_*__log_request_count", FAILURES],
+  native: ["audit_*__log_request_count", "audit_log_request_failure", FAILURES],
   comparesCounters: true,
   read: async (reads, before) => {
     const { name: leader } = await reads.active();
     const [listed, samples] = await Promise.all([listDevices(reads, before), readCounters(reads)]);
-    return followDevices({ leader, listed, samples, at: reads.look.at }, before?.value);
+    const isFiltered = listed.length > 0 && samples.every(({ name }) => !name.startsWith("audit_"));
+    return { ...followDevices({ leader, listed, samples, at: reads.look.at }, before?.value), isFiltered };
   },
   isFirst: ({ isFirst = false, devices, failures = 0 }) => {
     const written = devices.map((device) => device.written ?? 0);
@@ -131,7 +147,7 @@ export const auditDevices = defineFact<AuditDevices>({
 async function listDevices(reads: FactReads, before: Dated<AuditDevices> | undefined): Promise<readonly AuditDevice[]> {
   const active = await reads.active();
   return await active.read(sysAudit, callBudget(reads, SHARE)).catch((error: unknown) => {
-    if (before === undefined || !isLate(toFailure(error))) throw error;
+    if (before === undefined || !isTimeout(toFailure(error))) throw error;
     return before.value.devices.map(({ path }) => ({ path, type: "" }));
   });
 }
@@ -140,14 +156,10 @@ async function readCounters({ native, slowNative, slowly }: FactReads): Promise<
   try {
     return await native();
   } catch (error) {
-    const told = isLate(toFailure(error)) ? slowly("metrics", slowNative) : undefined;
+    const told = isTimeout(toFailure(error)) ? slowly("metrics", slowNative) : undefined;
     if (told !== undefined && "value" in told) return told.value;
     throw error;
   }
-}
-
-function isLate({ reason }: Failure): boolean {
-  return reason === "timeout" || reason === "aborted";
 }
 
 type Counted = {
@@ -207,10 +219,8 @@ export function idleDevices({ devices }: AuditDevices, least = MANY_REQUESTS): r
   return devices.filter(({ missed }) => missed >= least).map(({ path }) => path);
 }
 
-/** The leader writes sealwatch's own requests to some device, so no counter at all means that they are filtered. */
 export function whyUncounted(found: AuditDevices | undefined): string | undefined {
-  const { devices = [] } = found ?? {};
-  return devices.length > 0 && devices.every(({ written }) => written === undefined)
+  return found?.isFiltered === true
     ? "the active node's metrics lack vault.audit; check prefix_filter and filter_default in its telemetry stanza"
     : undefined;
 }

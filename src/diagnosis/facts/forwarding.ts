@@ -1,7 +1,8 @@
-import { toFailure } from "../../lib/failure.ts";
+import { isTimeout, toFailure } from "../../lib/failure.ts";
 import { forwardedCall } from "../../vault/endpoints/health.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, type FactReads } from "../fact.ts";
+import { isResponsive } from "../heartbeats.ts";
 import type { NodeView } from "../picture.ts";
 import { LAST_CONTACT_MS, members } from "./members.ts";
 
@@ -40,10 +41,12 @@ async function findUnheard(reads: FactReads): Promise<readonly (string | undefin
 
 /** A standby that cannot forward redirects, or lets the request hang. Any other failure proves nothing, and is thrown. */
 async function forwards(reads: FactReads, name: string): Promise<boolean> {
+  const [standby, call] = [reads.cluster.node(name), callBudget(reads, SHARE)];
   try {
-    return await reads.cluster.node(name).read(forwardedCall, callBudget(reads, SHARE));
+    return await standby.read(forwardedCall, call);
   } catch (error) {
     if (reads.signal.aborted || !NOT_FORWARDED.has(toFailure(error).reason)) throw error;
+    if (isTimeout(toFailure(error)) && !(await isResponsive(standby, call))) throw error;
     return false;
   }
 }

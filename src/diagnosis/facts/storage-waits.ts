@@ -1,17 +1,23 @@
 import { storageFreeCall } from "../../vault/endpoints/health.ts";
+import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact } from "../fact.ts";
 import { storageOf } from "../picture.ts";
 
 const SHARE = 0.2;
 
+/** A storage that takes longer for a few reads is as good as down. */
+const SLOWEST_MS = 10_000;
+
 type StorageWaits = {
   readonly storage: string | undefined;
   /** They let calls time out that read the storage, and answer one that does not. */
   readonly nodes: readonly string[];
+  /** Whether one of them answers those calls when given more time; undefined until that has been tried. */
+  readonly isOnlySlow?: boolean;
 };
 
-/** A storage that hangs gives no error. This tells it from a node that hangs. */
+/** A storage that hangs gives no error. This tells it from a node that hangs, and from a slow storage. */
 export const storageWaits = defineFact<StorageWaits>({
   policy: [],
   read: async (reads, before) => {
@@ -21,9 +27,17 @@ export const storageWaits = defineFact<StorageWaits>({
     const answers = await Promise.allSettled(
       waiting.map(async ({ name }) => await reads.cluster.node(name).read(storageFreeCall, callBudget(reads, SHARE))),
     );
-    return {
-      storage,
-      nodes: waiting.filter((_, index) => answers[index]?.status === "fulfilled").map(({ name }) => name),
-    };
+    const nodes = waiting.filter((_, index) => answers[index]?.status === "fulfilled").map(({ name }) => name);
+    if (nodes.length < 2) return { storage, nodes };
+    const retried = reads.slowly(
+      "storage",
+      async () => await Promise.any(nodes.map(async (name) => await readStorage(reads.cluster.node(name)))),
+    );
+    return { storage, nodes, ...(retried !== undefined && { isOnlySlow: "value" in retried }) };
   },
 });
+
+async function readStorage(node: VaultNode): Promise<void> {
+  const call = { timeoutMs: SLOWEST_MS };
+  await Promise.all([node.health(call), node.leader(call), node.sealStatus(call)]);
+}

@@ -1,6 +1,7 @@
 import { idleDevices, isBlocked } from "../facts/audit.ts";
-import { defineProblem } from "../problem.ts";
+import { defineProblem, type Seen } from "../problem.ts";
 import { hangsAtHealth } from "../silent-leader.ts";
+import { findStorageErrors, hasSlowReads } from "../storage-errors.ts";
 
 /** While one device blocks, the others write little too. */
 const FEW_REQUESTS = 2;
@@ -28,12 +29,19 @@ export const auditDeviceBlocks = defineProblem({
   alert: "VaultAuditBlocked",
   settlesMs: 60_000,
   needs: ["auditing"],
-  find: ({ auditing, last, nodes }) => {
+  doubt: (seen) => (waitsForStorage(seen) ? "requests wait for the storage; fix that first" : undefined),
+  find: (seen) => {
+    const { auditing, last, nodes } = seen;
     const { leader } = auditing;
-    if (!isBlocked(auditing)) return [];
+    if (!isBlocked(auditing) || waitsForStorage(seen)) return [];
     // `sys/health` is not audited. If that hangs too, the whole node hangs.
     if (hangsAtHealth(nodes, leader)) return [];
     const devices = last.auditDevices === undefined ? [] : idleDevices(last.auditDevices.value, FEW_REQUESTS);
     return [{ node: leader, ...(devices.length === 0 ? {} : { detail: `it is ${devices.join(", ")}` }) }];
   },
 });
+
+function waitsForStorage(seen: Seen): boolean {
+  const { auditing } = seen.facts;
+  return "value" in auditing && isBlocked(auditing.value) && (hasSlowReads(seen) || findStorageErrors(seen).isOutage);
+}

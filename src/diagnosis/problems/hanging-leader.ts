@@ -1,6 +1,7 @@
 import { isBlocked } from "../facts/audit.ts";
 import { defineProblem, type Seen } from "../problem.ts";
 import { findSilentLeader, hangsAtHealth } from "../silent-leader.ts";
+import { waitingForSlowStorage } from "../storage-errors.ts";
 
 /** The leader hangs but its heartbeats continue, so no other node starts an election. */
 export const hangingLeader = defineProblem({
@@ -26,6 +27,7 @@ export const hangingLeader = defineProblem({
   needs: ["leaderless"],
   find: (seen) => {
     const { lead, nodes } = seen;
+    if (lead.by === "itself" && waitingForSlowStorage(seen).includes(lead.node)) return [];
     if (lead.by === "itself" && hangsAtHealth(nodes, lead.node) && letsReadWait(seen))
       return [{ node: lead.node, detail: "it claims to be active, but answers neither sys/health nor a read" }];
     const silent = findSilentLeader(seen);

@@ -1,5 +1,8 @@
 import { defineProblem } from "../problem.ts";
+import { waitingForSlowStorage } from "../storage-errors.ts";
 import { topologyOf } from "../topology.ts";
+
+const BY_STORAGE = { helps: "The standbys wait for the slow storage: fix that first." };
 
 /** What `quorum-at-risk` is to raft. The nodes that are away have their own problems, with the way back. */
 export const noStandby = defineProblem({
@@ -14,7 +17,7 @@ export const noStandby = defineProblem({
   find: (seen) => {
     const { ha, voters, tolerance } = topologyOf(seen);
     return ha === "lock" && voters > 1 && tolerance === 0 && seen.lead.by === "itself"
-      ? [{ node: seen.lead.node }]
+      ? [{ node: seen.lead.node, ...(waitingForSlowStorage(seen).length > 0 && BY_STORAGE) }]
       : [];
   },
 });

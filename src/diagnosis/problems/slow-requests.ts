@@ -1,4 +1,12 @@
+import { isBlocked } from "../facts/audit.ts";
 import { defineProblem } from "../problem.ts";
+import { hasSlowReads } from "../storage-errors.ts";
+
+const BY_STORAGE = {
+  says: "{node} takes a second or more for the smallest request to {cluster}.",
+  helps: "Its storage is slow: check that first.",
+  runbook: "high-latency",
+};
 
 /** Unlike with `audit-device-blocks`, requests are still answered. */
 export const slowRequests = defineProblem({
@@ -11,5 +19,9 @@ export const slowRequests = defineProblem({
   alert: "VaultAuditBlocked",
   settlesMs: 120_000,
   needs: ["auditing"],
-  find: ({ auditing: { leader, answer } }) => (answer === "slow" ? [{ node: leader }] : []),
+  find: (seen) => {
+    const { leader: node, answer } = seen.auditing;
+    if (hasSlowReads(seen)) return answer === "slow" || isBlocked(seen.auditing) ? [{ node, ...BY_STORAGE }] : [];
+    return answer === "slow" ? [{ node }] : [];
+  },
 });

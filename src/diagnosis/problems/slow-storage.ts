@@ -1,5 +1,6 @@
 import { SLOW_WRITE_MS } from "../limits.ts";
 import { defineProblem } from "../problem.ts";
+import { waitingForSlowStorage } from "../storage-errors.ts";
 import { topologyOf } from "../topology.ts";
 
 export const slowStorage = defineProblem({
@@ -11,12 +12,15 @@ export const slowStorage = defineProblem({
   explains: ["mount-slow"],
   alert: "VaultStorageSlow",
   settlesMs: 300_000,
-  needs: ["storageSpeed"],
+  doubt: ({ facts: { storageSpeed } }) => ("untold" in storageSpeed ? storageSpeed.untold.message : undefined),
   find: (seen) => {
+    const { storageSpeed } = seen.facts;
     const slow = (["write", "read"] as const).flatMap((kind) => {
-      const ms = seen.storageSpeed?.[kind].recent?.ms;
+      const ms = "value" in storageSpeed ? storageSpeed.value?.[kind].recent?.ms : undefined;
       return ms !== undefined && ms >= SLOW_WRITE_MS.withoutRaft ? [`a ${kind} takes ${Math.round(ms)} ms`] : [];
     });
+    const waiting = waitingForSlowStorage(seen);
+    if (waiting.length > 0) slow.push(`status calls take seconds on ${waiting.join(", ")}`);
     return slow.length === 0 ? [] : [{ detail: `${topologyOf(seen).storage}: ${slow.join(", ")}` }];
   },
 });

@@ -1,6 +1,8 @@
 import { defineProblem } from "../problem.ts";
 import { findStorageErrors } from "../storage-errors.ts";
 
+const TIMES_OUT = { says: "Calls that read the storage of {cluster} time out: it is down or very slow." };
+
 export const storageDown = defineProblem({
   name: "storage-down",
   severity: "critical",
@@ -32,8 +34,10 @@ export const storageDown = defineProblem({
   alert: "VaultStorageDown",
   settlesMs: 30_000,
   find: (seen) => {
-    const { failing, isOutage } = findStorageErrors(seen);
+    const { failing, isOutage, onlyTimeouts = false } = findStorageErrors(seen);
     const [clearest] = failing.toSorted((left, right) => left.error.length - right.error.length);
-    return isOutage && clearest !== undefined ? [{ detail: `${clearest.node}: ${clearest.error}` }] : [];
+    return isOutage && clearest !== undefined
+      ? [{ detail: `${clearest.node}: ${clearest.error}`, ...(onlyTimeouts && TIMES_OUT) }]
+      : [];
   },
 });

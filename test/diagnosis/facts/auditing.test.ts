@@ -6,7 +6,7 @@ import { answerFailure } from "../../../src/vault/answer-failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
 
 /** Looks at a leader whose audited read takes so long, and waits 3 s for it. */
-async function answerAfter(tookMs: number, before?: Omit<Auditing, "leader">) {
+async function answerAfter(tookMs: number, before?: Omit<Auditing, "leader">, healthMs = 5) {
   let now = 0;
   const read = async (_: unknown, { timeoutMs }: { timeoutMs: number }) => {
     now += Math.min(tookMs, timeoutMs);
@@ -18,6 +18,7 @@ async function answerAfter(tookMs: number, before?: Omit<Auditing, "leader">) {
     active: async () => ({ name: "vault-0" }),
     auditedRead: async () =>
       await readAudited({ read } as unknown as VaultNode, { now: () => now }, { timeoutMs: 3000 }),
+    everyProbe: async () => [{ node: { name: "vault-0" }, healthMs }],
     slowly: () => undefined,
   } as unknown as FactReads;
   return (await auditing.read(reads, before && { at: 0, value: { leader: "vault-0", ...before } })).answer;
@@ -29,6 +30,10 @@ it.each([
   [5000, "waits"],
 ])("calls a read of %d ms %s", async (tookMs, answer) => {
   expect(await answerAfter(tookMs)).toBe(answer);
+});
+
+it("does not blame auditing for a delay that an unaudited request has too", async () => {
+  await expect(answerAfter(1200, undefined, 1100)).rejects.toMatchObject({ reason: "timeout" });
 });
 
 it("goes on calling reads slow until the one that outlasts this look has ended", async () => {

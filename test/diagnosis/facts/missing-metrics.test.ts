@@ -1,4 +1,5 @@
 import { expect, it } from "@jest/globals";
+import { auditDevices as auditFact } from "../../../src/diagnosis/facts/audit.ts";
 import { missingMetrics } from "../../../src/diagnosis/facts/missing-metrics.ts";
 import { createReplay } from "../outcomes/replay.ts";
 import { judged, NOW, seen } from "../seen.ts";
@@ -61,8 +62,9 @@ it("does not take revoked tokens for children while the token store's counters a
   expect(judged({ facts: { revocations, missingMetrics: await read(without("token")) } }).problems).toEqual([]);
 });
 
-it("does not clear audit devices of which none has a counter", () => {
-  const auditDevices = { leader: "vault-0", devices: [{ path: "file/", written: undefined, missed: 0 }] };
+it("does not clear audit devices of which none has a counter", async () => {
+  const active = () => ({ name: "vault-0", read: async () => [{ path: "file/" }] });
+  const auditDevices = await auditFact.read({ active, native: () => [], look: seen() }, undefined);
   const { unknown } = judged({ facts: { auditDevices, auditing: { answer: "answered" } } });
   expect(unknown.map(({ name }) => name)).toEqual(
     expect.arrayContaining(["audit-device-fails", "audit-device-left-out"]),

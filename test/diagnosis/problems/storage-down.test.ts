@@ -40,6 +40,20 @@ it("sees a storage hang behind a leader that answers from its cache", () => {
   expect(judged({ nodes, facts: { storageWaits } }).problems.map(({ name }) => name)).toEqual(["storage-down"]);
 });
 
+it.each([
+  [true, ["no-standby", "slow-requests", "slow-storage"]],
+  [false, ["no-standby", "storage-down"]],
+])("blames no audit device for a storage whose late response arrives: %s", (isOnlySlow, expected) => {
+  const nodes = { ...all(WAITING), "vault-0": { seal: { storageType: "consul" } } };
+  const storageWaits = { storage: "consul", nodes: ["vault-1", "vault-2"], isOnlySlow };
+  const { problems, consequences } = judged({
+    nodes,
+    facts: { storageWaits, auditing: { leader: "vault-0", answer: "waits" } },
+  });
+
+  expect([...problems, ...consequences].map(({ name }) => name).toSorted()).toEqual(expected);
+});
+
 it("names the one node that cannot use a storage which the others use", () => {
   const nodes = { ...all({ seal: { storageType: "postgresql" } }), "vault-2": REFUSED };
 
