@@ -27,7 +27,7 @@ const WELL: ReadonlySet<string> = new Set(["resolved", "planned"]);
 
 /** Prints a run as it progresses, prompts when it needs a decision, and returns the exit code. */
 export async function followRun(runId: string, options: FollowOptions): Promise<number> {
-  const printed = new Set<string>();
+  const printed: Printed = { keys: new Set(), stateKeys: [] };
   const changes = createChanges(options.runs, runId);
   try {
     while (!options.signal.aborted) {
@@ -49,12 +49,21 @@ export async function followRun(runId: string, options: FollowOptions): Promise<
   }
 }
 
-async function print({ run }: LoadedRun, printed: Set<string>, { io, runs, details }: FollowOptions): Promise<void> {
-  const looksAround = printed.size === 0 || viewRun(run).state === "waiting";
+type Printed = { readonly keys: Set<string>; stateKeys: readonly string[] };
+
+async function print({ run }: LoadedRun, printed: Printed, { io, runs, details }: FollowOptions): Promise<void> {
+  const looksAround = printed.keys.size === 0 || viewRun(run).state === "waiting";
   const blocker = looksAround ? await findBlocker(runs, run).catch(() => undefined) : undefined;
-  for (const { key, lines } of renderRun(run, printed, io.styled, { details, blocker })) {
-    if (printed.has(key)) continue;
-    printed.add(key);
+  const rendered = renderRun(run, printed.keys, io.styled, { details, blocker });
+  const stateKeys = rendered.filter(({ isState }) => isState).map(({ key }) => key);
+  // A state that another has replaced is printed again when it returns.
+  if (stateKeys.length > 0) {
+    for (const key of printed.stateKeys) if (!stateKeys.includes(key)) printed.keys.delete(key);
+    printed.stateKeys = stateKeys;
+  }
+  for (const { key, lines } of rendered) {
+    if (printed.keys.has(key)) continue;
+    printed.keys.add(key);
     for (const line of lines) io.out(line);
   }
 }

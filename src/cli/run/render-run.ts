@@ -33,13 +33,16 @@ const SHORT_HASH = 12;
 /** With `details`, every step is printed, and the help for the current one. */
 type Look = Pick<Surroundings, "blocker"> & { readonly details?: boolean | undefined };
 
+/** `isState`: the lines tell how things are now, and not what has happened. */
+type RenderedLine = RunLine & { readonly isState?: true };
+
 /** Renders the run so far. Steps whose key is in `printed` are skipped, because a run may have a thousand. */
 export function renderRun(
   run: OpenRun | FinishedRun,
   printed: ReadonlySet<string> = new Set(),
   styled = false,
   { details = false, blocker }: Look = {},
-): readonly RunLine[] {
+): readonly RenderedLine[] {
   const draw: Draw = (text, step, indent = "") => drawText(formatRunText(run, text, step), { indent, styled });
   const noteLines = (note: Note) => drawText(formatForeign(noteText(note)), { indent: "    ", styled });
   const steps = run.steps.filter((step) => step.attempts > 0);
@@ -64,7 +67,7 @@ export function renderRun(
     ...run.gates.flatMap((record) => renderGate(record, run, draw)),
     ...notesBefore(),
     ...run.evidence.map((evidence, index) => ({ key: `evidence:${index}`, lines: [evidenceText(evidence)] })),
-    ...standing(run, draw),
+    ...standing(run, draw).map((line): RenderedLine => ({ ...line, isState: true })),
     ...(details && run.status === "open" && run.phase.name !== "checking" ? helpLines(run, styled) : []),
   ];
 }

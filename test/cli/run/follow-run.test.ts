@@ -78,6 +78,19 @@ describe("followRun", () => {
     expect(await follow([]).code).toBe(2);
   });
 
+  it("prints a state again when it returns, and not while it lasts", async () => {
+    const commands = [...toAttempted];
+    const world = follow(commands);
+    for (const text of ["sealed", "sealed", "unreachable", "sealed"]) {
+      commands.push({ type: "record-progress", at: T0 + 7, attempt: attemptId, text });
+      await world.change(commands);
+    }
+    await world.change(resolved);
+    await world.code;
+
+    expect(world.out.join("\n").match(/sealed|unreachable/gu)).toEqual(["sealed", "unreachable", "sealed"]);
+  });
+
   it("prints each thing once, however often the run is looked at", async () => {
     const world = follow([start]);
     for (const commands of [toManual, toManual, toPlanning, toGate, [...toGate, yes("bob")], resolved]) {
