@@ -17,7 +17,7 @@ import type { VaultCluster } from "../vault/cluster.ts";
 import { openActionServices } from "./action-services.ts";
 import { loginDependencies, openClusters } from "./clusters.ts";
 import { diagnosisServices, twiceIf } from "./diagnose.ts";
-import { openDiagnosis } from "./open-diagnosis.ts";
+import { briefly, openDiagnosis } from "./open-diagnosis.ts";
 import { identifyAgain } from "./open-people.ts";
 import { openStore } from "./open-store.ts";
 import { createReadAccess } from "./read-access.ts";
@@ -77,7 +77,12 @@ export async function openCore(options: CoreOptions): Promise<Core> {
   return {
     store,
     clusters: clusters.byName,
-    discover: clusters.discover,
+    discover: async () => {
+      await Promise.all([clusters.discover(), briefly(memory.recall())]);
+      // The cluster lists no address of a node that is down.
+      for (const { name, oneAddress } of clusters.all)
+        oneAddress?.recall((await memory.load(name))?.last.layout?.value.survey);
+    },
     runs,
     close: async () => {
       await runs.stop();

@@ -86,7 +86,13 @@ function offerOf({ catalog, clusters, leftOut }: ApiOptions): Offer {
       inputs,
     })),
     clusters: [
-      ...clusters().map(({ name, nodes }) => ({ name, nodes: nodes.map((node) => ({ name: node.name })) })),
+      ...clusters().map(({ name, nodes }) => ({
+        name,
+        nodes: nodes.map((node) => ({
+          name: node.name,
+          ...(node.raftNodeId !== node.name && { raftNodeId: node.raftNodeId }),
+        })),
+      })),
       // It still counts, or a command without a cluster would go to the other one.
       ...(leftOut?.() ?? []).flatMap(({ cluster }) => (cluster === undefined ? [] : [{ name: cluster, nodes: [] }])),
     ],

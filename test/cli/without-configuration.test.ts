@@ -31,6 +31,40 @@ describe("without a configuration", () => {
     expect(await nodesSeen(envOf(files))).toBe(3);
   });
 
+  it("knows the node at the address by its raft id too", async () => {
+    await using files = await startClusterFiles();
+    const env = { ...envOf(files, 0), VAULT_TOKEN: files.cluster.rootToken };
+
+    expect((await call(["status"], env)).out).toMatch(/^ +vault-0 .*active/mu);
+    for (const node of ["vault-0", "127.0.0.1"])
+      expect((await call(["run", "move-leader", `node=${node}`, "--dry-run"], env)).out).toContain("sys/step-down");
+  });
+
+  it("names an unknown node, and does not ask for the only cluster", async () => {
+    await using files = await startClusterFiles();
+
+    const { err } = await call(["run", "lost-peer", "node=other"], {
+      ...envOf(files),
+      VAULT_TOKEN: files.cluster.rootToken,
+    });
+
+    expect(err).toContain('has no node "other"');
+    expect(err).not.toContain("missing");
+  });
+
+  it("suggests no healthy node for a member that was never seen", async () => {
+    await using files = await startClusterFiles();
+    await files.cluster.stop("vault-2");
+
+    const { err } = await call(["run", "lost-peer", "node=vault-2"], {
+      ...envOf(files),
+      VAULT_TOKEN: files.cluster.rootToken,
+    });
+
+    expect(err).toContain("lost-member");
+    expect(err).not.toContain("did you mean");
+  });
+
   it("waits for the other nodes behind a slow link", async () => {
     await using files = await startClusterFiles();
     files.cluster.setLatency(550);

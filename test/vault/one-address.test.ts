@@ -1,6 +1,7 @@
 import { describe, expect, it, jest } from "@jest/globals";
 import { sealCluster } from "../../src/actions/changes/seal-cluster.ts";
 import { sealNode } from "../../src/actions/changes/seal-node.ts";
+import { raftPeers } from "../../src/actions/checks/raft-peers.ts";
 import { sealThroughBalancer } from "../../src/actions/shared/seal-through-balancer.ts";
 import { lookAtEverySeal } from "../../src/actions/shared/seal.ts";
 import { systemClock as clock } from "../../src/app/system.ts";
@@ -65,6 +66,22 @@ describe.each(["vault", "openbao"] as const)("through a standby of %s", (product
     await expect(world.cluster.node("vault-2").seal()).rejects.toMatchObject({ reason: "standby" });
     expect([...world.tokenWentTo]).toEqual(["entry"]);
     expect(world.simulated.calls.filter(({ method }) => method !== "GET")).toEqual([]);
+  });
+
+  it("a removed node is no longer watched, and a run in any process can still name it", async () => {
+    await using world = await atStandby({ product });
+    await world.find();
+    await world.simulated.stop("vault-2");
+    const leader = await world.cluster.activeNode();
+    await leader.change({ method: "POST", path: "sys/storage/raft/remove-peer", body: { server_id: "vault-2" } });
+
+    expect(await world.find()).toEqual(["entry", "vault-0"]);
+    expect(await raftPeers.read(world.context, { node: "vault-2" })).toMatchObject({ peer_known: false, voters: 2 });
+
+    const nodes = [{ name: "entry", address: world.cluster.node("entry").address }];
+    await using other = await atStandby({ product }, { nodes });
+    other.cluster.oneAddress?.recall(world.cluster.oneAddress?.survey());
+    expect(other.cluster.node("vault-2").address).toBe(world.simulated.nodes[2]?.address);
   });
 
   it("no gate promises a seal that would miss its node", async () => {

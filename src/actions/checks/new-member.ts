@@ -56,6 +56,9 @@ export const newMember = defineCheck({
       .filter(({ nodeId }) => !known.includes(nodeId))
       .map((server) => ({ ...describe(server, autopilot), name: names.get(server.nodeId) ?? server.nodeId }));
     const least = found.find(({ ready }) => !ready) ?? found[0];
+    // The steps that follow need its address, which may be new.
+    if (least?.ready === true && context.cluster.nodes.every(({ name }) => name !== least.name))
+      await context.cluster.oneAddress?.refresh(context.signal, true);
     return { joined: least !== undefined, ...(least ?? NO_MEMBER), members: found.length };
   },
 });

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Seat } from "../../diagnosis/topology.ts";
 import { afterRemoval } from "../../diagnosis/topology.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import { defineCheck } from "../action.ts";
+import { defineCheck, type ActionContext } from "../action.ts";
 import { counted, naming } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { RAFT_VIEW_POLICY, readRaftView, unconfiguredMembers, type RaftMember, type RaftView } from "../shared/raft.ts";
@@ -70,10 +70,18 @@ export const raftPeers = defineCheck({
   policy: RAFT_VIEW_POLICY,
   read: async (context, { node: name }) => {
     const node = name === undefined ? undefined : context.cluster.node(name);
-    const view = await readRaftView(context, await context.cluster.activeNode(nodeRead(context)));
+    const view = await readRaftView(withNode(context, node), await context.cluster.activeNode(nodeRead(context)));
     return { ...describeCluster(view), ...describePeer(view, node) };
   },
 });
+
+/** Discovery drops a removed node, and lists it again only some time after it has rejoined. */
+function withNode(context: ActionContext, node: VaultNode | undefined): ActionContext {
+  const { cluster } = context;
+  const others = [...cluster.nodes, cluster.oneAddress?.entry(), cluster.clients?.address];
+  if (node === undefined || others.some((other) => other?.name === node.name)) return context;
+  return { ...context, cluster: { ...cluster, nodes: [...cluster.nodes, node] } };
+}
 
 function describeCluster(view: RaftView) {
   const { topology } = view;

@@ -36,7 +36,12 @@ export async function chooseRun(
   const [mistake] = request.mistakes;
   if (request.isById && mistake !== undefined) {
     const why = mistakeWords(mistake, { quote: (name) => `"${name}"`, escape: (text) => text });
-    return "why" in literal ? { why, code: "inputs" } : literal;
+    if ("why" in literal) return { why, code: "inputs" };
+    // The run service names the mistake, which a missing cluster would hide.
+    return {
+      ...literal,
+      inputs: withDefaults(request.runbook, { ...request.inputs, ...literal.inputs }, offer.clusters),
+    };
   }
   if (request.isExact) return await complete(request, offer, asker);
   const answer = await confirm(request, offer, asker);

@@ -114,8 +114,8 @@ function reportsOf(judged: Judged): readonly StatusReport[] {
 const COLOURS = { Healthy: "green", Degraded: "yellow", Unknown: "yellow", Down: "red" } as const;
 
 function linesOf(judged: Judged, { styled }: Io): readonly string[] {
-  return judged.flatMap(({ told }) => {
-    const [head = "", ...rest] = renderStatus(told);
+  return judged.flatMap(({ told, judgement }) => {
+    const [head = "", ...rest] = renderStatus(withRaftId(told, judgement));
     const colour = COLOURS[told.condition];
     return [styled === true ? styleText(["bold", colour], head, { validateStream: false }) : head, ...rest];
   });
@@ -221,6 +221,15 @@ function isSilence(state: ToldNode["state"]): state is Silence {
 }
 
 const MARKS = { critical: "PROBLEM", warning: "WARNING" } as const;
+
+/** Behind one address, the other nodes are named by their raft ids. */
+function withRaftId(told: ToldCluster, { members, topology: { entry } }: Judgement): ToldCluster {
+  const own = members?.value.find(({ id, node }) => entry !== undefined && node === entry.name && id !== node);
+  const nodes = told.nodes.map((node) =>
+    node.name === own?.node ? { ...node, name: `${own.id} (${node.name})` } : node,
+  );
+  return { ...told, nodes };
+}
 
 export function renderStatus(told: ToldCluster): readonly string[] {
   const { cluster, state, problems, doNot, gaps, nodes, upgrade, firing = [] } = told;

@@ -2,7 +2,8 @@ import { isTypo } from "../../lib/nearest.ts";
 import type { Input } from "../schema.ts";
 import { termsOf } from "./search.ts";
 
-export type KnownCluster = { readonly name: string; readonly nodes: readonly { readonly name: string }[] };
+export type KnownCluster = { readonly name: string; readonly nodes: readonly KnownNode[] };
+type KnownNode = { readonly name: string; readonly raftNodeId?: string };
 
 /** A cluster or node that a word stands for. Capitals are no guess, because phones add them. */
 export type Target = { readonly kind: "cluster" | "node"; readonly name: string; readonly isGuess: boolean };
@@ -16,12 +17,22 @@ export function findTarget(word: string, clusters: readonly KnownCluster[], only
   const exact =
     all.find(({ name }) => name === word) ?? all.find(({ name }) => name.toLowerCase() === word.toLowerCase());
   if (exact !== undefined) return { ...exact, isGuess: false };
+  const member = only === "cluster" ? undefined : findByRaftId(word, clusters);
+  if (member !== undefined) return { kind: "node", name: member.name, isGuess: false };
   if (termsOf(word).length === 0) return undefined;
   const [near, rival] =
     [isSameHost, resembles]
       .map((fits) => all.filter(({ name }) => fits(word, name)))
       .find(({ length }) => length > 0) ?? [];
   return near === undefined || rival !== undefined ? undefined : { ...near, isGuess: true };
+}
+
+/** Only if neither the id nor the name could mean a node of another cluster. */
+function findByRaftId(word: string, clusters: readonly KnownCluster[]): KnownNode | undefined {
+  const nodes = clusters.flatMap((cluster) => cluster.nodes);
+  const found = nodes.find(({ raftNodeId }) => raftNodeId === word);
+  const alike = nodes.filter(({ name, raftNodeId }) => raftNodeId === word || name === found?.name);
+  return alike.length === 1 ? found : undefined;
 }
 
 /** Without punctuation, and without the scheme, domain and port of an address. */

@@ -214,7 +214,11 @@ async function loadAll(timeline: Timeline, logger: Logger, ids: readonly string[
   return loaded.filter((run) => run !== undefined);
 }
 
-type KnownClusters = ReadonlyMap<string, { readonly nodes: readonly { readonly name: string }[] }>;
+type KnownCluster = {
+  readonly nodes: readonly { readonly name: string }[];
+  readonly oneAddress?: { readonly survey: () => { readonly size: number } | undefined } | undefined;
+};
+type KnownClusters = ReadonlyMap<string, KnownCluster>;
 
 type ResolvedInputs =
   | { readonly ok: true; readonly cluster: string; readonly inputs: Values }
@@ -269,12 +273,18 @@ function placeProblems(
     if (typeof value !== "string") return [];
     if (type === "cluster" && !clusters.has(value))
       return [`there is no cluster "${value}"${suggestion(value, [...clusters.keys()])}`];
-    if (type !== "node") return [];
-    const nodes = clusters.get(cluster ?? "")?.nodes.map((node) => node.name) ?? [];
-    return nodes.length === 0 || nodes.includes(value)
-      ? []
-      : [`cluster "${cluster}" has no node "${value}"${suggestion(value, nodes)}`];
+    const known = type === "node" ? clusters.get(cluster ?? "") : undefined;
+    if (known === undefined || known.nodes.length === 0 || known.nodes.some((node) => node.name === value)) return [];
+    return [`cluster "${cluster}" has no node "${value}"${unknownNodeHint(value, known)}`];
   });
+}
+
+/** While a member's address is unknown, the nearest name would be that of a healthy node. */
+function unknownNodeHint(typed: string, { nodes, oneAddress }: KnownCluster): string {
+  const names = nodes.map(({ name }) => name);
+  return (oneAddress?.survey()?.size ?? 0) > names.length
+    ? " with a known address; list the nodes under clusters[].nodes, or start lost-member if it is gone for good"
+    : suggestion(typed, names);
 }
 
 /** Finds the open runs that were started from an alert group. */

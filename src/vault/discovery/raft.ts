@@ -30,16 +30,20 @@ const SHARED_REFRESH_MS = 5000;
 /** Raft's members (`read`), including dead ones and non-voters. Asks the active node unless a look has just done so. */
 export function createRaftDiscovery(question: RaftQuestion, world: DiscoveryWorld): NodeDiscovery {
   let isShared = false;
+  // A run that removes a member goes on naming it.
+  const everFound = new Map<string, DiscoveredNode>();
   const look = async (signal: AbortSignal): Promise<readonly DiscoveredNode[]> => {
     const shared = await question.cluster().keptAnswers?.members();
     isShared = shared !== undefined;
-    return membersToNodes(
+    const nodes = membersToNodes(
       shared?.servers ?? (await readMembers(question, { signal, timeoutMs: TIMEOUT_MS })),
       question,
     );
+    for (const node of nodes) everFound.set(node.name, node);
+    return nodes;
   };
   const refreshMs = (): number => Math.min(question.refresh, isShared ? SHARED_REFRESH_MS : Infinity);
-  return createPolledDiscovery({ kind: "raft", refreshMs, look }, world);
+  return { ...createPolledDiscovery({ kind: "raft", refreshMs, look }, world), recall: (name) => everFound.get(name) };
 }
 
 async function readMembers({ cluster }: RaftQuestion, call: CallOptions): Promise<readonly RaftServer[]> {

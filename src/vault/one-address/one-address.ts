@@ -8,8 +8,8 @@ import type { LiveNodesOptions, NodeAddress } from "../live-nodes.ts";
 import { createVaultNode } from "../node.ts";
 import type { VaultNode } from "../node.ts";
 import { createForwardedLeader, detectRotation } from "./forwarding.ts";
-import { createLister } from "./peers.ts";
-import { survey } from "./survey.ts";
+import { createLister, listPeers } from "./peers.ts";
+import { survey, withoutNames } from "./survey.ts";
 import type { Survey, Surveying } from "./survey.ts";
 import { peerTransport, repeatUntilLeader, toLeader } from "./to-leader.ts";
 import type { Rotation } from "./to-leader.ts";
@@ -29,8 +29,8 @@ export type Entry = {
 export type OneAddress = {
   /** Undefined while nothing shows that the cluster has more than one node. */
   readonly entry: () => Entry | undefined;
-  /** Never throws. Resolves to the time after which it is worth doing again. */
-  readonly refresh: (signal?: AbortSignal) => Promise<number>;
+  /** Never throws. Resolves to the time after which it is worth doing again. `isFresh`: no cached list is used. */
+  readonly refresh: (signal?: AbortSignal, isFresh?: boolean) => Promise<number>;
   readonly survey: () => Survey | undefined;
   /** Takes over what another process has found: a cluster lists no addresses of sealed nodes. */
   readonly recall: (earlier: Survey | undefined) => void;
@@ -95,10 +95,12 @@ export function createOneAddress(options: Options): Parts {
   return {
     oneAddress: {
       entry: () => entryOf(configured, state),
-      refresh: async (signal) =>
-        await refresh(options, state, asking, { timeoutMs: CALL_MS, ...(signal && { signal }) }).catch(
-          (error: unknown) =>
-            toFailure(error).reason === "denied" && state.samplings >= SAMPLINGS ? RARE_REFRESH_MS : REFRESH_MS,
+      refresh: async (signal, isFresh = false) =>
+        await refresh(options, state, isFresh ? uncached(plain) : asking, {
+          timeoutMs: CALL_MS,
+          ...(signal && { signal }),
+        }).catch((error: unknown) =>
+          toFailure(error).reason === "denied" && state.samplings >= SAMPLINGS ? RARE_REFRESH_MS : REFRESH_MS,
         ),
       survey: () => state.survey,
       recall: (earlier) => {
@@ -109,7 +111,10 @@ export function createOneAddress(options: Options): Parts {
     },
     source: {
       configured: [],
-      discovery: { nodes: () => state.nodes, recall: (name) => (isEntry({ name }) ? configured : undefined) },
+      discovery: {
+        nodes: () => state.nodes,
+        recall: (name) => (isEntry({ name }) ? configured : findRemoved(state, name)),
+      },
       transportFor: (node) =>
         isEntry(node) ? { ...transport, close: async () => {} } : peerTransport(open(node), leader),
       adapt: (node) => (isEntry(node) ? { ...node, leader: readLeader } : node),
@@ -117,6 +122,14 @@ export function createOneAddress(options: Options): Parts {
     asLeader: (node) => ({ ...createVaultNode(leader, node.raftNodeId, node.pod), leader: readLeader }),
     close: async () => await transport.close(),
   };
+}
+
+function uncached(entry: VaultNode): Pick<Surveying, "entry" | "list"> {
+  return { entry, list: async (call) => await listPeers(entry, call) };
+}
+
+function findRemoved({ survey: found }: State, name: string): NodeAddress | undefined {
+  return found?.removed?.find((peer) => peer.name === name);
 }
 
 function hasPeers({ survey: found }: State): boolean {
@@ -187,5 +200,7 @@ function join(earlier: Survey, now: Survey | undefined): Survey {
   const missing = earlier.peers.filter(
     ({ name }) => name !== now.self && now.peers.every((peer) => peer.name !== name),
   );
-  return { ...now, size, peers: [...now.peers, ...missing].slice(0, size - Number(now.self !== undefined)) };
+  const peers = [...now.peers, ...missing].slice(0, size - Number(now.self !== undefined));
+  const removed = now.hasRaft ? withoutNames([...missing, ...(earlier.removed ?? [])], peers) : [];
+  return { ...now, size, peers, removed };
 }

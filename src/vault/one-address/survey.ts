@@ -22,6 +22,8 @@ export type Survey = {
   readonly self: string | undefined;
   /** The other nodes, each of which has answered once. Empty unless all that the leader hears did. */
   readonly peers: readonly Peer[];
+  /** Earlier peers that raft no longer lists. They are not watched, but a run that replaces one still names it. */
+  readonly removed?: readonly Peer[];
 };
 
 export type Surveying = {
@@ -42,23 +44,28 @@ const MOST_MISSED = 120;
 
 export async function survey(
   surveying: Surveying,
-  before: Pick<Survey, "size" | "peers">,
+  before: Pick<Survey, "size" | "peers" | "removed">,
   call: CallOptions,
 ): Promise<Survey> {
   const { entry, rotates, expectedNodes } = surveying;
   const [listed, said] = await Promise.all([surveying.list(call), entry.leader(call)]);
-  const known = before.peers;
+  const known = [...before.peers, ...(before.removed ?? [])];
   const listing = listed.hasRaft ? listed : withKnownNames(listed, known);
   const room = listing.hasRaft ? 0 : (expectedNodes ?? before.size) - listing.peers.length;
   const away = room > 0 ? (await findAway(surveying, listing, known)).slice(0, room) : [];
   const size = listing.peers.length + away.length;
   const self = rotates ? undefined : size === 1 ? listing.peers[0]?.name : findSelf(entry, listing, said);
-  const told = { address: entry.address, hasRaft: listing.hasRaft, size, self };
+  const removed = listing.hasRaft ? withoutNames(known, listing.peers).slice(0, MOST_NODES) : [];
+  const told = { address: entry.address, hasRaft: listing.hasRaft, size, self, removed };
   if (expectedNodes === 1 || size > MOST_NODES) return { ...told, peers: [] };
   const others = listing.peers.filter(({ name }) => name !== self);
   const found = await Promise.all(others.map(async (peer) => await locate(surveying, peer, known)));
   const isHidden = others.some(({ isHeard }, index) => isHeard && found[index] === undefined);
   return { ...told, peers: isHidden ? [] : [...found.filter((peer) => peer !== undefined), ...away] };
+}
+
+export function withoutNames(peers: readonly Peer[], others: readonly Pick<Peer, "name">[]): readonly Peer[] {
+  return peers.filter(({ name }) => others.every((other) => other.name !== name));
 }
 
 /** Whether a host name is unique depends on which nodes the leader hears. */
@@ -84,7 +91,7 @@ async function findAway(
   listing: Listing,
   known: readonly Peer[],
 ): Promise<readonly Peer[]> {
-  const unlisted = known.filter(({ name }) => listing.peers.every((peer) => peer.name !== name));
+  const unlisted = withoutNames(known, listing.peers);
   const asked = await Promise.all(
     unlisted.map(async (peer) => ({
       ...peer,

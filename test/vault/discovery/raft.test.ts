@@ -46,6 +46,18 @@ function question(active: VaultNode, pinned: string | null): RaftQuestion {
 }
 
 describe("discovery of raft's members", () => {
+  it("recalls a member that was removed, for the run that replaces it", async () => {
+    const servers = [member("vault-2", "10.0.0.2:8201")];
+    const active = fakeNode("vault-0", { raftConfiguration: async () => ({ index: 1, servers }) });
+    const discovery = createRaftDiscovery(question(active, null), manualWorld().world);
+    await discovery.start();
+    servers.pop();
+    await discovery.start();
+    discovery.stop();
+
+    expect([discovery.nodes(), discovery.recall?.("vault-2")?.address]).toEqual([[], "https://10.0.0.2:8200"]);
+  });
+
   it("calls members that are not configured by their node ids, at the hosts of their cluster addresses", async () => {
     const { nodes, stale } = await look({
       members: [
