@@ -73,7 +73,9 @@ export const missingMetrics = defineFact<MissingMetrics>({
     const startedAt = samples.find((sample) => sample.name === "start_time_seconds")?.value;
     const tenure = `${name} ${startedAt ?? viewOf(look.nodes, name)?.word?.leader?.activeTime ?? ""}`;
     const last = before?.value.tenure === tenure ? before.value : undefined;
-    const sum = (pattern: RegExp): number | undefined => sumOf(samples, pattern);
+    // Each mount adds several samples, which few patterns need.
+    const others = samples.filter((sample) => !sample.name.startsWith("route_"));
+    const sum: Sum = (pattern) => sumOf(pattern.source.startsWith("^route_") ? samples : others, pattern);
     const present = METRICS.filter(
       (each) => last?.present.includes(each) === true || sum(EXPECTED[each].name) !== undefined,
     );

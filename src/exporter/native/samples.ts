@@ -64,6 +64,7 @@ export function createNativeCapture(names: readonly string[]): NativeCapture {
     const own = knownAs(family.name, family);
     for (const line of lines.split("\n")) {
       // Each mount has five lines for each kind of request. Only the wanted ones are parsed.
+      if (line === "" || (own === undefined && line[family.name.length] === "{")) continue;
       const name = SAMPLE_NAME.exec(line)?.[0];
       if (name === undefined) continue;
       const known = name === family.name ? own : knownAs(name, family);

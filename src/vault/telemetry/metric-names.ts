@@ -40,6 +40,8 @@ export function createMetricNames(): MetricNames {
   let ofGauges: string | undefined;
   return {
     learn: (name) => {
+      // Most families are a mount's, and only those end so.
+      if (ofCounters !== undefined && name.endsWith("_")) return;
       ofCounters = shorterPrefix(ofCounters, COUNTER, name);
       ofGauges = shorterPrefix(ofGauges, GAUGE, name);
     },

@@ -27,7 +27,7 @@ async function run(check, mount, more) {
     read: async (endpoint) =>
       endpoint.answer.parse(endpoint.path === "sys/in-flight-req" ? answer(endpoint) : { data: answer(endpoint) }),
     stream: async (endpoint) => ({ body: [answer(endpoint)] }),
-    health: async () => ({ hasVaultOnlyKeys: true }),
+    health: async () => ({ hasVaultOnlyKeys: !("sys/namespaces" in (more ?? {})) }),
   };
   const context = { cluster: { activeNode: async () => node }, clock: { now: () => NOW }, signal: AbortSignal.any([]) };
   const result = await check.read(context, { mount });
@@ -88,5 +88,23 @@ describe("vault.oldest-requests", () => {
     ["pki", { mount: "", stuck: 0 }],
   ])("finds what hangs at '%s', by the node's clock and without streams", async (mount, expected) => {
     expect(await run(oldestRequests, mount, requests)).toMatchObject(expected);
+  });
+
+  it.each([
+    ["db/creds/app", "", { mount: "eu/db/", candidates: [] }],
+    ["db/creds/app", "eu/db", { mount: "eu/db/", stuck: 1 }],
+    ["pki/issue/app", "", { candidates: ["pki/", "eu/pki/"] }],
+    ["pki/issue/app", "eu/pki", { mount: "eu/pki/", stuck: 1 }],
+    ["eu/pki/issue/app", "", { mount: "eu/pki/", candidates: [] }],
+    ["eu/pki/issue/app", "pki", { stuck: 0 }],
+  ])("allows for a namespace in the header of %s, when asked for '%s'", async (path, mount, expected) => {
+    const answers = {
+      "sys/in-flight-req": { own: since(0, "sys/in-flight-req"), other: since(44, path) },
+      "sys/namespaces": { keys: ["eu/"] },
+      "eu/sys/namespaces": { keys: [] },
+      "eu/sys/mounts": { "pki/": { type: "pki", accessor: "q" }, "db/": { type: "database", accessor: "e" } },
+      "eu/sys/auth": {},
+    };
+    expect(await run(oldestRequests, mount, answers)).toMatchObject(expected);
   });
 });
