@@ -218,6 +218,7 @@ steps:
               Do not step down if the log has `POTENTIAL DEADLOCK`: that is a bug of Vault Enterprise before 1.21.8 and
               2.0.3, and needs an upgrade.
         labels: { skip: Cannot fix it now }
+        ifSkipped: Requests stay slow. The run measures again, and offers a step-down if that can help.
         watch:
           check: vault.latency
           until: result.cause == "healthy"

@@ -126,6 +126,7 @@ steps:
       - 2. Have its owner stop it, roll it back or scale it to zero.
       - 3. If the role has no TTL, set a short one. That affects only new leases.
     labels: { done: Client is stopped, skip: Cannot stop it now }
+    ifSkipped: The client keeps creating leases. The run offers a rate limit next.
   - id: limit
     title: Rate limit `${target.path}`?
     ask: >-

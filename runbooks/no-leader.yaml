@@ -37,8 +37,8 @@ departs: >-
   The usual advice is to restart all nodes, or to restore a backup into a new cluster. A restart seals every Shamir node
   and fixes no network, and a restore discards the newest data. This runbook finds the cause first, and wipes nothing.
 rollback: >-
-  Only a recovery with peers.json changes data. To undo it, stop every node, and replace the raft directory of each
-  survivor with its archive. That loses all writes since, and there is no quorum until the lost nodes return.
+  Only a recovery with peers.json needs one: each survivor's raft directory is restored from its archive while all nodes
+  are stopped, which loses all writes since. No other step changes data.
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 90d

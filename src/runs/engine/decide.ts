@@ -36,12 +36,12 @@ function unlessStale(command: RunCommand, run: OpenRun, decision: Decision): Dec
   if (!("by" in command && "step" in command) || !isStale(run, command)) return decision;
   if ("refused" in decision && (decision.code === "role" || decision.code === "not-now")) return decision;
   const { step, prompt } = command;
-  const now = `the step is now "${run.steps.find(({ id }) => id === step)?.title ?? step}"`;
+  const now = `the step is now "${run.steps.find(({ id }) => id === step)?.title.replaceAll("`", "") ?? step}"`;
   return refuse(
     "changed",
     prompt === undefined
-      ? `nothing was done: an answer was changed, and ${now}; read it, then use its new buttons or add --prompt ${promptId(run, step)}`
-      : `nothing was done: the run has changed since you saw it, and ${now}; read it, and decide again`,
+      ? `an answer was changed, and ${now}; read it, then use its new buttons or add --prompt ${promptId(run, step)}`
+      : `the run has changed since you saw it, and ${now}; read it, and decide again`,
   );
 }
 

@@ -2,6 +2,7 @@ import { covers } from "../../people/access/person.ts";
 import type { BrokenRunbook } from "../../runbook/broken-runbook.ts";
 import { missingInputs } from "../../runbook/request/defaults.ts";
 import type { Runbook } from "../../runbook/schema.ts";
+import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";
 import type { AlertGroup } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
 import type { AlertCard } from "../draw/alert-card.ts";
@@ -35,7 +36,9 @@ export const openRunbookForm: ButtonHandler = async (bot, click) =>
       bot.observer.refused("role");
       return `You need the role responder to start a runbook; you have ${role ?? "none"}. \`/vault whoami\` shows who you are here.`;
     }
-    if (missingInputs(offer.runbook, offer.inputs).length > 0) return startRunModal(formOf(bot, click, offer));
+    // An open reopening lifts "Do not unseal", so one tap must not start it.
+    if (offer.runbook.id === REOPEN_RUNBOOK || missingInputs(offer.runbook, offer.inputs).length > 0)
+      return startRunModal(formOf(bot, click, offer));
     const outcome = await start(bot, mine, offer);
     if (typeof outcome === "string") return outcome;
     const cluster = offer.inputs["cluster"];

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { ACTIONS } from "../../../src/slack/ids.ts";
+import { ACTIONS, VIEWS } from "../../../src/slack/ids.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { holds } from "../../support/slack-hands.ts";
 import { PEOPLE } from "../../support/slack-people.ts";
@@ -53,6 +53,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
     const card = await world.slack.waitForMessage((message) => holds(message, "VaultClusterSealed", "Reopen…"));
     expect(holds(card, "Leader loss")).toBe(false);
     await world.slack.as(PEOPLE.alice).click(card.ts, ACTIONS.openRunbookForm);
+    const form = await waitFor("the start form", async () =>
+      world.slack.views(PEOPLE.alice).find(({ view }) => JSON.stringify(view).includes(VIEWS.startRun)),
+    );
+    await world.slack.as(PEOPLE.alice).submit(form.id, {});
     await waitFor(
       "the reopening",
       async () => (await world.app.core.runs.list({ runbook: "reopen-after-seal", limit: 1 }))[0],
