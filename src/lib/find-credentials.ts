@@ -41,7 +41,7 @@ function scan(line: string, label: RegExp, measure: (rest: string, label: RegExp
 /** Limits how far the end of a value with unescaped delimiters is searched. */
 const WINDOW = 256;
 
-const PASSWORD = String.raw`pass(?:word|wd|phrase|code)\d?|pwd|(?<![a-z])pass`;
+const PASSWORD = String.raw`pass(?:word|wd|phrase|code)\d?|pwd|(?<!user|by|com)pass`;
 const NAME = String.raw`${PASSWORD}|(?:secret|token|key)(?:[_-]?(?:id|data|value|base64))?|signature|credentials?(?:_json)?|authorization|(?<![a-z])(?:sig|pin|jwt)|auth_info|pem_(?:bundle|json)|account_json`;
 const SETTING = new RegExp(
   String.raw`(?<name>${NAME})(?<quote>\\{0,15}["'])?(?:\s|\\{1,8}t){0,40}(?<sign>=>(?= )|=|:|%3D|\\{1,8}u003d)(?<gap>(?:\s|\\{1,8}t){0,40})`,
@@ -49,11 +49,15 @@ const SETTING = new RegExp(
 );
 const IS_PASSWORD = new RegExp(`^(?:${PASSWORD})$`, "iu");
 
+/** Vault's template, and what Go and JSON write for a field that is not set. */
+const NO_VALUE = /^(?:\{\{password\}\}|<nil>|\(\*[\w.]{1,60}\)\(nil\)|null)(?:[\s,;&"`\\}\]]|$)/u;
+
 /** `name=value` of libpq, ADO, ODBC, HCL and queries; `name: value` of JSON, YAML, headers and Go's structs. */
 function settingLength(rest: string, { groups = {}, index, input }: RegExpExecArray): number {
   const { name = "", quote, sign, gap } = groups;
   // A KMS key's id is no secret, and tells which key failed.
   if (/^key[_-]?id$/iu.test(name)) return 0;
+  if (NO_VALUE.test(rest)) return 0;
   const quoted = quotedLength(rest);
   if (quoted !== undefined) return quoted;
   const before = input.slice(Math.max(0, index - 40), index);
@@ -79,6 +83,7 @@ function isProse(
   const isPassword = IS_PASSWORD.test(name);
   if (/^(?:(?:YES|NO)\)|<redacted)/u.test(value)) return true;
   if (!hasGap) return !isPassword && PORT.test(value);
+  if (isPassword && (isQuoted || /\buser(?:name)?: \S+ $/iu.test(before))) return false;
   if (isQuoted || /^(?:(?:[A-Za-z_./-]+|x509|s3|oauth2|pkcs11|[A-Z]+-\d+): |[a-z_]+=|\d{1,4} |\S?(?: |$))/u.test(value))
     return true;
   const isPlainWord = /^(?:[A-Z]?[a-z/'-]+|[A-Z]+)[,.;]?(?:\s|$)/u.test(value);
@@ -112,7 +117,7 @@ function quotedLength(rest: string): number | undefined {
     const isEscaped = mark === '"' ? slashes % (2 * depth + 2) !== depth : mark === "'" && slashes !== depth;
     if (rest[at] === closer && !isEscaped) {
       if (rest.startsWith(`${"\\".repeat(depth)}${closer}`, at + 1)) at += depth + 1;
-      else if (!/\w/u.test(rest.charAt(at + 1))) return at + 1;
+      else if (!/[\w!#$%*+@^~-]/u.test(rest.charAt(at + 1))) return at + 1;
     }
     slashes = rest[at] === "\\" ? slashes + 1 : 0;
   }
@@ -131,7 +136,7 @@ function wordLength(rest: string, next?: RegExp): number {
 
 /** Further words belong to a value if another setting or the end of the quotation follows them. */
 const MORE_WORDS = [
-  /^[^:=]*?(?= \w{2,40}:[^\s/][^=]*[\]}])/u,
+  /^[^:=]*?(?= \w{2,40}:[^\s/][^=]*[\]}]|[\]}](?!\w))/u,
   /^[^=]*?={0,2}(?=; ?[a-z][\w ]{1,40}=(?![=;]))/iu,
   /^[^`]*?(?= [a-z_]{2,40} ?=[^`]*`[\\"]*: |`[\\"]*: )/u,
   new RegExp(String.raw`^(?:(?!: | \\{0,15}["'(]).)*?(?=[ &][\w.-]{2,40} ?=(?!=)|;(?!\w)|${CLOSING})`, "u"),
@@ -148,7 +153,7 @@ function lengthOf(form: RegExp, text: string): number {
   return form.exec(text)?.[0].length ?? 0;
 }
 
-const URL_USER = /(?<http>https?)?:(?:\\{0,8}\/){2}[^\s:/"`[]{0,200}:(?! )/giu;
+const URL_USER = /(?<http>https?)?:(?:\\{0,8}\/){2}[^\s:/"`[]{0,200}:(?! (?!\S{1,256}@))/giu;
 const PORT = /^\d{1,5}(?:[\s/?,:;)\]}"'`\\]|->|\.?$|\. )/u;
 const INVALID_PORT = /^.*?(?=\\{0,15}": invalid port)/u;
 
@@ -179,7 +184,7 @@ function dsnPasswordLength(rest: string, { 0: user }: RegExpExecArray): number {
   const [password, host] = [rest.slice(0, length), head.slice(length)];
   // An image, a Go module, a host with its port, or a label before the connection string.
   if (/^@(?:sha256:|v\d+\.)/u.test(host) || /^\d{1,5}\W? |:\/\/|: \S*\w[:/]/u.test(password)) return 0;
-  if (DSN_HOST.test(host)) return length;
+  if (DSN_HOST.test(host) || /^\\*"[^"]*"$/u.test(password)) return length;
   const inFirstWord = password.includes(" ") ? lengthOf(/^\S*(?=@)/u, password) : length;
   // A path of Vault may end in an e-mail address.
   return user.endsWith("/") && rest.slice(0, inFirstWord).includes("/") ? 0 : inFirstWord;
@@ -190,6 +195,10 @@ const FRAGMENTS: readonly RegExp[] = [
   // Signed URLs, and a token in the place of the user.
   /(?<=https?:\/\/[^\s"?]{1,500}\?)(?:[^\s"`\\:]|:(?! )|\\{1,8}u0026)+/giu,
   /(?<=https?:\/\/)[^\s:/@"]+(?=@)/giu,
+  /(?<=<password>)[^<]{1,256}(?=<\/)/giu,
+  /(?<=\bPASSWORD \$\$).{1,256}?(?=\$\$)/giu,
+  // A secret access key of AWS: unlike a path, it has runs of capitals.
+  /(?<![\w+/-])(?=[\w+/]{0,38}[A-Z]{2})(?=[\w+/]{0,39}[a-z])[A-Za-z\d+/]{40}(?![\w+/-])/gu,
   // Parsers repeat the piece of a password at which they gave up.
   /(?<=invalid port \\{0,15}":).{1,256}?(?=\\{0,15}" after host|$)/gu,
   /(?<=invalid URL escape \\{0,15}")%[^"\\]{0,2}/gu,
