@@ -158,7 +158,16 @@ function objectToWipe(judgement: Judgement, asked: Asked): string | undefined {
   const problems = forbidding(asked.begun ? apartFrom(judgement, nodes) : judgement, "remove", nodes);
   const members = nodes.filter((name) => judgement.topology.seats.some((seat) => seat.name === name));
   const loss = members.length === 0 ? undefined : objectToLoss(judgement, members);
-  return inWords(problems) ?? loss ?? objectToStop(judgement, { ...asked, nodes });
+  const known = nodes.filter((name) => !hasLeft(judgement, name));
+  return (
+    inWords(problems) ?? loss ?? (known.length === 0 ? undefined : objectToStop(judgement, { ...asked, nodes: known }))
+  );
+}
+
+/** Discovery drops a node that raft has removed. It has no vote if every member is another node. */
+function hasLeft({ nodes, members, topology: { entry } }: Judgement, name: string): boolean {
+  if (viewOf(nodes, name) !== undefined || name === entry?.name || members === undefined) return false;
+  return members.value.length > 0 && members.value.every(({ id, node }) => node !== undefined && id !== name);
 }
 
 function apartFrom(judgement: Judgement, names: readonly string[]): Judgement {

@@ -25,7 +25,10 @@ export const PersonEntry = z.strictObject({
   ),
   tokenExpires: z
     .string()
-    .refine((text) => parseIsoTime(text) !== undefined, "a date like 2027-03-31, or a time like 2027-03-31T18:00:00Z")
+    .refine(
+      (text) => parseIsoTime(text) !== undefined,
+      "write a date like 2027-03-31, or a time like 2027-03-31T18:00:00Z",
+    )
     .optional()
     .describe("When `token` and its sessions expire: a date (at 00:00 UTC), or a time with its zone. Default: never."),
   email: z.string().min(1).optional().describe("Their e-mail address in PagerDuty or Opsgenie, for `groups[].onCall`."),
