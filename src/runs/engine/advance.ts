@@ -18,6 +18,7 @@ import { guardCall, newGuard } from "./guard.ts";
 import { showValue, stepProgram, type Program, type ScopeValues, type StepProgram } from "./program.ts";
 import type { OpenRun, ResolvedCall, Run, StepRecord, Values } from "./run.ts";
 import { staleStop } from "./stops.ts";
+import { allowWipedNodes } from "./wiped-nodes.ts";
 
 /**
  * Moves the run on until a step has to wait: ends finished blocks, begins due steps, and ends the run after the last.
@@ -204,7 +205,7 @@ function beginKind(run: OpenRun, beginning: Beginning): readonly RunEvent[] {
   if ("include" in step) return [beginInclude(run, step, beginning)];
   if (run.dryRun && ("ask" in step || "manual" in step)) return [assume(step, beginning)];
   if ("ask" in step) return [{ type: "AskBegun", at, step: path, text: compiled.text(scope), answer: step.answer }];
-  if ("manual" in step) return [beginManual(step, beginning)];
+  if ("manual" in step) return [beginManual(run, step, beginning)];
   return say(run, beginning);
 }
 
@@ -262,11 +263,11 @@ function beginInclude(run: OpenRun, step: IncludeStep, { path, compiled, scope, 
 }
 
 /** A step with a remedy first asks the diagnosis (decide-guard.ts). */
-function beginManual(step: ManualStep, beginning: Beginning): RunEvent {
-  const { path, compiled, scope, at } = beginning;
+function beginManual(run: OpenRun, step: ManualStep, beginning: Beginning): RunEvent {
+  const { path, compiled, scope, at, program } = beginning;
   const remedy = compiled.remedy?.(scope);
   if (remedy === undefined) return instructionOf(step, beginning);
-  const guard = newGuard(remedy, compiled.title(scope));
+  const guard = newGuard(allowWipedNodes(remedy, run, program), compiled.title(scope));
   return { type: "CheckRequested", at, step: path, call: guardCall(guard), guard };
 }
 

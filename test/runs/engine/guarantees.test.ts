@@ -198,6 +198,25 @@ describe.each(["vault", "openbao"])("a remedy on %s", (product) => {
 });
 
 describe("a guarded step", () => {
+  it.each([
+    ["the run has wiped it", B, { confirm: true }, "shown"],
+    ["its wipe was skipped", B, { skip: "later" }, "withdrawn"],
+    ["another node was wiped", C, { confirm: true }, "withdrawn"],
+  ])("that starts a node which a recovery left out, when %s", async (_name, node, reply, state) => {
+    const steps = [
+      { ...WORK, id: "wipe", remedy: { kind: "wipe", node, irreversible: false } },
+      { ...WORK, remedy: { kind: "unseal", node: B } },
+    ];
+    const cluster = { faults: [{ stop: [B, C] }, { recover: A }, { unseal: A }] };
+    const people = [
+      { at: "wipe", ...reply },
+      { at: "work", skip: "enough" },
+    ];
+    const { events } = await played({ steps }, { cluster, people });
+
+    expect(statesIn(events.filter(({ step }) => step === "work"))).toBe(state);
+  });
+
   it("has its commands only while it is shown, and the prohibition as its title while it is withdrawn", async () => {
     const { events, run } = await guarded({ ...restart, irreversible: "No way back." }, {}, [{ stop: B }]);
     const moments = events.slice(1).map((_event, index) => replay(events.slice(0, index + 1)) as OpenRun);
