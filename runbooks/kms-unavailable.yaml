@@ -327,7 +327,7 @@ steps:
   - id: restart
     title: Restart the nodes that are not back
     when: "!key_destroyed && (key_works || node_came_back || (has(steps.works) && steps.works.answer))"
-    forEach: steps.still.sealed_nodes + steps.still.unreachable_nodes
+    forEach: (steps.still.sealed_nodes + steps.still.unreachable_nodes).filter(n, !(n in steps.still.non_member_names))
     as: node
     steps:
       # Read before the node's health, so that an eviction can only hit the pod that was seen not to be unsealed.
@@ -422,6 +422,8 @@ steps:
       say:
         - when: key_destroyed
           say: The key is destroyed. Import the secrets into a new cluster with a new seal.
+        - elseWhen: result.non_member_names.size() > 0
+          say: "Do not start ${result.non_member_names} with old data: a node that raft does not list rejoins only empty."
         - else: Not every node is unsealed. Start this runbook again when the KMS works.
         - Keep every unsealed node running until then, and automatic restarts paused.
   - id: key_end

@@ -116,7 +116,9 @@ steps:
     expect: result.peer_known
     otherwise:
       finish: resolved
-      say: "`${inputs.node}` is not a member of raft, so there is nothing to remove. The voters are ${result.voter_names}."
+      say:
+        - "`${inputs.node}` is not a member of raft, so there is nothing to remove. The voters are ${result.voter_names}."
+        - "Do not start it with its old data: it can only rejoin with an empty data directory."
   - id: quiet
     title: Has the leader lost contact with it?
     wait: vault.raft-peers

@@ -57,7 +57,11 @@ names:
   survivors: steps.alive.survivor_names
   lost: steps.alive.lost_names
   closed: steps.alive.to_unseal
-  still_sealed: steps.after.sealed_nodes.filter(node, !has(steps.stop) || node in survivors)
+  sealed_members: nodes.sealed_nodes.filter(node, !(node in nodes.non_member_names))
+  down_members: nodes.unreachable_nodes.filter(node, !(node in nodes.non_member_names))
+  left_out: "has(steps.stop) ? lost + nodes.non_member_names : steps.after.non_member_names"
+  still_sealed: steps.after.sealed_nodes.filter(node, !(node in left_out))
+  still_down: steps.after.unreachable_nodes.filter(node, !(node in left_out))
   voters_left: nodes.voters - nodes.lost_voter_names.size()
   kube: steps.kube
   replicas: "nodes.voters > nodes.expected ? nodes.voters : nodes.expected" # discovery misses pods without an address
@@ -426,9 +430,12 @@ steps:
             - Look for the cause in the previous leader's log.
             - when: result.disagreeing_names.size() > 0
               say: Check the network of ${result.disagreeing_names}, where it is not known as the leader.
-            - { when: nodes.sealed > 0, say: "Start the runbook sealed-node for ${nodes.sealed_nodes}." }
-            - when: nodes.unreachable > 0
-              say: Bring back ${nodes.unreachable_nodes} (unreachable), or start the runbook lost-peer.
+            - { when: sealed_members.size() > 0, say: "Start the runbook sealed-node for ${sealed_members}." }
+            - when: down_members.size() > 0
+              say: Bring back ${down_members} (unreachable), or start the runbook lost-peer.
+            - &non_members
+              when: nodes.non_member_names.size() > 0
+              say: "Do not start ${nodes.non_member_names} with old data: a node that raft does not list rejoins only empty."
       - id: hand_over
         title: Should `${steps.now.node}` step down?
         when: steps.now.known
@@ -510,8 +517,9 @@ steps:
         say: >-
           Take a snapshot now. Tell users that the last writes may be lost, and unconfirmed ones may appear. Then add new
           nodes with the same configuration and an *empty* data directory, each after the last is a healthy voter.
-      - elseWhen: steps.after.unreachable > 0 && !has(steps.stop)
-        say: Bring back ${steps.after.unreachable_nodes} (unreachable), or start the runbook lost-peer.
+      - elseWhen: still_down.size() > 0
+        say: Bring back ${still_down} (unreachable), or start the runbook lost-peer.
+      - *non_members
       - Record the cause, and what would have shown it earlier.
 onCancel:
   steps:

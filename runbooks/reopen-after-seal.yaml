@@ -198,7 +198,7 @@ steps:
     watch: { check: kubernetes.stateful-set, every: 2s, until: result.replicas > 0 }
   - id: first
     title: Unseal a quorum
-    forEach: closed_nodes
+    forEach: closed_nodes.filter(name, !(name in nodes.non_member_names))
     as: node
     steps:
       - id: answers
@@ -357,7 +357,7 @@ steps:
   - { id: still, phase: Unseal the rest, title: Check the nodes, check: vault.cluster-nodes }
   - id: rest
     title: Unseal the other nodes
-    forEach: still_closed
+    forEach: still_closed.filter(name, !(name in steps.still.non_member_names))
     as: node
     steps:
       - { id: its_seal, title: Read its seal, check: vault.seal-status, with: *node, onFailure: continue }

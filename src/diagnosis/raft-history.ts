@@ -57,8 +57,19 @@ export function followRaftHistory(seen: HistoryInput): RaftHistory {
     const others = rollback.staleNodes.filter((node) => before.nonMembers.every(({ name }) => name !== node));
     return { ...before, rollback, nonMembers: [...before.nonMembers, ...others.map((name) => ({ name }))] };
   }
+  if (wasRestored(seen, before)) return { trackedSince: before.trackedSince, members: [], nonMembers: [] };
   const leader = soleLeader(seen);
   return { ...(leader === undefined ? before : withLeader(before, leader, seen)), rollback };
+}
+
+/** The way back from a recovery: the last leader runs on an older copy of its data, and needs its old peers again. */
+function wasRestored({ lead, nodes }: HistoryInput, { leader }: RaftHistory): boolean {
+  if (leader === undefined || lead.by === "itself") return false;
+  const indexOf = (name: string): number => {
+    const { raftCommittedIndex = 0, raftAppliedIndex = 0 } = viewOf(nodes, name)?.word?.leader ?? {};
+    return Math.max(raftCommittedIndex, raftAppliedIndex);
+  };
+  return indexOf(leader.name) > 0 && nodes.every(({ name }) => indexOf(name) < leader.index);
 }
 
 function withLeader(before: RaftHistory, leader: NodeView, seen: HistoryInput): RaftHistory {

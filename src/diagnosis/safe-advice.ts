@@ -42,7 +42,10 @@ export function withSafeAdvice(definitions: readonly Problem[], judgement: Judge
     const names = { cluster: judgement.cluster, node: found.node };
     const reword = (helps: string): string =>
       changes.reduce((text, { order, instead = "" }) => swap(text, fill(order.text, names), instead), helps);
-    const exempt = shown.flatMap(({ order, allowed }) => exemptions(order, allowed, found));
+    // "Do not restart any node except …" would invite the restart of a node with old data.
+    const exempt = shown
+      .flatMap(({ order, allowed }) => exemptions(order, allowed, found))
+      .filter((node) => !judgement.topology.nonMembers.includes(node));
     const helps = reword(found.helps);
     return {
       ...found,

@@ -123,7 +123,9 @@ function withRole(node: ToldNode, { topology: { entry, seats, nonMembers }, raft
   if (entry?.kind === "balancer" && entry.name === node.name && ["active", "standby"].includes(node.state))
     return { ...node, word: "load balancer" };
   if (nonMembers.includes(node.name) && node.state !== "removed" && node.state !== "uninitialized")
-    return { ...node, word: `${node.word}, ${raftHistory?.rollback === undefined ? "not a member" : "old data"}` };
+    return raftHistory?.rollback === undefined
+      ? { ...node, word: `${node.word}, not a member`, detail: "can only join empty" }
+      : { ...node, word: `${node.word}, old data`, detail: "" };
   return seats.some(({ name, voter }) => name === node.name && !voter)
     ? { ...node, word: `${node.word}, non-voter` }
     : node;

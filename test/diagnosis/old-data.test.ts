@@ -79,13 +79,14 @@ describe("a node that a recovery left out", () => {
 
     expect(nodesWith("non-member", judgement)).toEqual(OLD);
     expect(bringingBack("vault-1", judgement)).toEqual([]);
+    expect(judgement.problems.flatMap(({ exempt = [] }) => exempt)).toEqual([]);
     expect(tellCluster(judgement).hasOldData).toBe(true);
     expect(["wipe", "unseal", "restart"].filter((kind) => allows(judgement, kind, ["vault-1"]))).toEqual(["wipe"]);
   });
 
   it("is brought back by no advice and no instruction, whatever happens next", () => {
     const down = ["closed", "unreached", "silent", "refuses-us", SEALED];
-    for (const survivor of [leading("vault-0", 130), ...down])
+    for (const survivor of [leading("vault-0", 130), following("", 120), ...down])
       for (const first of down)
         for (const second of [...down, following("vault-0", 100), { state: "empty" }]) {
           const next = state([survivor, first, second], survivor.state === "active" ? ["vault-0"] : undefined);
@@ -127,6 +128,7 @@ describe("a node that a recovery left out", () => {
   it.each([
     ["has rejoined", [HEALTHY, RECOVERED, HEALTHY, state([{}, "closed", {}], ALL)]],
     ["is only stopped, and there is no token", [state([{}, "closed", {}])]],
+    ["is needed again, because the recovery was undone", [RECOVERED, state([following("", 100), "closed", "closed"])]],
     ["has no raft", [state([{}, "closed", {}], [])]],
   ])("is told apart from one that %s", (_, states) => {
     expect(bringingBack("vault-1", after(...states))).toContain("stopped-node");

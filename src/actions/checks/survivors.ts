@@ -114,7 +114,7 @@ async function throwIfNotLost(
     (objections.length === 0 ? undefined : inSentences(objections)) ??
     describeRefusing(readings) ??
     (await describeLed(context, readings)) ??
-    describeNoAnswer(readings) ??
+    describeNoAnswer(readings, judgement?.topology.nonMembers ?? []) ??
     objectToPeersJson(judgement?.topology ?? (await readTopology(context, readings)));
   if (why === undefined) return;
   throw new FailureError({
@@ -142,10 +142,11 @@ async function describeLed(context: ActionContext, readings: readonly NodeReadin
  * If no node answers, a lost cluster looks the same as a sealwatch that is cut off, and there is no survivor to
  * continue with.
  */
-function describeNoAnswer(readings: readonly NodeReading[]): string | undefined {
+function describeNoAnswer(readings: readonly NodeReading[], nonMembers: readonly string[]): string | undefined {
   if (readings.some(({ state }) => state !== "unreachable")) return undefined;
-  const names = readings.map(({ node }) => node.name).join(", ");
-  return `no node answers, and that may be sealwatch's own network; look at the machines themselves, and start servers that are down with the data they have (only ${names})`;
+  if (nonMembers.length > 0)
+    return `no raft member answers; start ${inWords(readings.map(({ node }) => node.name))}. Do not start or unseal ${inWords(nonMembers)} with old data`;
+  return "no node answers, and that may be sealwatch's own network; look at the machines themselves, and start servers that are down with the data they have";
 }
 
 /**

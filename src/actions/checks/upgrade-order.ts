@@ -56,7 +56,7 @@ export const upgradeOrder = defineCheck({
     leader_version: z.string().describe("The version that it reports; empty while there is no leader."),
     leader_done: z.boolean().describe("There is a leader, and it is at the target."),
     lost_names: Names.describe(
-      "Nodes other than `node` that do not report being unsealed and that autopilot does not call healthy.",
+      "Members other than `node` that do not report being unsealed and that autopilot does not call healthy.",
     ),
     voters: z.int().describe("How many nodes can lead: raft's voters, or all nodes without raft."),
     healthy_voters: z.int().describe("How many of them are healthy. Without a leader: how many are unsealed."),
@@ -84,7 +84,10 @@ export const upgradeOrder = defineCheck({
       ...describeProgress(view),
       ...describeOrder(view),
       ...describeLeader(view),
-      lost_names: view.nodes.filter((each) => each.name !== node && isLost(each)).map(({ name }) => name),
+      lost_names: view.nodes
+        .filter((each) => each.name !== node && isLost(each))
+        .map(({ name }) => name)
+        .filter((name) => !view.topology.nonMembers.includes(name)),
       ...describeQuorum(view.topology),
       at_seconds: Math.floor(context.clock.now() / 1000),
     };
