@@ -50,3 +50,7 @@ tests:
   - name: a single node has no standby
     cluster: { nodes: 1 }
     expect: { neverReaches: [each.restart], outcome: resolved }
+
+  - name: standbys that a load balancer hides are not verified
+    cluster: { balancer: true, unconfigured: [vault-1, vault-2] }
+    expect: { outcome: stopped, says: ["Not verified: sealwatch cannot see the nodes behind"] }

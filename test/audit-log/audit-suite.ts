@@ -171,6 +171,14 @@ export function leakedTokenSuite(product: ServerProduct): void {
     await expect(readFile(file("lists/prod/other-salt.json"))).rejects.toMatchObject({ code: "ENOENT" });
   });
 
+  it("is listed without --device, by trying the salt of each", async () => {
+    const listing = ["--display-name", "leaked", "--list", "any-salt", "--token-file", file("investigator")];
+    expect(await search("--file", file("audit.log"), ...listing)).toMatchObject({ code: 0 });
+    const { source, items } = JSON.parse(await readFile(file("lists/prod/any-salt.json"), "utf8"));
+    expect(source.device).toBe("file-a");
+    expect(items).toContainEqual(expect.objectContaining({ accessor: tokens.leaked.accessor }));
+  });
+
   it("may be in the log of another device, says a search whose token may not list them", async () => {
     const policy = renderPolicy(INVESTIGATION_POLICY.filter(({ path }) => path !== "sys/audit"));
     await writeFile(file("no-devices"), await server.createToken(policy));

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
 import { runLine } from "../../acceptance/quick-start-shell.ts";
+import { startPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, inTurn, skippedBy } from "./carry-out.ts";
 import type { Moment, Scene, Script } from "./carry-out.ts";
@@ -13,33 +14,37 @@ import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 
 jest.setTimeout(500_000);
 
-/** They need a cloud account, Vault Enterprise or a database, or are in `emergency-commands-kubernetes`. */
-const RUN_ELSEWHERE_OR_NEVER = /^(?:kubectl|aws|gcloud|az) |sys\/replication|rotate-root/u;
+/** They need Kubernetes (see the file beside this one), a cloud account, Vault Enterprise or a service manager. */
+const RUN_ELSEWHERE_OR_NEVER = /^(?:kubectl|aws|gcloud|az) |sys\/replication|^\$\{\w+Command/u;
 const ONLY_ON_OTHER_PRODUCT = { vault: /^bao |BAO_TOKEN|-namespace=/u, openbao: /VAULT_TOKEN/u };
 const byTwo = approvedBy("bob", "carol");
 
-describeOnBoth(["vault", "openbao", "openssl", "ip", "nft", "curl"], "the emergency runbooks' commands", (product) => {
-  it("work as printed, with the configuration from init", async () => {
-    await using world = await startDrill(
-      { product, nodes: 3, multiplier: 5 },
-      { runbooks: ["emergency-seal", "reopen-after-seal"] },
-    );
-    await using admin = await startAdmin(world);
+describeOnBoth(
+  ["vault", "openbao", "openssl", "ip", "nft", "curl", "postgresql"],
+  "the emergency runbooks' commands",
+  (product) => {
+    it("work as printed, with the configuration from init", async () => {
+      await using world = await startDrill(
+        { product, nodes: 3, multiplier: 5 },
+        { runbooks: ["emergency-seal", "reopen-after-seal"] },
+      );
+      await using admin = await startAdmin(world);
 
-    await revokeTokens(admin);
-    await restrictLogins(admin);
-    await disableMethod(admin, "");
-    if (product === "openbao") await disableMethod(admin, "team/");
-    await sealAndReopen(admin);
-    await runConditionalCommands(admin);
+      await revokeTokens(admin);
+      await restrictLogins(admin);
+      await disableMethod(admin, "");
+      if (product === "openbao") await disableMethod(admin, "team/");
+      await sealAndReopen(admin);
+      await runConditionalCommands(admin);
 
-    const due = EMERGENCY_COMMANDS.filter(
-      (each) => !RUN_ELSEWHERE_OR_NEVER.test(each) && !ONLY_ON_OTHER_PRODUCT[product].test(each),
-    );
-    expect(due.length).toBeGreaterThan(20);
-    expect(due.filter((template) => !admin.history.some((line) => isRenderingOf(template, line)))).toEqual([]);
-  });
-});
+      const due = EMERGENCY_COMMANDS.filter(
+        (each) => !RUN_ELSEWHERE_OR_NEVER.test(each) && !ONLY_ON_OTHER_PRODUCT[product].test(each),
+      );
+      expect(due.length).toBeGreaterThan(20);
+      expect(due.filter((template) => !admin.history.some((line) => isRenderingOf(template, line)))).toEqual([]);
+    });
+  },
+);
 
 type Admin = Awaited<ReturnType<typeof startAdmin>>;
 
@@ -213,7 +218,8 @@ async function sealAndReopen(admin: Admin): Promise<void> {
       by_hand: thenDone(async (commands) => {
         for (const line of commands) await run(line, other.values, hosts.admin);
       }),
-      credentials: thenDone(async ([, rekey, irrevocable]) => {
+      credentials: thenDone(async ([rotate, rekey, irrevocable]) => {
+        await rotateDatabaseRoot(admin, rotate);
         expect(await run(rekey)).toMatch(/Started +true/u);
         expect(await run(irrevocable)).toMatch(/lease_count +0/u);
       }),
@@ -232,6 +238,22 @@ async function sealAndReopen(admin: Admin): Promise<void> {
   expect([await stolen.works(), await other.works()]).toEqual([false, false]);
   expect((await hosts.client(test)).match(/^OPEN/gmu)).toHaveLength(3);
   expect(await hosts.node("nft list tables")).toBe("table inet filter\n");
+}
+
+async function rotateDatabaseRoot({ api, run }: Admin, line: string | undefined): Promise<void> {
+  await using database = await startPostgresql();
+  await database.execute("postgres", "CREATE ROLE orders LOGIN PASSWORD 'stolen'");
+  await api("POST", "sys/mounts/database", { type: "database" });
+  const connect = async (name: string) =>
+    await api("POST", `database/config/${name}`, {
+      plugin_name: "postgresql-database-plugin",
+      connection_url: `postgresql://{{username}}:{{password}}@127.0.0.1:${database.port}/postgres?sslmode=disable`,
+      username: "orders",
+      password: "stolen",
+    });
+  await connect("orders");
+  await run(line, { NAME: "orders" });
+  expect(JSON.stringify(await connect("again"))).toContain("password authentication failed");
 }
 
 async function raiseFirewall({ run, hosts, ports }: Admin, [block, allow, test]: readonly string[]): Promise<void> {

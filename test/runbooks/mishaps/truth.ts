@@ -49,7 +49,8 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
     named(end).every(isOpen) && end.state.nodes.every((node) => !node.diskFull || node.name !== end.state.leader),
   // People decide that a smaller measure was enough, and vouch for a node that hangs.
   "emergency-seal": (end) =>
-    end.run.results["enough"]?.["answer"] === "it is over" ||
+    (end.run.results["enough"]?.["answer"] === "it is over" &&
+      (end.stage.calls.length > 0 || "by_hand" in end.run.results || "disable" in end.run.results)) ||
     known(end).every((node) => !isOpen(node) || (node.frozen && end.run.results["silent"] !== undefined)),
   "exporter-token": ({ stage }) => ["good", "short-lived"].includes(stage.cluster.ownToken().state ?? "good"),
   // It only looks.
