@@ -119,7 +119,7 @@ steps:
   - id: cut_off
     title: Keep clients out
     manual:
-      - Stolen tokens work again from the first unseal. *sealwatch cannot verify that clients are out.*
+      - Do this before you unseal, because stolen tokens work again then. *sealwatch cannot verify that clients are out.*
       - when: k8s.configured
         say: >-
           Patch each Service that clients use, but not the headless one or one that sealwatch uses. Command 3 must show
@@ -287,7 +287,7 @@ steps:
     phase: Revoke
     title: Find the stolen tokens
     say: |
-      To list the attacker's tokens, log in as a Vault admin and run this on sealwatch's host, as its user:
+      To list the attacker's tokens, log in as a Vault admin and run this as sealwatch's user, beside its configuration:
       ```
       ${program} print token | sealwatch audit-log search --cluster ${inputs.cluster} --token-file - --file AUDIT_LOG --accessor HASH_IN_THE_LOG --list leaked-${formatDate(now, "HHmmss")}
       ```
