@@ -759,3 +759,15 @@ tests:
   - name: a sealed node is not resolved, although none is newer
     cluster: { version: 2.6.2, faults: [{ seal: vault-2 }] }
     expect: { outcome: stopped, says: [only 2 of 3 nodes are unsealed] }
+
+  - name: the loss on a replication primary names its secondaries
+    inputs: &enterprise { version: 2.1.0+ent }
+    cluster: { product: vault, version: 2.2.0+ent, faults: [{ replication: primary }] }
+    people: &declined [{ at: loss, abort: not now }]
+    expect: { outcome: aborted, says: [DR secondaries (other)] }
+
+  - name: a secondary is not rolled back before its primary
+    inputs: *enterprise
+    cluster: { product: vault, version: 2.2.0+ent, faults: [{ replication: secondary }] }
+    people: *declined
+    expect: { outcome: aborted, says: [primary is newer than 2.1.0+ent] }

@@ -38,6 +38,9 @@ inputs:
     type: node
     description: The node to restore the snapshot into, if it comes to that. The others join it.
 names:
+  verify: verifyCommand("", inputs.version)
+  # `&&` cannot guard several stop commands, nor one that runs on another host.
+  guards_stop: 'verifyCommand("", inputs.version) != "" && ![";", "|", "\n", "NODE"].exists(s, stopCommand("").contains(s))'
   nodes: steps.look.nodes
   on_raft: nodes.storage in ["raft", ""]
   # The target of vault.upgrade-order is the old version here, so "done" means "old".
@@ -235,14 +238,24 @@ steps:
             remedy: { kind: wipe, node: "${standby}", irreversible: false }
             manual:
               - Run these on the standby `${standby}` only.
+              - { when: verify != "", say: "First put the binary of ${inputs.version} there as `./${program}`." }
+              - else: First check that your install command can get ${inputs.version}.
               - when: on_raft
                 say: >-
                   Before you start it, create an empty RAFT_PATH with the same owner. It rejoins through `retry_join`,
                   and copies the data from `${steps.safe.leader}`. Do not delete the data that you move aside.
             commands:
-              - ${stopCommand(standby)}
-              - { when: on_raft, run: mv RAFT_PATH RAFT_PATH.after-upgrade }
-              - ${installCommand(standby, inputs.version)}
+              - when: guards_stop && on_raft
+                run: >-
+                  ${verifyCommand(standby, inputs.version)} && ${stopCommand(standby)} &&
+                  mv RAFT_PATH RAFT_PATH.after-upgrade && ${installCommand(standby, inputs.version)}
+              - elseWhen: guards_stop
+                run: >-
+                  ${verifyCommand(standby, inputs.version)} && ${stopCommand(standby)} &&
+                  ${installCommand(standby, inputs.version)}
+              - else: ${stopCommand(standby)}
+              - { when: on_raft && !guards_stop, run: mv RAFT_PATH RAFT_PATH.after-upgrade }
+              - { when: "!guards_stop", run: "${installCommand(standby, inputs.version)}" }
               - ${startCommand(standby)}
             help: &does_not_join
               - "- With mlock, a replaced binary needs the capability `cap_ipc_lock` again."
@@ -344,13 +357,22 @@ steps:
       say: >-
         The restore needs a node that runs alone, and a StatefulSet with one replica runs only `${first_pod}`. Start this
         runbook again with the node of that pod. Nothing was stopped.
+  - { id: replication, title: Does it replicate?, when: product != "openbao", check: vault.replication-peers }
   - id: loss
     title: Accept the loss of data
     ask:
       - No node with ${inputs.version} is active, so a rollback *loses every write since `${inputs.snapshot}`*.
       - "- Credentials issued since then stay valid in databases and clouds, and will not be revoked."
       - "- Leases that have expired since then are revoked."
+      - when: "!has(steps.held)"
+        say: "- *The snapshot was not verified.* Run `sealwatch snapshot inspect ${inputs.snapshot}` first."
       - "- The cluster is down until it is unsealed with the keys of that time."
+      - when: has(steps.replication) && steps.replication.secondaries != ""
+        say: "- *The loss replicates to ${steps.replication.secondaries}.*"
+      - when: has(steps.replication) && steps.replication.is_secondary
+        say: "- *Do not continue while its replication primary is newer than ${inputs.version}.* Roll that back first."
+      - when: inputs.version.contains("+ent") && !(has(steps.replication) && steps.replication.known)
+        say: "- Replication is unknown. A primary's loss reaches its secondaries, and none may be older than its primary."
       - "The cluster's owner decides. Have a second person read this, then type: everything since the snapshot is lost"
     answer: { type: string, pattern: "everything since the snapshot is lost" }
   - id: agreed
@@ -386,7 +408,11 @@ steps:
       - "First suspend writers and automation: what they write from now on is lost. The outage begins here."
       - when: on_kubernetes
         say: "*Do not leave out the patch*: with `whenScaled: Delete`, scaling down deletes the data."
-      - else: Run this on every node.
+      - elseWhen: verify != ""
+        say: >-
+          Before you stop any node, put the old binary on each as `./${program}`: `${verify}` must print its version. Then
+          run this on every node.
+      - else: Check that your install command can get ${inputs.version}. Then run this on every node.
       - when: has(steps.set) && steps.set.replicas_with_data == 0
         say: "*sealwatch found no data claim.* Copy the data out of the pods first, or it is lost with them."
     commands:
@@ -395,6 +421,8 @@ steps:
           kubectl patch statefulset ${stateful_set} -n ${space} --type merge
           --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
           kubectl scale statefulset ${stateful_set} -n ${space} --replicas=0
+      - elseWhen: guards_stop
+        run: ${verifyCommand("", inputs.version)} && ${stopCommand("")}
       - else: ${stopCommand("")}
     watch: { check: vault.cluster-nodes, until: result.unreachable == result.expected, every: 2s }
   - id: aside
@@ -497,7 +525,7 @@ steps:
   - id: restore
     title: Restore the snapshot into `${inputs.node}`
     manual:
-      - First fetch `${inputs.snapshot}` from ${steps.held.place}. Log in with the temporary root token, at the prompt.
+      - First fetch `${inputs.snapshot}` from ${steps.?held.?place.orValue("where you keep it")}. Log in with the temporary root token, at the prompt.
       - "*Do not stop the node* until this step has ended: the command returns before the restore is done."
       - when: unseals_itself
         say: The node stays unsealed.

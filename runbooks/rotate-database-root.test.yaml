@@ -175,3 +175,8 @@ tests:
       calls: [*login]
       failures: [*rotate_refused, { step: after, reason: refused }, { step: snapshot, reason: refused }]
       outcome: stopped
+
+  - name: a missing backup destination is named before the rotation
+    cluster: { snapshots: null }
+    people: [{ at: alone, abort: backups first }]
+    expect: { outcome: aborted, says: ["clusters[].backups", Be ready to back up] }

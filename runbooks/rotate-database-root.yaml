@@ -75,6 +75,11 @@ steps:
             ```
             ${program} write -address=${leader.address} ${config} verify_connection=true
             ```
+  - id: destination
+    title: Can a snapshot be saved afterwards?
+    check: backup.destination
+    expect: result.ready
+    otherwise: { say: "Be ready to back up right after the rotation: no older snapshot has the new password." }
   - id: alone
     title: Does only this connection use `${found.user}`?
     ask:

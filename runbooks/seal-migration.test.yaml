@@ -5,7 +5,7 @@ cluster: { snapshots: [] }
 tests:
   - name: "Shamir becomes auto-unseal, standbys first, and every node then unseals itself"
     cluster: { kmsKey: { roundTrip: worked } }
-    changes:
+    changes: &migration
       - { when: "prepare[0].configure", after: 2s, do: [{ reseal: { vault-1: shamir } }] }
       - { when: "prepare[0].configure", after: 1m, do: [{ reseal: { vault-1: transit } }] }
       - { when: "prepare[0].migrate", after: 2s, do: [{ unseal: vault-1 }] }
@@ -543,3 +543,18 @@ tests:
       failures: [{ step: ending, reason: timeout }]
       outcome: stopped
       says: [There is no leader.]
+
+  - name: a replication primary without a backup destination is migrated after a snapshot by hand
+    cluster: { product: vault, version: 2.1.0+ent, snapshots: null, faults: [{ replication: primary }] }
+    changes: *migration
+    people:
+      - { at: own_snapshot, answer: true }
+      - { at: access, answer: true }
+      - { at: present, answer: true }
+      - { at: saved_by_hand, confirm: true }
+      - { at: step_down, by: approver, approve: true }
+    expect:
+      calls: [vault.step-down on vault-0]
+      gates: [{ step: step_down, outcome: agreed }]
+      outcome: resolved
+      says: [DR secondaries (other), take one now]

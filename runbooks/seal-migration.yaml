@@ -28,6 +28,7 @@ inputs:
   cluster: { type: cluster, label: vault_cluster }
   to: { type: enum, options: [auto-unseal, shamir], description: The seal to migrate to. }
 names:
+  saves_by_hand: has(steps.own_snapshot) && steps.own_snapshot.answer
   to_shamir: inputs.to == "shamir"
   began_migrated: steps.ready.migrated
   needs_key: "!(began_migrated && to_shamir)"
@@ -128,6 +129,8 @@ steps:
     expect: &key_works '!result.configured || (result.state == "enabled" && result.round_trip != "failed")'
     otherwise:
       { finish: stopped, say: "Not now: both directions need the KMS, and sealwatch could not see that the key works." }
+  - use: snapshot-destination
+  - { id: replication, title: Does it replicate?, when: product == "vault", check: vault.replication-peers }
   - id: access
     title: Can the nodes use the KMS key?
     when: needs_key
@@ -162,12 +165,14 @@ steps:
       - {
           id: before,
           title: Take a snapshot with the old seal,
+          when: "!saves_by_hand",
           do: vault.snapshot-save,
           with: { name: "old-seal-${time}.snap" },
         }
+      - { use: manual-snapshot, when: saves_by_hand, with: { name: "old-seal-${time}.snap" } }
       - id: unsaved
         title: No snapshot
-        when: "!has(steps.before)"
+        when: "!has(steps.before) && !has(steps.saved_by_hand)"
         say: No snapshot was taken, so this run touches no node. Start it again when one can be taken.
         finish: stopped
       - id: kept
@@ -175,6 +180,8 @@ steps:
         say:
           - { when: steps.ready.single, say: "Announce an outage: this is the only node." }
           - else: "Pause whatever restarts nodes: if the leader fails, a prepared standby migrates the seal at once."
+          - when: has(steps.replication) && steps.replication.peers != ""
+            say: Only this cluster's seal changes, not that of ${steps.replication.peers}. Check replication afterwards.
           - when: product == "openbao" && !steps.ready.single
             say: >-
               Disable liveness probes: OpenBao 2.7 fails `bao status` and `sys/health` on prepared nodes, and later on the
@@ -468,6 +475,7 @@ steps:
   - {
       id: after,
       title: Take a snapshot with the new seal,
+      when: "!saves_by_hand",
       do: vault.snapshot-save,
       with: { name: "new-seal-${time}.snap" },
     }

@@ -6,6 +6,8 @@ inputs:
   evicted: { type: bool, default: false, description: sealwatch has evicted that pod. }
   raft: { type: bool, default: true, description: The storage is raft. }
 names:
+  # `&&` cannot guard several stop commands, nor one that runs on another host.
+  guards_stop: 'verifyCommand("", inputs.version) != "" && ![";", "|", "\n", "NODE"].exists(s, stopCommand("").contains(s))'
   k8s: steps.leader_platform
 steps:
   - { id: leader_platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
@@ -27,8 +29,13 @@ steps:
     commands:
       - when: k8s.configured
         run: kubectl delete pod ${inputs.pod} -n ${k8s.namespace}
+      - elseWhen: guards_stop
+        run: ${verifyCommand(inputs.node, inputs.version)} && ${stopCommand(inputs.node)}
       - else: ${stopCommand(inputs.node)}
-    help: The election takes longer after SIGKILL than after SIGTERM. A pod gets SIGTERM when it is deleted.
+    help:
+      - when: guards_stop && !k8s.configured
+        say: The command stops the node only if `./${program}` is ${inputs.version}.
+      - The election takes longer after SIGKILL than after SIGTERM. A pod gets SIGTERM when it is deleted.
     watch:
       check: vault.upgrade-order
       with: &turn { target: "${inputs.version}", node: "${inputs.node}" }

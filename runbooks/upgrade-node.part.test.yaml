@@ -69,3 +69,8 @@ tests:
     cluster: { kubernetes: { api: down } }
     people: [*left]
     expect: { failures: [*late, { step: new_pod, reason: unreachable }], outcome: aborted }
+
+  - name: a team's several stop commands are not chained to the check of the binary
+    cluster: { commands: { stop: [drain, halt] } }
+    changes: [*swapped]
+    expect: { outcome: resolved, commands: [drain, halt, install -m 0755 ./bao /usr/bin/], saysNot: ["&&"] }

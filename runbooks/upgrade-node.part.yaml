@@ -11,6 +11,8 @@ inputs:
   voters: { type: int, description: How many voters the cluster had before. }
   stable: { type: duration, description: How long it must stay healthy. }
 names:
+  # `&&` cannot guard several stop commands, nor one that runs on another host.
+  guards_stop: 'verifyCommand("", inputs.version) != "" && ![";", "|", "\n", "NODE"].exists(s, stopCommand("").contains(s))'
   k8s: steps.node_platform
   upgraded: inputs.node in result.done_names
   lost: result.lost_names.size()
@@ -48,13 +50,18 @@ steps:
         commands:
           - when: k8s.configured
             run: kubectl delete pod ${inputs.pod} -n ${k8s.namespace}
+          - elseWhen: guards_stop
+            run: >-
+              ${verifyCommand(inputs.node, inputs.version)} && ${stopCommand(inputs.node)} &&
+              ${installCommand(inputs.node, inputs.version)}
           - else: ${stopCommand(inputs.node)}
-          - &install { when: "!k8s.configured", run: "${installCommand(inputs.node, inputs.version)}" }
+          - { when: "!k8s.configured && !guards_stop", run: "${installCommand(inputs.node, inputs.version)}" }
           - &start { when: "!k8s.configured", run: "${startCommand(inputs.node)}" }
         help: &does_not_start
           - "- No answer a minute after its start: read the end of its log. Usually the new version refuses a setting."
           - when: "!k8s.configured"
             say: |
+              - It was not stopped: check that its new binary is there, and is ${inputs.version}.
               - With mlock, the new binary needs the capability `cap_ipc_lock` again.
               - If the node is a pod, its deletion replaces these commands once the StatefulSet has the new image.
         watch: &is_upgraded
@@ -86,7 +93,7 @@ steps:
         commands:
           - when: k8s.configured
             run: kubectl get pod ${inputs.pod} -n ${k8s.namespace}
-          - *install
+          - { when: "!k8s.configured", run: "${installCommand(inputs.node, inputs.version)}" }
           - *start
         help: *does_not_start
         watch: *is_upgraded

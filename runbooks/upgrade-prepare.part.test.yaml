@@ -173,3 +173,38 @@ tests:
       - { at: notes_of_target, skip: read last week }
       - { at: rehearsed, confirm: true }
     expect: { outcome: resolved, says: [Follow the upgrade notes of *every* release after 2.4.1] }
+
+  - name: a replication primary waits for its secondaries
+    inputs: &enterprise { version: 2.2.0+ent }
+    cluster: &primary { product: vault, version: 2.1.0+ent, faults: [{ replication: primary }] }
+    people: [{ at: secondaries, answer: no }]
+    expect:
+      { neverReaches: [rehearsed], outcome: stopped, says: [performance secondaries (other), DR secondaries (other)] }
+
+  - name: a disconnected secondary counts, and a skip is no yes
+    inputs: *enterprise
+    cluster: { product: vault, version: 2.1.0+ent, faults: [{ replication: primary cut off }] }
+    people: [{ at: secondaries, skip: no idea }]
+    expect: { neverReaches: [rehearsed], outcome: stopped }
+
+  - name: a primary continues once its secondaries are upgraded
+    inputs: *enterprise
+    cluster: *primary
+    people: [{ at: secondaries, answer: yes }, { at: rehearsed, confirm: true }]
+    expect: { outcome: resolved }
+
+  - name: a secondary waits for no other cluster
+    inputs: *enterprise
+    cluster: { product: vault, version: 2.1.0+ent, faults: [{ replication: secondary }] }
+    people: *checked
+    expect: { neverReaches: [secondaries], outcome: resolved }
+
+  - name: a missing backup destination shows before the checklist
+    inputs: { snapshot: true }
+    people: [{ at: own_snapshot, answer: no }]
+    expect: { neverReaches: [rehearsed], outcome: stopped }
+
+  - name: a team's own install command needs no binary at hand
+    cluster: { commands: { install: "get {version}" } }
+    people: *checked
+    expect: { outcome: resolved, says: [your install command], saysNot: [./bao] }

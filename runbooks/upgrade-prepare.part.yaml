@@ -1,7 +1,9 @@
 # All that must hold before the first node of an upgrade is touched.
 inputs:
   version: { type: string, pattern: "[0-9A-Za-z.+-]+", description: The version to install. }
+  snapshot: { type: bool, default: false, description: "A snapshot follows, so its destination is checked." }
 names:
+  verify: verifyCommand("", inputs.version)
   problems: steps.look.problems
   nodes: steps.look.nodes
   on_vault: product == "vault"
@@ -81,6 +83,28 @@ steps:
         - else: >-
             An earlier upgrade left mixed versions (${result.remaining_versions}). First start this runbook with the
             newest of them.
+  - use: snapshot-destination
+    when: inputs.snapshot && on_raft && !steps.ready.leader_done
+  - { id: replication, title: Does it have replication secondaries?, when: on_vault, check: vault.replication-peers }
+  - id: primary
+    when: on_vault && (!has(steps.replication) || !steps.replication.known || steps.replication.secondaries != "")
+    steps:
+      - id: secondaries
+        title: Are the secondaries upgraded?
+        ask:
+          - when: has(steps.replication) && steps.replication.known
+            say: ${inputs.cluster} replicates to ${steps.replication.secondaries}.
+          - else: sealwatch could not read whether ${inputs.cluster} has secondaries.
+          - >-
+            Replication to an older version is unsafe. Does `${program} status` show ${inputs.version} or newer on every
+            node of every secondary?
+        answer: { type: bool }
+        labels: { "yes": All are upgraded, "no": Not yet }
+      - id: secondaries_first
+        title: Upgrade the secondaries first
+        when: "!has(steps.secondaries) || !steps.secondaries.answer"
+        say: Do not upgrade ${inputs.cluster} yet. Upgrade and verify its secondaries, then start this runbook again.
+        finish: stopped
   - id: needs_plugins
     # A missing seal plugin shows at the first standby. A mount fails only after the point of no return.
     when: has(steps.removed) && steps.removed.mounts.size() > 0
@@ -173,6 +197,10 @@ steps:
         say: "- With the official image, set `disable_mlock = true`."
       - when: inputs.version.contains("+ent")
         say: "- Set `disable_upgrade_migration`, or abort and use automated upgrades. An IBM licence needs `license_entitlement`."
+      - when: '!steps.kubernetes.configured && verify != ""'
+        say: "- Put the new binary on every node as `./${program}`. `${verify}` must print its version."
+      - elseWhen: "!steps.kubernetes.configured"
+        say: "- Check that your install command can get ${inputs.version} on every node."
     labels: { done: All checked }
     help:
       - "- The notes of releases that you skip apply too. Look for removed features, changed defaults, plugins and refused settings."

@@ -699,3 +699,22 @@ tests:
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: stopped
       says: [The upgrade is not finished.]
+
+  - name: the snapshot gets a name by itself, and the stop depends on the new binary
+    inputs: { snapshot: "" }
+    people: [{ at: rehearsed, confirm: true }, { at: snapshot, approve: true }, { at: "rolling[0].swap", abort: later }]
+    expect:
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: aborted
+      says: [into before-upgrade-20]
+      commands: ["./bao version | grep 'v2.7.2[ ,]' && systemctl stop openbao && install -m 0755 ./bao /usr/bin/"]
+
+  - name: without a backup destination, a skipped snapshot is not taken for a backup
+    cluster: { snapshots: null }
+    people:
+      - { at: own_snapshot, answer: yes }
+      - { at: rehearsed, confirm: true }
+      - { at: saved_by_hand, skip: no token }
+      - { at: "rolling[0].swap", abort: later }
+    expect: { neverReaches: [snapshot], outcome: aborted, says: [This run took no backup] }

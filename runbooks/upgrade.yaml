@@ -34,8 +34,9 @@ inputs:
     description: The version to install, like 2.7.2 or 1.21.2+ent.
   snapshot:
     type: string
-    pattern: '[A-Za-z0-9][A-Za-z0-9_.-]{0,90}\.snap'
-    description: A new file name for the snapshot that is taken first, like before-2.7.2.snap.
+    pattern: '([A-Za-z0-9][A-Za-z0-9_.-]{0,90}\.snap)?'
+    default: ""
+    description: A new file name for the snapshot that is taken first. Leave it empty for before-upgrade-TIME.snap.
   stable:
     type: duration
     default: 30s
@@ -45,6 +46,11 @@ inputs:
 names:
   nodes: steps.look.nodes
   on_raft: nodes.storage in ["raft", ""]
+  snapshot_name: >-
+    inputs.snapshot != "" ? inputs.snapshot
+    : "before-upgrade-" + formatDate(steps.ready.at_seconds, "YYYY-MM-DD-HHmmss") + ".snap"
+  saves_by_hand: has(steps.own_snapshot) && steps.own_snapshot.answer
+  has_snapshot: has(steps.snapshot) || has(steps.saved_by_hand)
   k8s: steps.kubernetes
   image_tag: 'inputs.version.contains("+") ? "TAG" : inputs.version'
   # In each round of `rolling`:
@@ -78,24 +84,25 @@ goal:
 steps:
   - use: upgrade-prepare
     phase: Prepare
-    with: { version: "${inputs.version}" }
+    with: { version: "${inputs.version}", snapshot: true }
   - point: before-upgrade
   - id: snapshot
     phase: Back up
     title: Take a snapshot
-    when: on_raft && !steps.ready.leader_done
+    when: on_raft && !steps.ready.leader_done && !saves_by_hand
     do: vault.snapshot-save
-    with: { name: "${inputs.snapshot}" }
+    with: { name: "${snapshot_name}" }
     fold: true
+  - { use: manual-snapshot, when: saves_by_hand, with: { name: "${snapshot_name}" } }
   - id: storage_backup
     title: Back up ${nodes.storage}
     when: "!on_raft && !steps.ready.leader_done"
     manual: Use the storage's own tool, and verify the backup.
     commands:
       - when: nodes.storage == "consul"
-        run: consul snapshot save ${inputs.snapshot}
+        run: consul snapshot save ${snapshot_name}
       - when: nodes.storage == "postgresql"
-        run: pg_dump --format=custom --file=${inputs.snapshot} DATABASE
+        run: pg_dump --format=custom --file=${snapshot_name} DATABASE
     labels: { done: Backup verified }
   - id: plan
     title: Plan the order
@@ -104,7 +111,7 @@ steps:
     shows: "Still to upgrade, the active node last: ${result.remaining_names}."
   - id: kept
     title: What a rollback needs
-    when: "!has(steps.snapshot) || steps.plan.leader_done"
+    when: "!has_snapshot || steps.plan.leader_done"
     say:
       - when: steps.plan.leader_done
         say: >-
@@ -254,8 +261,8 @@ steps:
     title: Next steps
     say:
       - Read and write a secret as a client. Check the audit log, the error rate and `sys/version-history`.
-      - when: has(steps.snapshot)
-        say: Keep `${inputs.snapshot}` for a rollback.
+      - when: has_snapshot
+        say: Keep `${snapshot_name}` for a rollback.
       - when: has(steps.rollout) && steps.rollout.paused && !has(steps.resume)
         say: The StatefulSet keeps the update strategy `OnDelete`.
       - Do not start the old version on this data.

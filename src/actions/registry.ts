@@ -31,6 +31,7 @@ import { auditWrites } from "./checks/audit-writes.ts";
 import { authMethod } from "./checks/auth-method.ts";
 import { autopilot } from "./checks/autopilot.ts";
 import { backupAge } from "./checks/backup-age.ts";
+import { backupDestination } from "./checks/backup-destination.ts";
 import { backupLastDrill } from "./checks/backup-last-drill.ts";
 import { backupLastGood } from "./checks/backup-last-good.ts";
 import { backupSnapshot } from "./checks/backup-snapshot.ts";
@@ -82,6 +83,7 @@ import { quota } from "./checks/quota.ts";
 import { raftConfiguration } from "./checks/raft-configuration.ts";
 import { raftPeers } from "./checks/raft-peers.ts";
 import { removedFeatures } from "./checks/removed-features.ts";
+import { replicationPeers } from "./checks/replication-peers.ts";
 import { replication } from "./checks/replication.ts";
 import { restoreTarget } from "./checks/restore-target.ts";
 import { rootGeneration } from "./checks/root-generation.ts";
@@ -105,6 +107,7 @@ const CHECKS = [
   authMethod,
   autopilot,
   backupAge,
+  backupDestination,
   backupLastDrill,
   backupLastGood,
   backupSnapshot,
@@ -159,6 +162,7 @@ const CHECKS = [
   raftPeers,
   removedFeatures,
   replication,
+  replicationPeers,
   restoreTarget,
   runLatest,
   withBlindSpot(sealMigration),

@@ -24,6 +24,8 @@ export type BackupStorage = {
    * What `content` throws is thrown unchanged.
    */
   readonly write: (key: string, content: AsyncIterable<Uint8Array>, options: Options) => Promise<void>;
+  /** Absent where only a write would tell. */
+  readonly checkWritable?: (options: Options) => Promise<void>;
   /** Makes `key` stand for `target`, in one step and whatever it was before: a link, or a copy that the server makes. */
   readonly point: (key: string, target: string, options: Options) => Promise<void>;
   /** Does nothing if the object is missing. */

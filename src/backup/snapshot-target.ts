@@ -5,6 +5,8 @@ import type { SnapshotOrigin } from "./snapshot-metadata.ts";
 /** Keeps the snapshots of one cluster. A snapshot is stored completely or not at all. */
 export type SnapshotPlace = {
   readonly where: string;
+  /** Throws `FailureError` if it is plain, without writing, that `save` would fail. */
+  readonly check?: (options: { readonly signal: AbortSignal }) => Promise<void>;
   /**
    * Verifies the snapshot before giving it its name, and never replaces one. With an `origin` it writes the metadata
    * too. Throws `FailureError`.
@@ -27,6 +29,7 @@ type Options = { readonly signal: AbortSignal; readonly destination?: string | u
 export type SnapshotTarget = {
   /** The destination in words; undefined if the cluster has no such one. */
   readonly describe: (cluster: string, destination?: string) => string | undefined;
+  readonly check: (cluster: string, options: Options) => Promise<void>;
   readonly save: (
     cluster: string,
     name: string,
@@ -59,6 +62,7 @@ export function createSnapshotTarget(
   };
   return {
     describe: (cluster, destination) => lookUp(cluster, destination)?.where,
+    check: async (cluster, options) => await placeOf(cluster, options).check?.(options),
     save: async (cluster, name, content, options) =>
       kept(name, await placeOf(cluster, options).save(plain(name), content, options)),
     find: async (cluster, name, options) => {

@@ -11,6 +11,10 @@ export function createStoredSnapshots(storage: BackupStorage, logger: Logger = s
   const { where, keyOf } = storage;
   return {
     where,
+    check: async ({ signal }) => {
+      await storage.checkWritable?.({ signal });
+      for await (const _ of storage.pages({ signal })) break;
+    },
     save: async (name, content, { signal, origin }) => {
       try {
         const read = await writeVerified(storage, keyOf(name), content, signal);

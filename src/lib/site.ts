@@ -1,9 +1,10 @@
-export const SERVER_COMMANDS = ["start", "stop", "restart", "install"] as const;
+export const SERVER_COMMANDS = ["start", "stop", "restart", "install", "verify"] as const;
 export type ServerCommand = (typeof SERVER_COMMANDS)[number];
 
 /** What a team has configured about the work by hand on one cluster. */
 export type Site = {
-  readonly commands?: { readonly [name in ServerCommand]?: readonly string[] | undefined } | undefined;
+  readonly commands?:
+    { readonly [name in Exclude<ServerCommand, "verify">]?: readonly string[] | undefined } | undefined;
   readonly keyHolders?: readonly string[] | undefined;
 };
 
@@ -17,15 +18,19 @@ export function siteOf({ commands, keyHolders }: Site = {}): Site | undefined {
 export type CommandLines = Readonly<Record<ServerCommand, readonly string[]>>;
 
 const PACKAGES = {
-  vault: { service: "vault", install: ["install -m 0755 ./vault /usr/bin/", "setcap cap_ipc_lock=+ep /usr/bin/vault"] },
+  vault: {
+    binary: "vault",
+    service: "vault",
+    install: ["install -m 0755 ./vault /usr/bin/", "setcap cap_ipc_lock=+ep /usr/bin/vault"],
+  },
   // OpenBao does not use mlock.
-  openbao: { service: "openbao", install: ["install -m 0755 ./bao /usr/bin/"] },
-  either: { service: "<service>", install: ["install -m 0755 ./<program> /usr/bin/"] },
+  openbao: { binary: "bao", service: "openbao", install: ["install -m 0755 ./bao /usr/bin/"] },
+  either: { binary: "<program>", service: "<service>", install: ["install -m 0755 ./<program> /usr/bin/"] },
 } as const;
 
 /** The team's commands, or else those of the product's own packages. `either` is for a runbook's page. */
 export function commandLines(product: keyof typeof PACKAGES, { commands = {} }: Site = {}): CommandLines {
-  const { service, install } = PACKAGES[product];
+  const { binary, service, install } = PACKAGES[product];
   return {
     start: commands.start ?? [`systemctl start ${service}`],
     stop: commands.stop ?? [`systemctl stop ${service}`],
@@ -33,6 +38,8 @@ export function commandLines(product: keyof typeof PACKAGES, { commands = {} }: 
       commands.restart ??
       (commands.stop && commands.start ? [...commands.stop, ...commands.start] : [`systemctl restart ${service}`]),
     install: commands.install ?? install,
+    // The last character tells 1.2.3 from 1.2.30 and 1.2.3+ent. A team's own `install` has no file to check.
+    verify: commands.install === undefined ? [`./${binary} version | grep 'v{version}[ ,]'`] : [],
   };
 }
 

@@ -3,7 +3,7 @@ import { definitionPath } from "../runbook/steps.ts";
 import { briefingOf } from "../runs/engine/briefing.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import type { Performance } from "./play.ts";
-import { inTodaysWords } from "./released-quotes.ts";
+import { withoutBinaryCheck, inTodaysWords } from "./released-quotes.ts";
 import type { CrashPoint } from "./stage/stage.ts";
 import type { Expectation } from "./test-file.ts";
 
@@ -233,7 +233,11 @@ export function compare(expected: Expectation, facts: Facts): readonly Differenc
     ...said(expected, facts),
     ...(expected.commands === undefined
       ? []
-      : compareLists("commands", expected.commands, facts.commands.slice(0, Math.max(1, expected.commands.length)))),
+      : compareLists(
+          "commands",
+          expected.commands,
+          withoutBinaryCheck(facts.commands, expected.commands).slice(0, Math.max(1, expected.commands.length)),
+        )),
     ...clusterEnd(expected, facts),
   ];
 }

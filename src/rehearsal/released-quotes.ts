@@ -48,3 +48,15 @@ const REWORDED: readonly (readonly [released: string | RegExp, today: string])[]
 export function inTodaysWords(quote: string): string {
   return REWORDED.reduce((text, [released, today]) => text.replaceAll(released, today), quote);
 }
+
+const BINARY_CHECK = /^\.\/\w+ version \| grep '[^']*' && /u;
+
+/** Up to 1.1.0, the commands that are now chained to a check of the binary stood alone. A test may expect either form. */
+export function withoutBinaryCheck(commands: readonly string[], expected: readonly string[]): readonly string[] {
+  if (expected.some((command) => BINARY_CHECK.test(command))) return commands;
+  return commands.flatMap((command) =>
+    BINARY_CHECK.test(command)
+      ? command.replace(BINARY_CHECK, "").split(/ && (?=mv RAFT_PATH |install -m )/u)
+      : command,
+  );
+}

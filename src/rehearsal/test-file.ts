@@ -86,8 +86,12 @@ export const ClusterSetting = z.strictObject({
   leases: z.array(Words).optional().describe("The ids of the existing leases; default: none."),
   snapshots: z
     .array(Words)
+    .nullable()
+    .transform((names) => names ?? undefined)
     .optional()
-    .describe("A backup destination that holds valid ones of these names; without it none is configured."),
+    .describe(
+      "A backup destination that holds valid ones of these names; without it, or with `null`, none is configured.",
+    ),
   damagedSnapshots: z
     .array(Words)
     .optional()

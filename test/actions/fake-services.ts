@@ -52,6 +52,7 @@ export function createFakeServices(calls: FakeCall[], hanging: boolean): ActionS
     keyServices: { ask: async (_, { signal }) => await answer(signal, []) },
     snapshots: {
       describe: () => "the directory /backups",
+      check: async (_, { signal }) => await answer(signal, undefined),
       save: async (_, name, content, { signal }) => {
         for await (const piece of content) expect(piece.length).toBeGreaterThan(0);
         return await answer(signal, { name, bytes: 10, sha256: "a1", index: 7 });

@@ -277,6 +277,7 @@ describe("the runbooks", () => {
       "notes_of_target",
       "rehearsed",
       "snapshot",
+      "saved_by_hand",
       "storage_backup",
       "image",
       "rolling",
@@ -297,6 +298,7 @@ describe("the runbooks", () => {
     expect(before.slice(before.indexOf("held"))).toEqual([
       "held",
       "alone",
+      "replication",
       "loss",
       "agreed",
       "image_for_all",

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { createReadStream, rmSync } from "node:fs";
-import { link, lstat, open, rename, rm, stat, symlink } from "node:fs/promises";
+import { access, constants, link, lstat, open, rename, rm, stat, symlink } from "node:fs/promises";
 import path from "node:path";
 import process from "node:process";
 import { NoSuchObject } from "../../cloud/object-failures.ts";
@@ -28,6 +28,8 @@ export function createDirectoryStorage(directory: string, prefix = ""): BackupSt
       await watchContent(content, signal, async (pieces) => {
         await change(`write ${key}`, signal, async () => await write(directory, key, pieces));
       }),
+    checkWritable: async ({ signal }) =>
+      await change("write", signal, async () => await access(directory, constants.W_OK)),
     point: async (key, target, { signal }) =>
       await change(`point ${key} to ${target}`, signal, async () => await point(directory, key, target, signal)),
     remove: async (key, { signal }) =>

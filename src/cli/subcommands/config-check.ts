@@ -41,11 +41,19 @@ async function judgeWebConfig(
 }
 
 async function judgeRunbooks(
-  usable: Configured | undefined,
+  usable: (Configured & { readonly config: Config }) | undefined,
 ): Promise<{ readonly findings: readonly Finding[]; readonly notes: readonly string[] }> {
   if (usable === undefined) return { findings: [], notes: [] };
   const catalog = await loadRunbooks(usable);
-  return { findings: catalog.findings, notes: replacements(catalog) };
+  return { findings: catalog.findings, notes: [...replacements(catalog), ...destinationNotes(usable.config, catalog)] };
+}
+
+/** No warning, because backups may be taken elsewhere. Without people, no runbook gets as far as a snapshot. */
+function destinationNotes({ clusters, access }: Config, { runbooks }: LoadedCatalog): readonly string[] {
+  if (access.people.length === 0 || !runbooks.has("upgrade")) return [];
+  return clusters
+    .filter(({ backups }) => backups.length === 0)
+    .map(({ name }) => `${name} has no clusters[].backups, so runbooks such as upgrade cannot save a snapshot of it`);
 }
 
 function replacements({ runbooks, broken }: LoadedCatalog): readonly string[] {

@@ -42,6 +42,11 @@ export const BUILT_IN_FUNCTIONS = {
   stopCommand: { usage: "stopCommand(node)", summary: "Likewise `commands.stop`." },
   restartCommand: { usage: "restartCommand(node)", summary: "Likewise `commands.restart`." },
   installCommand: { usage: "installCommand(node, version)", summary: "Likewise `commands.install`." },
+  verifyCommand: {
+    usage: "verifyCommand(node, version)",
+    summary:
+      "Fails unless the binary that `installCommand` copies runs and has that version. Empty if `commands.install` is set.",
+  },
 } as const;
 
 /** Expressions have no clock. The compiler passes this variable as the first argument of the functions that need one. */

@@ -13,7 +13,7 @@ export function declareCommands(environment: Environment): Environment {
   for (const [called, name] of COMMAND_FUNCTIONS)
     for (const type of ["string", "list"])
       environment.registerFunction(
-        `${called}(string, ${type}${name === "install" ? ", string" : ""}): string`,
+        `${called}(string, ${type}${name === "install" || name === "verify" ? ", string" : ""}): string`,
         (lines: string, nodes: unknown, version?: string) =>
           fillCommand((JSON.parse(lines) as CommandLines)[name], [nodes].flat().map(String), version),
       );

@@ -68,6 +68,12 @@ describe("sealwatch init", () => {
     },
   );
 
+  it("says that snapshots have no destination, and so does config check", async () => {
+    await using world = await startInitWorld();
+    expect((await world.init(TWO)).out).toContain("clusters[].backups");
+    expect((await call(["config", "check", join(world.out, "sealwatch.yaml")])).out).toContain("clusters[].backups");
+  });
+
   it("gives one person break-glass, and says so", async () => {
     await using world = await startInitWorld();
 

@@ -1,0 +1,14 @@
+# Finds out before any work whether sealwatch can save a snapshot. If it cannot, people fix that or take it themselves.
+steps:
+  - { id: destination, title: Can a snapshot be saved?, check: backup.destination }
+  - id: own_snapshot
+    title: sealwatch cannot save the snapshot
+    when: has(steps.destination) && !steps.destination.ready
+    ask: ${steps.destination.summary} Or take the snapshot yourself, when this run asks for it.
+    answer: { type: bool }
+    labels: { "yes": I will take it myself, "no": Stop and fix it }
+  - id: no_destination
+    title: Fix the backup destination first
+    when: has(steps.own_snapshot) && !steps.own_snapshot.answer
+    say: ${steps.destination.summary} Then start this runbook again.
+    finish: stopped
