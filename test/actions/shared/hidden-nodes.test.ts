@@ -29,7 +29,10 @@ describe.each([
     const check = checks.get(`vault.${name}`);
     const context = contextOf(createFakeCluster(["active", "standby", "standby"]));
     const node = (wanted: string) => context.cluster.node(wanted === "lb" ? "vault-0" : wanted);
-    const result = await check.read({ ...context, cluster: { ...context.cluster, ...cluster, node } }, exampleOf(check));
+    const result = await check.read(
+      { ...context, cluster: { ...context.cluster, ...cluster, node } },
+      exampleOf(check),
+    );
 
     expect(result.blind_spot !== "").toBe(isBlind);
     expect(check.sentence(result, exampleOf(check))).toContain(result.blind_spot);
