@@ -431,6 +431,7 @@ steps:
             kubectl logs -n ${k8s.namespace} statefulset/${k8s.stateful_set} --all-pods --all-containers --timestamps
             --tail=-1 > pods.log
         labels: { done: Saved, skip: No time }
+        ifSkipped: Evidence that is not saved may be lost when the nodes stop.
 
   - { id: after, phase: Verify, title: Check every node, check: vault.open-nodes }
   - id: scale_rest
@@ -537,6 +538,7 @@ steps:
           - else: sealwatch checks every second, and alerts the channel if a node comes back.
           - End the watch before reopening.
         labels: { skip: End the watch }
+        ifSkipped: The cluster stays sealed, but this run no longer alerts you if a node comes back.
         help: The watch may last for days, and survives a restart of sealwatch.
         watch:
           check: vault.open-nodes

@@ -215,7 +215,8 @@ steps:
           - id: replace_pod
             title: Rebuild `${standby}` with ${inputs.version}
             when: on_kubernetes
-            remedy: { kind: wipe, node: "${standby}" }
+            remedy: { kind: wipe, node: "${standby}", typed: "on_raft && !has(steps.delete)" }
+            rollback: A deleted volume does not come back, and the other nodes have all of its data.
             manual:
               - when: "!has(steps.template)"
                 say: First give the StatefulSet the image of ${inputs.version} and the update strategy `OnDelete`.
@@ -235,7 +236,15 @@ steps:
           - id: replace
             title: Rebuild `${standby}` with ${inputs.version}
             when: "!on_kubernetes"
-            remedy: { kind: wipe, node: "${standby}", irreversible: false }
+            remedy:
+              kind: wipe
+              node: ${standby}
+              typed: on_raft
+              irreversible: You empty the raft directory of `${standby}`. It gets a new copy from the active node.
+            rollback:
+              - when: on_raft
+                say: Until it has rejoined, stop it, and put back RAFT_PATH.after-upgrade and the newer binary. Later, upgrade it again.
+              - else: Install the newer binary again. Its data is in the shared storage.
             manual:
               - Run these on the standby `${standby}` only.
               - { when: verify != "", say: "First put the binary of ${inputs.version} there as `./${program}`." }
@@ -428,7 +437,14 @@ steps:
   - id: aside
     title: Move the raft data aside on every node
     when: all_stopped
-    remedy: { kind: wipe, outage: true, irreversible: false }
+    remedy:
+      kind: wipe
+      outage: true
+      typed: true
+      irreversible: You empty the raft directory of every node. ${inputs.cluster} loses all writes since the snapshot.
+    rollback: >-
+      With every node stopped, put back the data that you moved aside, and the version that each node ran. Then start and
+      unseal them. That loses all writes since the restore.
     manual:
       - "*Do not delete it*: it is the only copy of the writes since the snapshot. Leave all nodes stopped."
       - when: on_kubernetes
@@ -576,6 +592,7 @@ steps:
         run: kubectl delete pod ${first_pod} -n ${space}
       - else: ${stopCommand(inputs.node)}
     labels: { skip: It has restarted already }
+    ifSkipped: Without a restart after the restore, it rejects the old key shares, or other nodes cannot join.
     watch: { check: vault.restore-target, with: *node, until: result.state == "silent", every: 1s }
   - id: reopen
     title: Bring `${inputs.node}` back with the old keys

@@ -72,6 +72,7 @@ steps:
         - `post-unseal setup failed`: the line before it says why. Fix a file or plugin on one upgraded node, and
         restart only that node.
     labels: { skip: It cannot be fixed on a node }
+    ifSkipped: The cluster stays down. What is left is recovery mode, or restoring the snapshot.
     watch: &has_leader { check: vault.stability, until: result.known && result.stable }
   - id: outage
     when: "!has(steps.elected) && !has(steps.rescue)"
@@ -120,6 +121,7 @@ steps:
       outage: true
       despite: [hanging-takeover]
       irreversible: Recovery mode writes directly to the storage. With raft, it also removes every other member.
+    rollback: With every node stopped, restore the copy of the data that you made. That loses all writes since.
     manual:
       - First choose one upgraded node that had caught up. *Leave the others stopped.*
       - when: k8s.configured
@@ -159,7 +161,13 @@ steps:
         steps:
           - id: join_empty
             title: Join `${other}` as an empty node
-            remedy: { kind: wipe, node: "${other}", outage: true, irreversible: false }
+            remedy:
+              kind: wipe
+              node: ${other}
+              outage: true
+              typed: true
+              irreversible: You empty the raft directory of `${other}`. It gets a new copy from `${steps.rescued.leader}`.
+            rollback: Do not put its old data back, because it is no longer a member. If the join fails, start it empty again.
             manual: >-
               First take a snapshot of `${steps.rescued.leader}`. Move the raft data of `${other}` aside, and start it
               with ${inputs.version} and an empty directory. *Do not start any node on its old data*: the cluster would

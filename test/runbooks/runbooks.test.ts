@@ -3,6 +3,7 @@ import { describe, expect, it } from "@jest/globals";
 import { policyFor } from "../../src/actions/policy.ts";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { MEMBERS_POLICY } from "../../src/actions/shared/raft.ts";
+import { losesData } from "../../src/lib/manual-remedy.ts";
 import { findSecret } from "../../src/lib/secret.ts";
 import { isRequired } from "../../src/lib/vault-policy.ts";
 import type { Library } from "../../src/runbook/library.ts";
@@ -29,6 +30,18 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
 
   it("has no finding of the linter", () => {
     expect(lintRunbook(readShipped(bookOf(text).id), { checks, actions }, { library })).toEqual([]);
+  });
+
+  it("has the cluster's name typed before a wipe or peers.json, and gives each its own way back", () => {
+    const tasks = allSteps({ runbook: bookOf(text), included: {} }).flatMap(({ step }) =>
+      "manual" in step && step.remedy !== undefined && losesData(step.remedy.kind) ? [step] : [],
+    );
+    const typed = tasks.filter(({ remedy }) => remedy?.typed !== undefined);
+    const unconfirmed = tasks.filter(
+      (task) => !typed.some(({ id }) => id === task.id || task.when?.includes(`has(steps.${id})`)),
+    );
+
+    expect([...unconfirmed, ...tasks.filter(({ rollback }) => rollback === undefined)].map(({ id }) => id)).toEqual([]);
   });
 
   it("has no condition inside a text", () => {
