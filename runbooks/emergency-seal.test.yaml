@@ -240,6 +240,19 @@ tests:
       says: ["Not verified: sealwatch cannot see every node", may miss one that comes back]
       saysNot: [nodes report sealed, No node reports unsealed, alerts the channel]
 
+  - name: an abort names the quota that stays
+    people:
+      - { at: measure, answer: one auth method }
+      - { at: method, answer: userpass }
+      - { at: how, answer: block }
+      - { at: block, approve: true }
+      - { at: enough, abort: false alarm }
+    expect:
+      calls: [vault.rate-limit-quota-set on vault-0]
+      gates: [{ step: block, outcome: agreed }]
+      outcome: aborted
+      says: [still slows down auth/userpass]
+
   - name: nobody knows the prefix
     people:
       - { at: measure, answer: one prefix }

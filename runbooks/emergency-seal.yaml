@@ -148,7 +148,7 @@ steps:
       - id: how_to_list
         title: Find the stolen tokens
         say: &list_tokens |
-          To list the attacker's tokens, log in as a Vault admin and run this on sealwatch's host, as its user:
+          To list the attacker's tokens, log in as a Vault admin and run this as sealwatch's user, beside its configuration:
           ```
           ${program} print token | sealwatch audit-log search --cluster ${inputs.cluster} --token-file - --file AUDIT_LOG --accessor HASH_IN_THE_LOG --list leaked-${formatDate(now, "HHmmss")}
           ```
@@ -284,7 +284,8 @@ steps:
     say:
       - A person confirmed that the attacker is locked out; sealwatch has not verified it.
       - Find the secrets that the attacker read with `sealwatch audit-log search`, and change them where they are used.
-      - when: has(steps.block)
+      - &quota_left
+        when: has(steps.block)
         say: >-
           The quota sealwatch-emergency still slows down ${mounted.mount}, whose tokens stay valid. Once the way in is
           closed: `${program} delete -address=${leader.address} sys/quotas/rate-limit/sealwatch-emergency`.
@@ -517,6 +518,7 @@ steps:
       - else: ${steps.closed.shut} of ${steps.closed.expected} nodes report sealed.
       - { when: has(steps.silent), say: A person confirmed that the unreachable nodes are stopped. }
       - { elseWhen: unproven, say: "Warning: the unreachable nodes may be unsealed." }
+      - *quota_left
   - point: after-seal
 
   - id: rounds
@@ -655,4 +657,5 @@ onCancel:
       title: This run no longer watches
       say:
         - If the cluster is to stay open, switch back on what you switched off, above all any KMS key.
+        - *quota_left
         - { when: has(steps.stop_healers), say: Self-healing is still off. The runbook reopen-after-seal restores it. }
