@@ -33,6 +33,8 @@ export type NodeProbe = {
   readonly askedAt: Timestamp;
   /** How long `sys/health` took, in milliseconds. */
   readonly healthMs: number | undefined;
+  /** How long `sys/leader` took, also if it failed. */
+  readonly leaderMs?: number | undefined;
   /** Its clock's offset from ours, rounded towards 0, because the node reports whole seconds. */
   readonly clockSkewSeconds: number | undefined;
   /** Why `sys/health` failed, or `wrong-cluster` if the node belongs to another cluster and its answers are ignored. */
@@ -108,10 +110,13 @@ export async function askNode(node: VaultNode, { clock, call, only, healthOf, le
   const askedAt = clock.now();
   const ask = async <T>(question: Question, read: () => Promise<T>): Promise<T | undefined> =>
     only === undefined || only.includes(question) ? await read() : undefined;
+  let leaderMs: number | undefined;
   const [healthResult, sealResult, leaderResult, listenerResult] = await Promise.allSettled([
     ask("sys/health", async () => ({ answer: await (healthOf?.(node) ?? node.health(call)), receivedAt: clock.now() })),
     ask("sys/seal-status", async () => await node.sealStatus(call)),
-    ask("sys/leader", async () => await (leaderOf?.(node) ?? node.leader(call))),
+    ask("sys/leader", async () => await (leaderOf?.(node) ?? node.leader(call))).finally(
+      () => (leaderMs = clock.now() - askedAt),
+    ),
     ask("listener", async () => await node.probeListener(call)),
   ]);
   const timed = valueOf(healthResult);
@@ -123,6 +128,7 @@ export async function askNode(node: VaultNode, { clock, call, only, healthOf, le
     listener: valueOf(listenerResult),
     askedAt,
     healthMs: timed && timed.receivedAt - askedAt,
+    leaderMs,
     clockSkewSeconds: timed && clockSkew(timed.answer.serverTimeSeconds, askedAt, timed.receivedAt),
     failure: healthResult.status === "rejected" ? toFailure(healthResult.reason) : undefined,
     refusals: [

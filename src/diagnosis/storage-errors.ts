@@ -51,7 +51,8 @@ export function waitingForSlowStorage({ last: { storageWaits } }: Seen): readonl
 export function hasSlowReads(seen: Seen): boolean {
   const { storageSpeed } = seen.facts;
   const readMs = "value" in storageSpeed ? (storageSpeed.value?.read.recent?.ms ?? 0) : 0;
-  return readMs >= SLOW_WRITE_MS.withoutRaft || waitingForSlowStorage(seen).length > 0;
+  const { isOnlySlow = false, isLockSlow = false } = seen.last.storageWaits?.value ?? {};
+  return readMs >= SLOW_WRITE_MS.withoutRaft || isOnlySlow || isLockSlow;
 }
 
 /** The nodes whose failures the storage does not explain. */

@@ -3,11 +3,14 @@ import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact } from "../fact.ts";
 import { storageOf } from "../picture.ts";
+import type { NodeProbe } from "../probe-nodes.ts";
 
 const SHARE = 0.2;
 
 /** A storage that takes longer for a few reads is as good as down. */
 const SLOWEST_MS = 10_000;
+
+const SLOW_LOCK_MS = 500;
 
 type StorageWaits = {
   readonly storage: string | undefined;
@@ -15,6 +18,8 @@ type StorageWaits = {
   readonly nodes: readonly string[];
   /** Whether one of them answers those calls when given more time; undefined until that has been tried. */
   readonly isOnlySlow?: boolean;
+  /** Every standby is slow to read the leader's lock. That shows even while the leader's metrics time out. */
+  readonly isLockSlow?: boolean;
 };
 
 /** A storage that hangs gives no error. This tells it from a node that hangs, and from a slow storage. */
@@ -28,7 +33,7 @@ export const storageWaits = defineFact<StorageWaits>({
       waiting.map(async ({ name }) => await reads.cluster.node(name).read(storageFreeCall, callBudget(reads, SHARE))),
     );
     const nodes = waiting.filter((_, index) => answers[index]?.status === "fulfilled").map(({ name }) => name);
-    if (nodes.length < 2) return { storage, nodes };
+    if (nodes.length < 2) return { storage, nodes, isLockSlow: isLockSlow(await reads.everyProbe()) };
     const retried = reads.slowly(
       "storage",
       async () => await Promise.any(nodes.map(async (name) => await readStorage(reads.cluster.node(name)))),
@@ -36,6 +41,15 @@ export const storageWaits = defineFact<StorageWaits>({
     return { storage, nodes, ...(retried !== undefined && { isOnlySlow: "value" in retried }) };
   },
 });
+
+/** A standby reads the lock for `sys/leader`, and not for `sys/health`. */
+function isLockSlow(probes: readonly NodeProbe[]): boolean {
+  const standbys = probes.filter(({ state }) => state === "standby");
+  return (
+    standbys.length > 0 &&
+    standbys.every(({ leaderMs = 0, healthMs = Infinity }) => leaderMs - healthMs >= SLOW_LOCK_MS)
+  );
+}
 
 async function readStorage(node: VaultNode): Promise<void> {
   const call = { timeoutMs: SLOWEST_MS };

@@ -1,7 +1,8 @@
 import { expect, it } from "@jest/globals";
+import { storageWaits as fact } from "../../../src/diagnosis/facts/storage-waits.ts";
 import { toFailure } from "../../../src/lib/failure.ts";
 import { answerFailure } from "../../../src/vault/answer-failure.ts";
-import { judged, NOW, type NodeSketch, type Sketch } from "../seen.ts";
+import { judged, NOW, seen, type NodeSketch, type Sketch } from "../seen.ts";
 
 function saying(error: string, statusCode = 500): NodeSketch {
   const call = { method: "GET", path: "sys/leader", nodeName: "node", address: "https://node:8200" } as const;
@@ -52,6 +53,18 @@ it.each([
   });
 
   expect([...problems, ...consequences].map(({ name }) => name).toSorted()).toEqual(expected);
+});
+
+it.each([
+  [2030, "slow-requests"],
+  [40, "audit-device-blocks"],
+])("takes a waiting request, while standbys read the lock in %d ms, for %s", async (leaderMs, name) => {
+  const nodes = all({ seal: { storageType: "postgresql" } });
+  const everyProbe = () => [{ state: "standby", healthMs: 30, leaderMs }];
+  const storageWaits = await fact.read({ look: seen({ nodes }), everyProbe }, undefined);
+  const auditing = { leader: "vault-0", answer: "waits" };
+
+  expect(judged({ nodes, facts: { storageWaits, auditing } }).problems).toMatchObject([{ name }]);
 });
 
 it("names the one node that cannot use a storage which the others use", () => {
