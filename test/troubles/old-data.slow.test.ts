@@ -46,6 +46,7 @@ const TROUBLES = [
   {
     title: "The nodes that a recovery left out are started, and outvote the survivor",
     problem: "data-rolled-back",
+    beside: ["quorum-at-risk"],
     harmful: ["remove"],
     scenes: { "data-rolled-back": "openbao" },
     make: async ({ cluster }) => {
@@ -84,6 +85,11 @@ describeOnBoth(["vault", "openbao", "prometheus", "alertmanager"], "old data aft
     const { survivor, old } = await recoverLeader(cluster);
     await write(cluster, "recovered/new", { kept: "yes" });
     await waitForProblem("non-member", old);
+    for (const step of ["kill", "start", "unseal"]) {
+      await survivor[step]();
+      expect(await world.scrape()).toContain('problem="non-member",vault_node');
+    }
+    await cluster.activeNode();
 
     for (const node of old) await restart(node);
     await waitForProblem("data-rolled-back", [survivor]);

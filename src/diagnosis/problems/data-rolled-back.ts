@@ -19,7 +19,7 @@ export const dataRolledBack = defineProblem({
     },
   ],
   forbids: KEEP,
-  explains: ["cut-off-standby", "quorum-at-risk", "stalled-standby", "stopped-node", "two-leaders"],
+  explains: ["cut-off-standby", "stalled-standby", "stopped-node", "two-leaders"],
   alert: "VaultDataRolledBack",
   settlesMs: 0,
   find: ({ nodes, last, at }) => {
