@@ -970,3 +970,12 @@ tests:
     cluster: *leaderless
     people: [{ at: holders, confirm: true }, { at: evidence, skip: no time }, { at: stop_open, abort: it is over }]
     expect: { outcome: aborted }
+
+  - name: disabling an auth method names the clusters that it reaches
+    cluster: { product: vault, version: 2.1.0+ent, faults: [{ replication: primary }] }
+    people:
+      - { at: measure, answer: one auth method }
+      - { at: method, answer: userpass }
+      - { at: how, answer: disable }
+      - { at: disable, abort: not everywhere }
+    expect: { outcome: aborted, says: [performance secondaries (other), disabled there too] }

@@ -243,6 +243,12 @@ steps:
     when: has(steps.how) && steps.how.answer == "block"
     do: vault.rate-limit-quota-set
     with: { name: sealwatch-emergency, path: "${mounted.mount}/", rate: 1, interval_seconds: 180, strict: true }
+  - id: replication
+    title: Does it reach other clusters?
+    when: has(steps.how) && steps.how.answer == "disable"
+    check: vault.replication-peers
+    expect: result.peers == ""
+    otherwise: { say: "*It is disabled there too.* For a local auth method, that applies only to DR secondaries." }
   - id: disable
     title: Disable the auth method
     when: has(steps.how) && steps.how.answer == "disable"
