@@ -4,7 +4,7 @@ steps:
   - id: own_snapshot
     title: sealwatch cannot save the snapshot
     when: has(steps.destination) && !steps.destination.ready
-    ask: ${steps.destination.summary} Or take the snapshot yourself, when this run asks for it.
+    ask: ${steps.destination.summary} Will you take the snapshot yourself instead?
     answer: { type: bool }
     labels: { "yes": I will take it myself, "no": Stop and fix it }
   - id: no_destination

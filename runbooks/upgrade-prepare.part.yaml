@@ -198,7 +198,7 @@ steps:
       - when: inputs.version.contains("+ent")
         say: "- Set `disable_upgrade_migration`, or abort and use automated upgrades. An IBM licence needs `license_entitlement`."
       - when: '!steps.kubernetes.configured && verify != ""'
-        say: "- Put the new binary on every node as `./${program}`. `${verify}` must print its version."
+        say: "- Put the new binary on every node as `./${program}`. There, `${verify}` must print its version."
       - elseWhen: "!steps.kubernetes.configured"
         say: "- Check that your install command can get ${inputs.version} on every node."
     labels: { done: All checked }

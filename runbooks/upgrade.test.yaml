@@ -77,7 +77,7 @@ tests:
         ]
       outcome: resolved
       says: ["`vault-1` is already active with 1.21.2"]
-      commands: [systemctl stop vault]
+      commands: [systemctl stop vault, install -m 0755 ./vault /usr/bin/, setcap cap_ipc_lock=+ep /usr/bin/vault]
       cluster: { leader: vault-1 }
 
   - name: nobody wants the snapshot, so it is said that there is no way back, and the run is given up
@@ -701,7 +701,7 @@ tests:
       says: [The upgrade is not finished.]
 
   - name: the snapshot gets a name by itself, and the stop depends on the new binary
-    inputs: { snapshot: "" }
+    inputs: { snapshot: before-upgrade-TIME.snap }
     people: [{ at: rehearsed, confirm: true }, { at: snapshot, approve: true }, { at: "rolling[0].swap", abort: later }]
     expect:
       calls: [vault.snapshot-save on vault-0]

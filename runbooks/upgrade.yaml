@@ -34,9 +34,9 @@ inputs:
     description: The version to install, like 2.7.2 or 1.21.2+ent.
   snapshot:
     type: string
-    pattern: '([A-Za-z0-9][A-Za-z0-9_.-]{0,90}\.snap)?'
-    default: ""
-    description: A new file name for the snapshot that is taken first. Leave it empty for before-upgrade-TIME.snap.
+    pattern: '[A-Za-z0-9][A-Za-z0-9_.-]{0,90}\.snap'
+    default: before-upgrade-TIME.snap
+    description: A new file name for the snapshot that is taken first. In the default, TIME becomes the time.
   stable:
     type: duration
     default: 30s
@@ -47,7 +47,7 @@ names:
   nodes: steps.look.nodes
   on_raft: nodes.storage in ["raft", ""]
   snapshot_name: >-
-    inputs.snapshot != "" ? inputs.snapshot
+    inputs.snapshot != "before-upgrade-TIME.snap" ? inputs.snapshot
     : "before-upgrade-" + formatDate(steps.ready.at_seconds, "YYYY-MM-DD-HHmmss") + ".snap"
   saves_by_hand: has(steps.own_snapshot) && steps.own_snapshot.answer
   has_snapshot: has(steps.snapshot) || has(steps.saved_by_hand)

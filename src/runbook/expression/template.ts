@@ -96,10 +96,12 @@ export function renderCommand(template: Template, values: ExpressionValues): str
   return template.parts.map((part) => (typeof part === "string" ? part : argumentOf(part, values))).join("");
 }
 
-/** A command of the configuration may have several lines, and each is a command to copy. */
+/** A command of the configuration may have several lines, and each is a command to copy, also in an `&&` chain. */
 export function renderCommands(template: Template, values: ExpressionValues): readonly string[] {
   const text = renderCommand(template, values);
-  return template.parts.every((part) => typeof part === "object") ? text.split("\n") : [text];
+  return template.parts.every((part) => typeof part === "object" || /^ && (?:.* && )?$/u.test(part))
+    ? text.split("\n")
+    : [text];
 }
 
 function argumentOf(expression: Expression, values: ExpressionValues): string {

@@ -177,12 +177,16 @@ describe("typing as people do", () => {
       await type(bot, text);
       if (bot.runs.started.length > 0) starting.push(text);
     }
-    expect(starting).toEqual(["runbook sealed-node vault-2", "runbook sealed-node vault-2 prod"]);
+    expect(starting).toEqual([
+      "runbook upgrade prod version=v2.8.0",
+      "runbook sealed-node vault-2",
+      "runbook sealed-node vault-2 prod",
+    ]);
   }, 60_000);
 
   it.each([
     ["unseal vault2 --drill", ["prod", "vault-2", "drill"]],
-    ["upgrade production to v2.8.0", ["prod", "2.8.0", "30s"]],
+    ["upgrade production to v2.8.0", ["prod", "2.8.0", "before-upgrade-TIME.snap", "30s"]],
     ["runbook emergency-seal pord dry run", ["prod", "dry-run"]],
     ["unseal vault-3", []],
     ["seal prod-eu", []],
