@@ -214,9 +214,9 @@ alertmanagerConfig:
   # -- Labels by which your Alertmanager selects configurations.
   # @schema strings
   labels: {}
-  # -- Replaces the route's matchers. Default: alerts with the labels `runbook` and `vault_cluster`.
+  # -- The route's matchers. `[]` takes those of the example, which also require the label `vault_cluster`.
   # @schema { items: { type: object, required: [name] } }
-  matchers: []
+  matchers: [{ name: runbook, matchType: "!=", value: "" }]
   # -- As in a webhook. Default: the Secret of `config.alertmanager.token`, and the TLS of `serviceMonitor`.
   httpConfig: {}
 

@@ -141,7 +141,10 @@ export function helmValuesText(plan: Plan): string {
     serviceAccount: { tokenAudience: AUDIENCE },
     serviceMonitor: { enabled: true },
     prometheusRule: { enabled: true },
-    alertmanagerConfig: { enabled: true },
+    alertmanagerConfig: {
+      enabled: true,
+      matchers: ["runbook", "vault_cluster"].map((label) => ({ name: label, matchType: "!=", value: "" })),
+    },
   };
   return commentedYaml("Written by `sealwatch init`. helm/sealwatch/README.md has every value.", values, {
     ...Object.fromEntries(Object.entries(COMMENTS).map(([path, text]) => [`config.${path}`, text])),
