@@ -20,7 +20,8 @@ export async function readHosts(targets: readonly Target[], call: CallOptions): 
   const readings = await Promise.all(targets.map(async (target) => await readHost(target, call)));
   const active = readings.find(({ isActive }) => isActive)?.info;
   // Standbys go on naming a lost leader for a while. If they passed the call on, they would all report one host.
-  const names = readings.flatMap(({ info }) => info?.hostname ?? []);
+  const namesNoLeader = (index: number): boolean => targets[index]?.leader?.leaderAddress === "";
+  const names = readings.filter((_, index) => !namesNoLeader(index)).flatMap(({ info }) => info?.hostname ?? []);
   const areDistinct = names.length > 1 && new Set(names).size === names.length;
   return readings.map((reading, index) => {
     const { node, isActive, info } = reading;
@@ -28,7 +29,7 @@ export async function readHosts(targets: readonly Target[], call: CallOptions): 
     // With `disable_standby_reads`, OpenBao passes the call on to the leader, and only the host name shows it.
     const isOwn =
       active === undefined
-        ? areDistinct || targets[index]?.leader?.leaderAddress === ""
+        ? areDistinct || namesNoLeader(index)
         : info.hostname === undefined || info.hostname !== active.hostname;
     return isOwn ? reading : { node, isActive, why: "its answer may describe the leader's machine" };
   });
