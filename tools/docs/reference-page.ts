@@ -11,7 +11,16 @@ import { rules } from "../../src/runbook/lint.ts";
 import { MAX_CHARACTERS, MAX_EXPRESSIONS } from "../../src/runbook/parse.ts";
 import { MAX_LOOP_DEPTH } from "../../src/runbook/rules/control-flow.ts";
 import { MAX_INCLUDE_DEPTH, MAX_STEPS } from "../../src/runbook/rules/includes.ts";
-import { ForEachStep, Answer, Input, Runbook, Step, STEP_KINDS, type StepKind } from "../../src/runbook/schema.ts";
+import {
+  ForEachStep,
+  Answer,
+  GoalCheck,
+  Input,
+  Runbook,
+  Step,
+  STEP_KINDS,
+  type StepKind,
+} from "../../src/runbook/schema.ts";
 import { CauseSentence, Command, MAX_SENTENCES, Sentence } from "../../src/runbook/text.ts";
 import { MAX_ITEMS, MAX_STEPS as MAX_RUN_STEPS } from "../../src/runs/engine/advance.ts";
 import { expressionSections } from "./expression-sections.ts";
@@ -34,6 +43,10 @@ unless it is **required**. \`gate.expires\` is the key \`expires\` inside \`gate
 ## The file
 
 ${keyTable(Runbook.shape)}
+
+Each entry of \`goal\`:
+
+${keyTable(GoalCheck.shape)}
 
 ${valueSection()}
 
