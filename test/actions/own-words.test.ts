@@ -20,6 +20,7 @@ function context(action = ""): ActionContext {
   const held = (name: string) => Promise.resolve({ name, bytes: 10, sha256: SUM, index: 7 });
   const snapshots = {
     describe: () => "the directory /backups",
+    check: () => Promise.resolve(),
     save: (_cluster: string, name: string) => held(name),
     find: (_cluster: string, name: string) => held(name),
   };

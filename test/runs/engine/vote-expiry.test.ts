@@ -47,7 +47,7 @@ describe("an approval that expires while its gate is open", () => {
     const stored = events.map((event, index) => ({ sequence: index + 1, event, hash: "h" }));
     const file = exportRun({ run: run as OpenRun, head: "h", stored, firstBreak: undefined, exportedAt: GATE_EXPIRY });
 
-    expect(exportMarkdown(file, start).match(/^\| Yes.*$/gmu)).toEqual([
+    expect(exportMarkdown(file, run as OpenRun).match(/^\| Yes.*$/gmu)).toEqual([
       "| Yes, expired | 2023-11-14 22:13:20 UTC by bob |",
       "| Yes | 2023-11-14 22:23:21 UTC by bob |",
       "| Yes | 2023-11-14 22:23:22 UTC by carol |",
