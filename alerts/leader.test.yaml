@@ -175,7 +175,7 @@ tests:
               description: >-
                 No node of prod answers sealwatch. vault-0: unreachable. vault-1: timeout. Next: run `vault status` from
                 another machine. If it gets an answer, fix the network between sealwatch and the nodes. If not, bring
-                back the nodes with the data that they have.
+                back the nodes with the data that they have, except any that were removed.
               runbook_url: "https://sealwatch.example.org/runbooks/no-leader?cluster=prod"
     promql_expr_test:
       - { expr: 'count(ALERTS{alertname="VaultNoActiveNode",alertstate="firing"})', eval_time: 90s }
