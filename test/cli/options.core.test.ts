@@ -539,7 +539,12 @@ function expectShown(line: string, shows: Case["shows"], wanted: boolean): void 
 
 describe("the options of the program", () => {
   it("each have a case here", () => {
-    expect(Object.keys(cases).toSorted()).toEqual(options.toSorted());
+    // Each needs a run that has moved on: test/acceptance/stale-requests.test.ts has them.
+    const prompts = ["answer", "change-answer", "confirm", "mark-done", "reopen", "retry", "skip"].map(
+      (command) => `${command} --prompt`,
+    );
+
+    expect([...Object.keys(cases), ...prompts].toSorted()).toEqual(options.toSorted());
   });
 
   it.each(Object.entries(cases))("%s changes what comes out", (_option, { without, with: line, shows }) => {
