@@ -226,7 +226,9 @@ const MARKS = { critical: "PROBLEM", warning: "WARNING" } as const;
 function withRaftId(told: ToldCluster, { members, topology: { entry } }: Judgement): ToldCluster {
   const own = members?.value.find(({ id, node }) => entry !== undefined && node === entry.name && id !== node);
   const nodes = told.nodes.map((node) =>
-    node.name === own?.node ? { ...node, name: `${own.id} (${node.name})` } : node,
+    node.name === own?.node
+      ? { ...node, name: own.id, detail: `${node.detail} (also called ${node.name})`.trim() }
+      : node,
   );
   return { ...told, nodes };
 }
