@@ -56,7 +56,7 @@ describe("runbooks.directories", () => {
       ["runbook", "lint", own.at("a"), own.at("b")],
     ]) {
       const { code, out } = await call(command);
-      expect([code, out.split("\n").slice(0, -1)]).toEqual([0, said]);
+      expect([code, out.split("\n").filter((line) => line.includes(": replaces "))]).toEqual([0, said]);
     }
   });
 

@@ -539,7 +539,7 @@ function expectShown(line: string, shows: Case["shows"], wanted: boolean): void 
 
 describe("the options of the program", () => {
   it("each have a case here", () => {
-    // Each needs a run that has moved on: test/acceptance/stale-requests.test.ts has them.
+    // They share one option, which test/acceptance/stale-requests.test.ts tests on runs that have moved on.
     const prompts = ["answer", "change-answer", "confirm", "mark-done", "reopen", "retry", "skip"].map(
       (command) => `${command} --prompt`,
     );
