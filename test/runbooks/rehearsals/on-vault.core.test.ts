@@ -17,6 +17,7 @@ const ONLY_OPENBAO = [
   "the audit hangs, the server's metrics with it",
   "the network between the nodes is slow",
   "a node leads again before anybody looks",
+  "no number explains it, and the token may not read the machines",
   // Only OpenBao restarts for a root token, and only its removed nodes stay unsealed.
   "OpenBao is not restarted while that would cost the quorum",
   "a single OpenBao node restarts in an announced outage",
