@@ -4,6 +4,7 @@ import { expect, it } from "@jest/globals";
 import type { StandInMessage } from "../../src/demo/slack/workspace.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { definitionPath } from "../../src/runbook/steps.ts";
+import { requiredPhrase } from "../../src/runs/engine/guard.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { MADE_ROOT_TOKEN } from "../../src/sandbox/vault/root-token.ts";
 import { snapshotArchive } from "../../src/sandbox/vault/routes/raft.ts";
@@ -337,6 +338,11 @@ async function doWhatIsAsked(world: PlaysWorld, loaded: LoadedRun, play: Play, m
   if (phase.name === "gate") {
     for (const person of (["bob", "carol"] as const).slice(0, phase.gate.approvals))
       expect(await approve(world, loaded, person)).toBe("approved");
+    return;
+  }
+  const phrase = requiredPhrase(run);
+  if (phrase !== undefined) {
+    expect(await answer(world, loaded, "alice", phrase)).toBe("answered");
     return;
   }
   const path = definitionPath("step" in phase ? phase.step : "");
