@@ -13,10 +13,10 @@ verify: >-
   Every node answers audited reads within a second, and the failure count is flat. Check each device for new records
   yourself: Vault also counts a device whose disk is full.
 byHand:
-  - Find the failing device in the active node's log.
-  - "File: check its disk with `df -h`. Socket or pipe: bring back its reader."
-  - Do not restart a node or send SIGHUP while a device blocks.
-  - Check that every device gets new records.
+  - say: Find the failing device in the active node's log.
+  - say: "File: check its disk with `df -h`. Socket or pipe: bring back its reader."
+  - say: Do not restart a node or send SIGHUP while a device blocks.
+  - say: Check that every device gets new records.
 escalate: Page the owner of the audit log's disk or receiver (log shipper, SIEM). If records were lost, tell security.
 departs: >-
   The usual advice is to disable the device or restart. Disabling works only on HashiCorp Vault, while another device

@@ -11,10 +11,11 @@ impact: >-
   unsealed, and raft continues: the cluster port has its own certificates.
 verify: Each node is unsealed, and serves a trusted certificate that has the old names and does not expire soon.
 byHand:
-  - "Check the new certificate: `openssl x509 -in CERT_FILE -noout -dates -ext subjectAltName`"
-  - Put it and its key in place of the old files.
-  - Send SIGHUP to one server at a time, and check which certificate it serves.
-  - "Do not restart: that seals a Shamir node."
+  - say: "Check the new certificate: `openssl x509 -in CERT_FILE -noout -dates -ext subjectAltName`"
+  - say: Put it and its key in place of the old files.
+  - say: Send SIGHUP to one server at a time, and check which certificate it serves.
+    remedy: sighup
+  - say: "Do not restart: that seals a Shamir node."
 escalate: >-
   If you cannot get a certificate in time, page the owner of the CA. If this cluster is that CA and every node's
   certificate has expired, page the owner of the cluster.

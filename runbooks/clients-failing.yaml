@@ -9,11 +9,11 @@ meaning: >-
 impact: Applications cannot log in, or get no credentials or certificates. Those that still hold some fail when they expire.
 verify: sealwatch sees no failing clients, and the cause that it found is gone.
 byHand:
-  - "Do not restart a node or step down: the cause stays, and a request that hangs blocks the hand-over."
-  - "Watch the active node's log while a client tries: `vault monitor -log-level=debug`"
-  - "Look for requests that hang: `vault read sys/in-flight-req`"
-  - Look for `error` at the mount in the active node's audit log.
-  - "Look for what has expired: `sealwatch expiry`"
+  - say: "Do not restart a node or step down: the cause stays, and a request that hangs blocks the hand-over."
+  - say: "Watch the active node's log while a client tries: `vault monitor -log-level=debug`"
+  - say: "Look for requests that hang: `vault read sys/in-flight-req`"
+  - say: Look for `error` at the mount in the active node's audit log.
+  - say: "Look for what has expired: `sealwatch expiry`"
 escalate: Page the owner of the mount's backend, or of the application whose token is refused.
 departs: >-
   The usual advice is to read the server's log. At its default level that shows no refused login, so this runbook listens

@@ -10,9 +10,9 @@ verify: >-
   The alert's problem and all critical ones are gone; without either, all problems are. A problem that cannot be checked
   does not count as gone. For an alert that sealwatch does not check, you confirm that it has resolved.
 byHand:
-  - "Read the alert's description: it names the first step."
-  - Run `sealwatch status <cluster>`, and begin with the first problem.
-  - "Ask each node yourself: `vault status -address=NODE_ADDRESS`"
+  - say: "Read the alert's description: it names the first step."
+  - say: Run `sealwatch status <cluster>`, and begin with the first problem.
+  - say: "Ask each node yourself: `vault status -address=NODE_ADDRESS`"
 escalate: If the advice does not help, or needs a permission that you lack, page the owner of the cluster.
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30

@@ -11,10 +11,10 @@ verify: >-
   The disk has space, the node is unsealed and has caught up, and audited reads succeed. Check each audit file yourself,
   and `df` on a node that reports no disk usage, such as a Vault standby.
 byHand:
-  - "Find what fills it: `df -h`, `df -i`, `lsof -nP +L1`"
-  - Grow the volume, or move rotated logs to another disk.
-  - Do not delete Vault's data, or a file that the server has open.
-  - Check that every audit file gets new records.
+  - say: "Find what fills it: `df -h`, `df -i`, `lsof -nP +L1`"
+  - say: Grow the volume, or move rotated logs to another disk.
+  - say: Do not delete Vault's data, or a file that the server has open.
+  - say: Check that every audit file gets new records.
 escalate: If nothing can be moved and the volume cannot grow, page the host's owner. Tell security of lost audit records.
 departs: >-
   The usual advice is to delete logs and restart. Deleting an open file frees nothing, and a restart seals a Shamir

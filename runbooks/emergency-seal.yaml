@@ -26,11 +26,11 @@ verify: >-
   Every node reports sealed, or someone saw that its process is stopped, or the StatefulSet has no pod. A valid token
   reads nothing on any node, standbys included.
 byHand:
-  - Would revoking the leaked token be enough? A seal stops every client.
-  - Make sure that the key holders can reopen the cluster.
-  - "Auto-unseal: switch off whatever restarts nodes."
-  - "Seal each active node in turn: `vault operator seal -address=NODE_ADDRESS`"
-  - Ask every node with `vault status`. Stop those that are still unsealed.
+  - say: Would revoking the leaked token be enough? A seal stops every client.
+  - say: Make sure that the key holders can reopen the cluster.
+  - say: "Auto-unseal: switch off whatever restarts nodes."
+  - say: "Seal each active node in turn: `vault operator seal -address=NODE_ADDRESS`"
+  - say: Ask every node with `vault status`. Stop those that are still unsealed.
 escalate: >-
   Wake two approvers and the incident lead. Before the seal, reach enough key holders, or the owner of the KMS key:
   nobody else can reopen the cluster.

@@ -11,9 +11,9 @@ impact: >-
   their alerts cannot fire.
 verify: "`sealwatch doctor` finds that the token works, covers all collectors, and lasts a week or is renewed."
 byHand:
-  - "Run `sealwatch doctor`: it says whether the token has expired or lacks a permission."
-  - Write the policy that `sealwatch policy` prints.
-  - Give sealwatch a new token with that policy, or fix its login.
+  - say: "Run `sealwatch doctor`: it says whether the token has expired or lacks a permission."
+  - say: Write the policy that `sealwatch policy` prints.
+  - say: Give sealwatch a new token with that policy, or fix its login.
 escalate: >-
   Ask an administrator of the cluster, in working hours. If the token was revoked and no administrator did that, tell
   security. If no administrator can log in, start the runbook break-glass-root.

@@ -27,10 +27,10 @@ impact: >-
   every request while `sys/health` still returns 200.
 verify: Three measurements in a row are fast, with a normal revocation queue and number of in-flight requests.
 byHand:
-  - "Do not restart the active node: the load only moves."
-  - "On it, check disks and memory: `iostat -x 5 3`, `df -h`, `vmstat 1 5`"
-  - Check the storage backend and each audit device's target.
-  - Find the busiest client in the audit log, and limit its mount with a rate limit quota.
+  - say: "Do not restart the active node: the load only moves."
+  - say: "On it, check disks and memory: `iostat -x 5 3`, `df -h`, `vmstat 1 5`"
+  - say: Check the storage backend and each audit device's target.
+  - say: Find the busiest client in the audit log, and limit its mount with a rate limit quota.
 escalate: Page the owner of the slow disk, network or client. If requests hang or no cause is found, page the cluster's.
 departs: >-
   The usual advice is to read a dashboard, restart or scale up. This runbook measures on the nodes, because Vault's own

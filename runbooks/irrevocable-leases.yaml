@@ -11,10 +11,10 @@ impact: >-
   its clients work as usual.
 verify: "`vault read sys/leases/count type=irrevocable` counts none for the mount."
 byHand:
-  - "Read their errors: `vault read -format=json sys/leases type=irrevocable`"
-  - Fix the backend that the errors name.
-  - "Revoke each again: `vault lease revoke -sync LEASE_ID`"
-  - Do not use `-force` while the credentials still work.
+  - say: "Read their errors: `vault read -format=json sys/leases type=irrevocable`"
+  - say: Fix the backend that the errors name.
+  - say: "Revoke each again: `vault lease revoke -sync LEASE_ID`"
+  - say: Do not use `-force` while the credentials still work.
 escalate: Ask the owner of the database or cloud account behind the mount. After a leak, page them and security now.
 departs: >-
   The usual advice is `lease revoke -force -prefix`. That also revokes the prefix's healthy leases, and makes Vault

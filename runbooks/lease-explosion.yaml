@@ -11,10 +11,10 @@ impact: >-
   out of memory, and so does the next.
 verify: The lease count has stopped rising, no more leases are irrevocable than before, and this run's quota is removed.
 byHand:
-  - Find the path and the client that create the leases in the audit log.
-  - Stop that client, or set a rate limit quota on the path.
-  - Let the leases expire.
-  - "Do not revoke a whole mount or `auth/`: every client would fail."
+  - say: Find the path and the client that create the leases in the audit log.
+  - say: Stop that client, or set a rate limit quota on the path.
+  - say: Let the leases expire.
+  - say: "Do not revoke a whole mount or `auth/`: every client would fail."
 escalate: Page the client's owner. Before revoking, also page the owner of the database or cloud account behind the mount.
 departs: >-
   The usual advice is to revoke. But leases come back while their source runs, and revoking a whole mount or `auth/`

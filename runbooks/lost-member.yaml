@@ -9,9 +9,10 @@ meaning: >-
 impact: Nothing fails yet, but it counts toward quorum. With three nodes and one such member, the next failure is an outage.
 verify: The raft configuration on the active node no longer lists the member.
 byHand:
-  - Compare `vault operator raft list-peers` with your machines.
-  - Have the machine's owner confirm that it is gone for good.
-  - "Only then, and with all other voters healthy, remove it: `vault operator raft remove-peer NODE_ID`"
+  - say: Compare `vault operator raft list-peers` with your machines.
+  - say: Have the machine's owner confirm that it is gone for good.
+  - say: "Only then, and with all other voters healthy, remove it: `vault operator raft remove-peer NODE_ID`"
+    remedy: remove
 escalate: If you do not recognize the member's address, wake the cluster's owner. It may be a node that sealwatch does not know.
 rollback: A removed member cannot rejoin with its old data. It joins again with an empty data directory.
 owner: the maintainers of sealwatch

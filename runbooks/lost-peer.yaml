@@ -7,9 +7,10 @@ meaning: A voter is down. Raft still counts it, so the cluster needs the same qu
 impact: Nothing fails yet. If quorum is lost, all requests fail, and no node can be removed any more.
 verify: Raft no longer lists the lost node. Once its replacement is a voter, the failure tolerance is as before.
 byHand:
-  - "Ask it from another machine: `vault status -address=<address>`"
-  - Check the process, log, disk and network of <node>. Bring it back with its data.
-  - Do not remove it from raft before its machine is gone for good and the other voters are healthy.
+  - say: "Ask it from another machine: `vault status -address=<address>`"
+  - say: Check the process, log, disk and network of <node>. Bring it back with its data.
+    remedy: start
+  - say: Do not remove it from raft before its machine is gone for good and the other voters are healthy.
 escalate: >-
   Wake the cluster's owner if there is no leader, or if too few healthy voters would remain. Do not wipe, remove or
   initialize a surviving node: it may hold the only copy of the data.

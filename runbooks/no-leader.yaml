@@ -28,10 +28,11 @@ meaning: >-
 impact: Clients cannot write secrets, renew leases or log in. OpenBao standbys may still answer reads, with stale data.
 verify: One node stays active, and `sys/leader` on every unsealed node names it.
 byHand:
-  - Do not wipe, remove or initialize any node.
-  - "Ask every node: `vault status -address=NODE_ADDRESS`"
-  - Start stopped nodes with their data, and unseal sealed ones, unless they were sealed on purpose.
-  - All unsealed? Check their logs, storage, clocks and port 8201 between them.
+  - say: Do not wipe, remove or initialize any node.
+  - say: "Ask every node: `vault status -address=NODE_ADDRESS`"
+  - say: Start stopped nodes with their data, and unseal sealed ones, unless they were sealed on purpose.
+    remedy: [start, unseal]
+  - say: All unsealed? Check their logs, storage, clocks and port 8201 between them.
 escalate: If data may be lost, wake the cluster's owner before you touch what is left. Only the owner can accept a loss.
 departs: >-
   The usual advice is to restart all nodes, or to restore a backup into a new cluster. A restart seals every Shamir node

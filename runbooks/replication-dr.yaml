@@ -15,9 +15,9 @@ verify: >-
   `vault read sys/replication/status` shows the state `stream-wals` on the secondary, and each secondary as `connected`
   on the primary.
 byHand:
-  - "On both clusters: `vault read sys/replication/status`"
-  - Check the network between them on port 8201.
-  - Do not promote the secondary before the old primary is fenced.
+  - say: "On both clusters: `vault read sys/replication/status`"
+  - say: Check the network between them on port 8201.
+  - say: Do not promote the secondary before the old primary is fenced.
 escalate: >-
   Only the owner of Vault decides on a promotion: page them, and the key holders. Call HashiCorp's support before a
   reindex, and before you force a promotion.

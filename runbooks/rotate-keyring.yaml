@@ -7,9 +7,9 @@ meaning: The encryption key is due for rotation. A new key encrypts new writes; 
 impact: None. An old key breaks nothing, and the cluster stays up during the rotation.
 verify: The term in sys/key-status has gone up, and every node has the new key.
 byHand:
-  - "Note the term: `vault operator key-status`"
-  - "Rotate: `vault operator rotate`"
-  - Check that the term has gone up. Key shares stay the same.
+  - say: "Note the term: `vault operator key-status`"
+  - say: "Rotate: `vault operator rotate`"
+  - say: Check that the term has gone up. Key shares stay the same.
 escalate: >-
   This can wait until morning. If key shares or a copy of the storage were stolen, tell security: a rotation does not
   protect what the attacker already has.

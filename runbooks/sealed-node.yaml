@@ -7,11 +7,12 @@ meaning: The node runs, but cannot decrypt its storage. Until it is unsealed it 
 impact: One sealed node lowers the failure tolerance. Without a quorum, no secret can be read and no lease renewed.
 verify: The node is unsealed, the cluster has a leader, and the node has caught up with it.
 byHand:
-  - Ask whether it was sealed on purpose. Do not unseal it until you know.
-  - "Read the seal type: `vault status -address=<address>`"
-  - "Shamir seal: each key holder runs `vault operator unseal -address=<address>`"
-  - "Auto-unseal: look for the KMS error in the log of <node>, and fix that first."
-  - Check that `vault status` shows `Sealed false`.
+  - say: Ask whether it was sealed on purpose. Do not unseal it until you know.
+  - say: "Read the seal type: `vault status -address=<address>`"
+  - say: "Shamir seal: each key holder runs `vault operator unseal -address=<address>`"
+    remedy: unseal
+  - say: "Auto-unseal: look for the KMS error in the log of <node>, and fix that first."
+  - say: Check that `vault status` shows `Sealed false`.
 escalate: >-
   Shamir seal: wake as many key holders as the threshold. Auto-unseal: wake the owner of the KMS key. If the key is
   deleted, wake the cluster's owner at once: the unsealed nodes then hold the only readable copy of the data.

@@ -9,9 +9,9 @@ impact: >-
   issued since then are never revoked in their databases and clouds.
 verify: A new backup has arrived, and its archive ends with SHA256SUMS.sealed. The alert then resolves by itself.
 byHand:
-  - Read the backup job's log, and check the space at its destination.
-  - "On raft, take one now: `vault operator raft snapshot save FILE.snap`"
-  - "Verify it: `sealwatch snapshot inspect FILE.snap`"
+  - say: Read the backup job's log, and check the space at its destination.
+  - say: "On raft, take one now: `vault operator raft snapshot save FILE.snap`"
+  - say: "Verify it: `sealwatch snapshot inspect FILE.snap`"
 escalate: One missed backup can wait until morning. After two, or with no failure tolerance, page the job's owner.
 departs: The job's exit code proves nothing, because Vault answers 200 before it has read the snapshot. Check the file.
 owner: the maintainers of sealwatch

@@ -8,9 +8,11 @@ impact: >-
   new version has been active, a rollback needs the snapshot that this runbook takes.
 verify: Every node runs the new version, and is unsealed and healthy. There is a leader, and every mount has loaded.
 byHand:
-  - Read the upgrade notes. Back up the storage, and check that every node is healthy.
-  - "One standby at a time: install, restart, unseal, and wait until it is healthy."
-  - Do the active node last, with SIGTERM. From then on, a rollback needs the backup.
+  - say: Read the upgrade notes. Back up the storage, and check that every node is healthy.
+  - say: "One standby at a time: install, restart, unseal, and wait until it is healthy."
+    remedy: [restart, unseal]
+  - say: Do the active node last, with SIGTERM. From then on, a rollback needs the backup.
+    remedy: restart
 escalate: >-
   If an upgraded node does not become healthy, page the cluster's owner. Do not stop a second node. While the old
   version is active, the runbook rollback-upgrade loses no data.

@@ -1,5 +1,6 @@
 import { ALERT_THRESHOLDS, type AlertThresholds } from "../lib/alert-thresholds.ts";
 import type { Timestamp } from "../lib/clock.ts";
+import { REMEDIES, type Remedy } from "../lib/remedy.ts";
 import type { Dated, Told } from "./fact.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import type { ExpectedMetric } from "./facts/missing-metrics.ts";
@@ -7,10 +8,7 @@ import type { Lead } from "./lead.ts";
 import type { Look } from "./picture.ts";
 import type { RaftHistory } from "./raft-history.ts";
 
-/** What a person or a runbook may do to a node, and a problem may forbid. */
-export const REMEDIES = ["step-down", "restart", "remove", "peers.json", "sighup", "unseal", "start"] as const;
-
-export type Remedy = (typeof REMEDIES)[number];
+export { REMEDIES, type Remedy };
 
 /** Each remedy as it appears in a sentence such as "no restart now". */
 export const REMEDY_WORDS: Readonly<Record<Remedy, string>> = {

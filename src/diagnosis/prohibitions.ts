@@ -27,8 +27,20 @@ export function bansOf(problem: Forbidding): readonly { remedy: Remedy; why: str
   });
 }
 
-/** "Do not restart another node: …". Each act is named once, and acts with the same reason share a sentence. */
+export type Prohibition = {
+  readonly remedies: readonly Remedy[];
+  /** "restart another node" */
+  readonly acts: string;
+  readonly why: string;
+};
+
+/** "Do not restart another node: …" */
 export function prohibitions(problems: readonly Forbidding[]): readonly string[] {
+  return listProhibitions(problems).map(({ acts, why }) => `Do not ${acts}: ${why}.`);
+}
+
+/** Each act is named once, and acts with the same reason share a prohibition. */
+export function listProhibitions(problems: readonly Forbidding[]): readonly Prohibition[] {
   const all = problems.flatMap((problem) =>
     bansOf(problem).map(({ remedy, why, except }) => {
       const target = targetOf(problem) + except;
@@ -40,7 +52,7 @@ export function prohibitions(problems: readonly Forbidding[]): readonly string[]
     const acts = [...Map.groupBy(bans, ({ remedy }) => remedy)].map(([remedy, same]) =>
       actOf(remedy, same.map(({ target }) => target).join(" or ")),
     );
-    return `Do not ${acts.join(" or ")}: ${why}.`;
+    return { remedies: [...new Set(bans.map(({ remedy }) => remedy))], acts: acts.join(" or "), why };
   });
 }
 

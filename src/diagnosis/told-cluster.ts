@@ -11,7 +11,7 @@ import { ON_PURPOSE, upgradeSentence } from "./on-purpose.ts";
 import type { NodeView, Word } from "./picture.ts";
 import { REMEDY_WORDS } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
-import { bansOf, prohibitions } from "./prohibitions.ts";
+import { bansOf, listProhibitions, prohibitions, type Prohibition } from "./prohibitions.ts";
 
 /** A judgement in the words that the terminal, Slack and the web pages show. */
 export type ToldCluster = {
@@ -28,6 +28,8 @@ export type ToldCluster = {
   readonly problems: readonly ToldProblem[];
   /** What must not be done now, and why: sentences that begin with "Do not". */
   readonly doNot: readonly string[];
+  /** The same as data. */
+  readonly prohibitions: readonly Prohibition[];
   /** Some node must not come back with the data that it has. */
   readonly hasOldData?: boolean;
   /** `unknown` and `notChecked` in one short line; undefined if everything was checked. */
@@ -90,6 +92,7 @@ export function tellCluster(judgement: Judgement): ToldCluster {
       : nodes.filter(({ state }) => state === "active").length === 1) &&
     nodes.every(({ state }) => state === "active" || state === "standby") &&
     problems.every(({ severity }) => severity !== "critical");
+  const present = onThisStorage(judgement, [...problems, ...consequences]);
   const isAlerting = firing.some(isWarning);
   const condition = conditionOf(judgement, { serves: isServing, isAlerting, hasGaps: notKnown.length > 0 });
   return {
@@ -99,7 +102,8 @@ export function tellCluster(judgement: Judgement): ToldCluster {
     state: isServing ? servingWords(condition, problems.length + firing.filter(isWarning).length) : condition,
     serves: isServing,
     problems: problems.map((problem) => tellProblem(problem, at)),
-    doNot: prohibitions(onThisStorage(judgement, [...problems, ...consequences])),
+    doNot: prohibitions(present),
+    prohibitions: listProhibitions(present),
     hasOldData: nodes.some(({ name }) => objectToOldData(judgement, name) !== undefined),
     gaps: gapsLine(judgement, notKnown),
     unknown: notKnown,

@@ -1,8 +1,22 @@
 import { z } from "zod";
 import { MANUAL_REMEDIES } from "../lib/manual-remedy.ts";
+import { REMEDIES } from "../lib/remedy.ts";
 import { Template } from "./text.ts";
 
 const Condition = z.string().min(1);
+
+const Line = z.string().min(1).max(200);
+
+export const ByHandLine = z.union([
+  Line,
+  z.strictObject({
+    say: Line.describe("The line."),
+    remedy: z
+      .union([z.enum(REMEDIES), z.array(z.enum(REMEDIES))], `one of ${REMEDIES.join(", ")}, or a list of them`)
+      .optional()
+      .describe("What the line has a person do to nodes; default: nothing."),
+  }),
+]);
 
 /** What a manual step does to nodes. The diagnosis withholds the step while that would do harm. */
 export const Remedy = z.strictObject({

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { atLeast, Duration, Interval } from "./duration-schema.ts";
 import { Gate } from "./gate-schema.ts";
 import { shownAsk, shownDo, shownManual, shownRunbook, shownStep } from "./presentation.ts";
-import { Remedy } from "./remedy-schema.ts";
+import { ByHandLine, Remedy } from "./remedy-schema.ts";
 import { CauseSentence, Command, MAX_COMMANDS, MAX_SENTENCES, Sentences, Template, Text } from "./text.ts";
 
 const Id = z.string().regex(/^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/u, "a lower-case name with dashes, like lost-peer");
@@ -279,7 +279,7 @@ export const Runbook = z.strictObject({
   impact: z.string().min(1).describe("What it does to users."),
   verify: z.string().min(1).describe("How to confirm the problem, and how to see that it is over."),
   byHand: z
-    .array(z.string().min(1).max(200))
+    .array(ByHandLine)
     .min(1)
     .max(6)
     .optional()

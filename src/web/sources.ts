@@ -29,7 +29,11 @@ export type Sources = {
   readonly clock: Clock;
 };
 
-export type OfferedRunbook = RunbookWithIncludes & { readonly digest?: string; readonly replaces?: string };
+export type OfferedRunbook = RunbookWithIncludes & {
+  readonly digest?: string;
+  readonly replaces?: string;
+  readonly isShipped?: true;
+};
 
 export type Measures = { readonly vitals: readonly Vital[]; readonly backups: readonly BackupFacts[] };
 

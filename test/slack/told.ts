@@ -26,6 +26,7 @@ export const WELL: ToldCluster = {
   serves: true,
   problems: [],
   doNot: [],
+  prohibitions: [],
   unknown: [],
   nodes: [toldNode("vault-0", "active"), toldNode("vault-1"), toldNode("vault-2")],
 };
@@ -40,5 +41,6 @@ export const SEALED: ToldCluster = {
   serves: false,
   problems: [toldProblem(IS_SEALED, { detail: "1 of 3 key shares entered" })],
   doNot: ["Do not restart vault-2: it would come back sealed."],
+  prohibitions: [{ remedies: ["restart"], acts: "restart vault-2", why: "it would come back sealed" }],
   nodes: [...WELL.nodes.slice(0, 2), toldNode("vault-2", "sealed", "seal shamir: 1 of 3 key shares entered")],
 };

@@ -35,6 +35,7 @@ export const kubernetesRestartPod = defineAction({
   summary: "Evict a node's pod, so that it is recreated",
   danger: "disruptive",
   effect: "once",
+  remedy: "restart",
   input: Input,
   output: z.object({ evicted: z.string().describe("The name of the pod.") }),
   policy: mergePolicy([...RAFT_VIEW_POLICY, ...DIAGNOSIS_POLICY]),

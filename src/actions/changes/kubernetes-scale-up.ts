@@ -20,6 +20,7 @@ export const kubernetesScaleUp = defineAction({
   summary: "Start nodes by scaling the StatefulSet up",
   danger: "disruptive",
   effect: "once",
+  remedy: "start",
   input: z.strictObject({
     replicas: z.int().min(1).max(99).describe("How many pods it should have."),
     emptied: z

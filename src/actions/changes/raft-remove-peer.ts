@@ -43,6 +43,7 @@ export const raftRemovePeer = defineAction({
   summary: "Remove a dead member from raft",
   danger: "destructive",
   effect: "once",
+  remedy: "remove",
   input: z.strictObject({
     node: z.string().describe("The name of a configured node, or the raft id of a member that is not configured."),
     running: z

@@ -36,6 +36,7 @@ export const stepDown = defineAction({
   summary: "Make the active node step down",
   danger: "disruptive",
   effect: "once",
+  remedy: "step-down",
   input: z.strictObject({
     node: z.string().describe("The configured name of the active node. The call is refused if another node is active."),
   }),

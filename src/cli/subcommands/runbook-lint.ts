@@ -8,6 +8,7 @@ import type { Finding } from "../../lib/finding.ts";
 import { builtinRunbooks, packageVersion } from "../../lib/package/files.ts";
 import { ownText } from "../../runbook/catalog/lint-files.ts";
 import { loadCatalog, type LoadedCatalog } from "../../runbook/catalog/load.ts";
+import { remedyHints, undeclaredRemedy } from "../../runbook/inferred-remedies.ts";
 import { rules } from "../../runbook/lint.ts";
 import { conditionsInText, hintsFor } from "../../runbook/upgrade/texts.ts";
 import { EXIT, reportFindings, type Io } from "../io.ts";
@@ -32,9 +33,11 @@ export async function runbookLint(
   const good = loaded.reduce((sum, catalog) => sum + catalog.runbooks.size, 0);
   const hints = loaded
     .flatMap(({ runbooks }) => [...runbooks.values()])
-    .flatMap((entry) => (entry.extends === undefined ? hintsFor({ ...entry, text: ownText(entry.text) }) : []));
+    .flatMap((entry) => (entry.extends === undefined ? [{ ...entry, text: ownText(entry.text) }] : []))
+    .flatMap((entry) => [...remedyHints(entry), ...hintsFor(entry)]);
   const all = [...hints, ...findings];
-  if (format === "sarif") io.out(sarifLog(all, { version: packageVersion(), rules: [...rules, conditionsInText] }));
+  if (format === "sarif")
+    io.out(sarifLog(all, { version: packageVersion(), rules: [...rules, conditionsInText, undeclaredRemedy] }));
   else reportFindings(io, all, format === "json");
   if (format === "text") for (const line of await replacements(loaded)) io.out(line);
   if (format === "text") io.out(`${good} runbook(s) good, ${findings.length} finding(s)`);

@@ -1,5 +1,6 @@
 import type { Danger } from "../../lib/danger.ts";
 import { formatDuration } from "../../lib/duration.ts";
+import type { Remedy } from "../../lib/remedy.ts";
 import { marksOf } from "../../runbook/assembly/marks.ts";
 import { chainOf, type Chain, type Vocabulary } from "../../runbook/expression/in-words.ts";
 import { references } from "../../runbook/expression/syntax-tree.ts";
@@ -16,7 +17,7 @@ type Summarised = {
 /** What the flow needs to know of checks and actions. Their registry has this shape. */
 export type Summaries = {
   readonly checks: ReadonlyMap<string, Summarised>;
-  readonly actions: ReadonlyMap<string, Summarised & { readonly danger: Danger }>;
+  readonly actions: ReadonlyMap<string, Summarised & { readonly danger: Danger; readonly remedy?: Remedy }>;
 };
 
 /** A step with the number that people see: `4`, or `4.2` inside a loop or an include. */

@@ -1,5 +1,6 @@
 import type { Danger } from "../../lib/danger.ts";
 import { formatDuration } from "../../lib/duration.ts";
+import type { Remedy } from "../../lib/remedy.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import type { Site } from "../../lib/site.ts";
 import { conditionWords, previewTemplate, valueWords } from "../../runbook/expression/in-words.ts";
@@ -52,6 +53,8 @@ export type FlowStep = {
   readonly does: readonly string[];
   /** The check or action that it names, with its inputs. */
   readonly call?: string;
+  /** What its action does to nodes. */
+  readonly remedy?: Remedy;
   readonly gate?: GateTerms & { readonly danger: Danger; readonly says: string };
   /** `outcome` is missing if only an included runbook ends. */
   readonly end?: { readonly outcome?: "resolved" | "stopped"; readonly says: string };
@@ -184,7 +187,7 @@ function tellSteps(steps: readonly NumberedStep[], around: Context): readonly Fl
 }
 
 type Told = Pick<FlowStep, "does"> &
-  Partial<Pick<FlowStep, "call" | "gate" | "end" | "includes" | "meanings" | "texts" | "steps">>;
+  Partial<Pick<FlowStep, "call" | "remedy" | "gate" | "end" | "includes" | "meanings" | "texts" | "steps">>;
 
 function withFailure({ onFailure }: Step, told: Told): Told {
   if (onFailure === "ask") return told;
@@ -276,10 +279,10 @@ function tellAction(step: DoStep, context: Context): Told {
     call: callWords(step.do, step.with, context),
     texts: text("Shows", step.shows, context),
   };
-  const danger = context.summaries.actions.get(step.do)?.danger;
+  const { danger, remedy } = context.summaries.actions.get(step.do) ?? {};
   if (danger === undefined) return told;
   const terms = gateTerms(danger, step.gate);
-  return { ...told, gate: { danger, ...terms, says: gateWords(terms) } };
+  return { ...told, ...(remedy && { remedy }), gate: { danger, ...terms, says: gateWords(terms) } };
 }
 
 function tellManual({ manual, commands, watch }: ManualStep, context: Context): Told {

@@ -1,9 +1,10 @@
 import type { ToldCluster, ToldProblem } from "../../diagnosis/told-cluster.ts";
 import { html, type Html } from "../../lib/html.ts";
+import type { Remedy } from "../../lib/remedy.ts";
 import { runbookLink, stateChip, summaryOf, type ShownCluster } from "./cluster-panel.ts";
 import { inline, type Reader } from "./text.ts";
 
-type Brief = { readonly state: Html; readonly advice: Html | false } & Pick<ToldCluster, "doNot" | "hasOldData">;
+type Brief = { readonly state: Html; readonly advice: Html | false; readonly forbidden: readonly Remedy[] };
 
 type Subject = { readonly runbook: string; readonly node: string | undefined };
 
@@ -16,18 +17,25 @@ export function clusterBrief(clusters: readonly ShownCluster[], { mayRead }: Rea
     .map(({ told }) => (mayRead ? told : summaryOf(told)))
     .toSorted((left, right) => WORST_FIRST.indexOf(left.condition) - WORST_FIRST.indexOf(right.condition));
   const [worst] = all;
-  if (worst === undefined) return { state: html``, advice: false, doNot: [] };
+  if (worst === undefined) return { state: html``, advice: false, forbidden: [] };
   const problem = mainProblem(worst, subject);
-  const { cluster, doNot, problems, upgrade } = worst;
+  const { cluster, doNot, prohibitions, problems, upgrade } = worst;
   const state = html`<p id="state">${all.slice(0, MOST_CLUSTERS).map((told) => html`<b>${told.cluster}</b> ${stateChip(told)} `)}${all.length > MOST_CLUSTERS && `and ${all.length - MOST_CLUSTERS} more`}</p>
     ${problem && html`<p><b>${inline(problem.says)}</b>${problem.runbook !== subject.runbook && runbookLink(problem, cluster)}${problems.length > 1 && html` <span class="soft">And ${problems.length - 1} more below.</span>`}</p>`}
     ${upgrade !== undefined && html`<p>${upgrade}</p>`}`;
   // With several prohibitions, their reasons would fill the screen. The list of all problems has them.
-  const warnings = doNot.length > 1 ? doNot.map((line) => line.replace(/: .*/su, ".")) : doNot;
+  const warnings = prohibitions.length > 1 ? prohibitions.map(({ acts }) => `Do not ${acts}.`) : doNot;
   const advice =
     problem !== undefined &&
     html`<p>${inline(problem.helps)}</p>${warnings.length > 0 && html`<p><b>${inline(warnings.join(" "))}</b></p>`}`;
-  return { state, advice, doNot: all.flatMap((told) => told.doNot), hasOldData: all.some((told) => told.hasOldData) };
+  return { state, advice, forbidden: all.flatMap(forbiddenRemedies) };
+}
+
+/** These bring a node back with the data that it has. */
+const KEEP_DATA: readonly Remedy[] = ["start", "restart", "unseal"];
+
+function forbiddenRemedies({ prohibitions, hasOldData }: ToldCluster): readonly Remedy[] {
+  return [...prohibitions.flatMap(({ remedies }) => remedies), ...(hasOldData === true ? KEEP_DATA : [])];
 }
 
 /** The page's own problem, unless the cluster was sealed on purpose or another problem is more severe. */

@@ -1,6 +1,10 @@
-import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
 import { html, type Html } from "../../lib/html.ts";
+import type { ManualRemedy } from "../../lib/manual-remedy.ts";
+import type { Remedy } from "../../lib/remedy.ts";
 import { cleanText, formatWritten } from "../../runbook/formatting.ts";
+import { inferRemedies, inferTemplateRemedies } from "../../runbook/inferred-remedies.ts";
+import type { Step } from "../../runbook/schema.ts";
+import { stepAtPath } from "../../runbook/steps.ts";
 import { flatten, type Flow, type FlowStep } from "../../runs/engine/flow.ts";
 import type { Start } from "./start-form.ts";
 import { inline, prose } from "./text.ts";
@@ -8,36 +12,38 @@ import { inline, prose } from "./text.ts";
 const MOST_STEPS = 5;
 const MOST_WORDS = 90;
 
-/** The remedies that the diagnosis can forbid, as a text asks for them. */
-const REMEDIES = [/(?<!auto-)\bunseal\b/iu, /\brestart\b/iu, /\bremove\b/iu, /step.down/iu, /HUP\b/u, /peers[.]json/u];
+/** The prohibitions that stand against each kind of manual step. */
+const STEP_REMEDIES: Readonly<Record<ManualRemedy, readonly Remedy[]>> = {
+  restart: ["restart"],
+  stop: ["restart"],
+  wipe: ["restart", "remove"],
+  unseal: ["unseal"],
+  "peers.json": ["peers.json"],
+};
 
-/** Whatever brings a node back with the data that it has. */
-const START = /\b(?:re)?start (?!the runbook)|\bbring .*\bback\b|(?<!auto-)\bunseal\b/iu;
+type Line = { readonly text: string; readonly drawn: Html; readonly remedies: readonly Remedy[] };
 
-type Line = { readonly text: string; readonly drawn: Html };
-
-/** The runbook's `byHand`, or else an outline of its steps. It is withheld if it asks for what `doNot` forbids. */
-export function shortProcedure(
-  start: Start,
-  flow: Flow,
-  { doNot, hasOldData }: Pick<ToldCluster, "doNot" | "hasOldData">,
-): Html {
+/** The runbook's `byHand`, or else an outline of its steps. It is withheld if it asks for a forbidden remedy. */
+export function shortProcedure(start: Start, flow: Flow, forbidden: readonly Remedy[]): Html {
   const { byHand } = start.entry.runbook;
-  const all = byHand?.map((line) => written(line, start)) ?? outline(flow);
+  const all =
+    byHand?.map((line): Line =>
+      typeof line === "string"
+        ? { ...written(line, start), remedies: inferRemedies(line) }
+        : { ...written(line.say, start), remedies: [line.remedy ?? []].flat() },
+    ) ?? outline(flow, start);
   let words = 0;
   const shown = byHand
     ? all
     : all.slice(0, MOST_STEPS).filter(({ text }) => (words += text.split(/\s+/u).length) <= MOST_WORDS);
-  const forbidden = REMEDIES.filter((remedy) => doNot.some((line) => remedy.test(line.split(": ")[0] ?? "")));
-  const asked = shown.map(({ text }) => text.replaceAll(/\bDo not .*?(?:[.] |$)/gu, "")).join("\n");
-  if (forbidden.some((remedy) => remedy.test(asked)) || (hasOldData === true && START.test(asked)))
+  if (shown.some(({ remedies }) => remedies.some((remedy) => forbidden.includes(remedy))))
     return html`<section><h2>By hand</h2><p>The usual procedure is not safe now. Follow the advice above.</p></section>`;
   return html`<section><h2>${byHand ? "By hand" : "In short"}</h2><ol>${shown.map(({ drawn }) => html`<li>${drawn}</li>`)}</ol>
     ${all.length > shown.length && html`<p class="soft">And ${all.length - shown.length} more under "All steps".</p>`}</section>`;
 }
 
 /** A link's values end up in commands, so only plain names and addresses are filled in. */
-function written(line: string, { entry: { runbook }, prepared: { inputs, cluster } }: Start): Line {
+function written(line: string, { entry: { runbook }, prepared: { inputs, cluster } }: Start): Omit<Line, "remedies"> {
   const node = cluster?.nodes.find(({ name }) =>
     Object.entries(runbook.inputs).some(([input, { type }]) => type === "node" && inputs[input] === name),
   );
@@ -50,20 +56,33 @@ function written(line: string, { entry: { runbook }, prepared: { inputs, cluster
 }
 
 /** What people and actions do; for a runbook that only reads, its checks. */
-function outline({ steps }: Flow): readonly Line[] {
+function outline({ steps }: Flow, { entry }: Start): readonly Line[] {
   const all = flatten(steps);
   const conditional = new Set(flatten(all.filter(({ onlyIf }) => onlyIf !== undefined)));
   const work = all.filter(({ kind }) => kind === "manual" || kind === "do");
-  return (work.length > 0 ? work : steps).map((step) => outlined(step, conditional.has(step)));
+  return (work.length > 0 ? work : steps).map((step) => outlined(step, conditional.has(step), entry));
 }
 
 /** A command is never shown without its condition, and conditions are too long for this list. */
-function outlined({ title, texts }: FlowStep, isConditional: boolean): Line {
+function outlined({ path, title, texts, remedy }: FlowStep, isConditional: boolean, entry: Start["entry"]): Line {
   const parts = texts.filter(({ isCommand }) => isCommand).flatMap((each) => each.parts);
-  const commands = isConditional || parts.some(({ when }) => when !== undefined) ? [] : parts.map(({ text }) => text);
+  const commands = isConditional || parts.some(({ when }) => when !== undefined) ? [] : parts;
   const name = `${isConditional ? "Only in some cases: " : ""}${title}`;
+  const step = stepAtPath(entry, path);
+  const templates = [step?.title ?? title, ...commands.map(({ template }) => template)];
   return {
-    text: [name, ...commands].join("\n"),
-    drawn: html`${inline(name)}${commands.map((command) => html`<pre class="preview">${cleanText(command)}</pre>`)}`,
+    text: [name, ...commands.map(({ text }) => text)].join("\n"),
+    drawn: html`${inline(name)}${commands.map(({ text }) => html`<pre class="preview">${cleanText(text)}</pre>`)}`,
+    remedies: [
+      ...(remedy === undefined ? manualRemedies(step) : [remedy]),
+      ...(entry.isShipped ? [] : templates.flatMap(inferTemplateRemedies)),
+    ],
   };
+}
+
+/** A rebuild or an emergency stop is meant for a cluster in which much is forbidden. Its run guards each step. */
+function manualRemedies(step: Step | undefined): readonly Remedy[] {
+  if (step === undefined || !("manual" in step) || step.remedy === undefined) return [];
+  const { kind, outage } = step.remedy;
+  return outage === true && (kind === "stop" || kind === "wipe") ? [] : STEP_REMEDIES[kind];
 }

@@ -1,0 +1,91 @@
+import { expect, it } from "@jest/globals";
+import { declarations } from "../../src/app/core.ts";
+import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
+import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { builtinRunbooks } from "../../src/lib/package/files.ts";
+import { REMEDIES, type Remedy } from "../../src/lib/remedy.ts";
+import { loadCatalog } from "../../src/runbook/catalog/load.ts";
+import { remedyHints } from "../../src/runbook/inferred-remedies.ts";
+import { Runbook } from "../../src/runbook/schema.ts";
+import { flowOf } from "../../src/runs/engine/flow.ts";
+import { clusterBrief } from "../../src/web/pages/cluster-brief.ts";
+import { shortProcedure } from "../../src/web/pages/short-procedure.ts";
+import type { Start } from "../../src/web/pages/start-form.ts";
+import { judged, NOW } from "../diagnosis/seen.ts";
+
+type Entry = Start["entry"];
+
+const shipped = [...(await loadCatalog({ directory: builtinRunbooks, declarations })).runbooks.values()];
+
+function own(fields: object): Entry {
+  const header = { id: "own", title: "-", meaning: "-", impact: "-", verify: "-", escalate: "-" };
+  const body = { inputs: { host: { type: "string" } }, steps: [{ id: "work", manual: "-" }] };
+  return { runbook: Runbook.parse({ ...header, ...body, ...fields }), included: {} };
+}
+
+/** The remedies whose prohibition withholds the procedure. */
+function withheldBy(entry: Entry, inputs: Readonly<Record<string, string>> = {}): readonly Remedy[] {
+  const flow = flowOf(entry, declarations, inputs);
+  const start = { entry, prepared: { inputs } } as Start;
+  return REMEDIES.filter((remedy) => !shortProcedure(start, flow, [remedy]).text.includes("<li>"));
+}
+
+it.each([
+  [{ say: "Reboot the node", remedy: "restart" }, ["restart"]],
+  [{ say: "Open it again", remedy: ["unseal", "start"] }, ["unseal", "start"]],
+  [{ say: "Restart your browser" }, []],
+  ["Restart the node", ["restart"]],
+  ["Do not restart it. Send SIGHUP.", ["sighup"]],
+  ["Ping <host>", []],
+])("withholds the line %j while %j is forbidden", (line, remedies) => {
+  expect(withheldBy(own({ byHand: [line] }), { host: "restart" })).toEqual(remedies);
+});
+
+it.each([
+  [{ title: "Reboot it", manual: "-", remedy: { kind: "restart", node: "vault-0" } }, ["restart"]],
+  [{ title: "Hand over", do: "vault.step-down" }, ["step-down"]],
+  [{ title: "Patch it", manual: "-", commands: ["systemctl restart vault"] }, ["restart"]],
+  [{ title: '${"Unseal " + inputs.host}', manual: "-" }, ["unseal"]],
+  [{ title: "Ping ${inputs.host}", manual: "-", commands: ["ping ${inputs.host}"] }, []],
+])("withholds the outline of %j while %j is forbidden", (step, remedies) => {
+  expect(withheldBy(own({ steps: [{ id: "work", ...step }] }), { host: "restart" })).toEqual(remedies);
+});
+
+it("guards the shipped procedures by their declarations, whatever their wording", () => {
+  const guards = (wording?: string) =>
+    shipped.map((entry) => {
+      const reword = (key: string, value: unknown) => (key === "say" || key === "title" ? (wording ?? value) : value);
+      return [entry.runbook.id, withheldBy(JSON.parse(JSON.stringify(entry), reword) as Entry)] as const;
+    });
+  const asWritten = guards();
+
+  expect(shipped.flatMap(remedyHints)).toEqual([]);
+  expect(Object.fromEntries(asWritten)).toMatchObject({
+    "certificate-expiry": ["sighup"],
+    "emergency-seal": [],
+    "lost-member": ["remove"],
+    "lost-peer": ["start"],
+    "move-leader": ["step-down"],
+    "no-leader": ["unseal", "start"],
+    "restart-standbys": ["restart", "unseal"],
+    "sealed-node": ["unseal"],
+    upgrade: ["restart", "unseal"],
+  });
+  expect(guards("Proceed")).toEqual(asWritten);
+  expect(guards("Restart/unseal/remove/SIGHUP")).toEqual(asWritten);
+});
+
+it("does not take a node's name for a forbidden remedy", () => {
+  const clusters = PROBLEMS.slice(0, 1).map((base) => {
+    const problem = { ...base, needs: [], find: () => [{ node: "unseal-1", forbids: { restart: "-" } }] };
+    return { told: tellCluster(judged({}, { problem })), measures: undefined };
+  });
+  const { forbidden } = clusterBrief(clusters, { now: NOW, mayRead: true }, { runbook: "own", node: undefined });
+  expect(forbidden).toEqual(["restart"]);
+});
+
+it("gives a lint note at each plain line", () => {
+  const { runbook } = own({ byHand: [{ say: "Wait" }, "Reboot it"] });
+  const text = "byHand:\n  - say: Wait\n  - Reboot it\n";
+  expect(remedyHints({ file: "own.yaml", text, runbook })).toMatchObject([{ line: 3, level: "note" }]);
+});
