@@ -1,11 +1,12 @@
 # What is built: the same `dist` that `npm install` gives people, and the SBOM.
 FROM node:24-slim AS build
 WORKDIR /app
-COPY package.json package-lock.json .npmrc build.js shipped.js ./
+COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts --no-audit --no-fund
+COPY tools/build.js tools/shipped.js tools/
 COPY src src
-RUN node build.js
-RUN node shipped.js sbom > sbom.cdx.json
+RUN node tools/build.js
+RUN node tools/shipped.js sbom > sbom.cdx.json
 
 # The packages that are not bundled into `dist`.
 FROM node:24-slim AS packages

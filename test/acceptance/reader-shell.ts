@@ -56,7 +56,7 @@ export async function openReaderShell(): Promise<ReaderShell> {
   };
   const run: ReaderShell["run"] = async (line, { cwd = home, until } = {}) => await runBash(line, cwd, env, until);
   await prepare(run, [
-    "node checkout/build.js",
+    "node checkout/tools/build.js",
     "vault auth enable approle",
     `vault audit enable file file_path=${join(home, "audit.log")}`,
     "vault token create -field=token_accessor > leaked-accessor.txt",

@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { packageRoot } from "../../src/lib/package/files.ts";
 
 const build = async (...args: readonly string[]): Promise<unknown> =>
-  await promisify(execFile)(process.execPath, [join(packageRoot, "build.js"), ...args]);
+  await promisify(execFile)(process.execPath, [join(packageRoot, "tools/build.js"), ...args]);
 
 let building: Promise<unknown> | undefined;
 
@@ -40,7 +40,8 @@ export async function buildRelease(commit: string): Promise<string> {
     );
     await run("tar", ["-xf", "source.tar", "--exclude=test"], { cwd });
     await symlink(await realpath(join(packageRoot, "node_modules")), join(cwd, "node_modules"));
-    await run(process.execPath, ["build.js"], { cwd });
+    // Up to 1.1.0 the script is in the root.
+    await run(process.execPath, [existsSync(join(cwd, "build.js")) ? "build.js" : "tools/build.js"], { cwd });
     await writeFile(join(cwd, "built"), "");
   }
   return join(folder, "dist/main.js");

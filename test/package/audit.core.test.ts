@@ -18,7 +18,7 @@ async function audit(advised: string) {
     });
   });
   const env = { ...process.env, npm_config_registry: registry.endpoint, npm_config_noproxy: "127.0.0.1" };
-  const { code = 0, stdout } = await promisify(execFile)(process.execPath, ["shipped.js", "audit"], {
+  const { code = 0, stdout } = await promisify(execFile)(process.execPath, ["tools/shipped.js", "audit"], {
     cwd: packageRoot,
     env,
   }).catch((error) => error);

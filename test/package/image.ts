@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { cp, mkdir, readFile, symlink, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { parseDockerfile, type Instruction } from "./read-dockerfile.ts";
 
@@ -89,7 +89,7 @@ async function copyInto(
     for (const source of sources)
       await cp(
         join(from === undefined ? root : (stages.get(from) ?? from), source.replace(/^\/app\//u, "")),
-        join(app, target === "./" ? source : target),
+        join(app, target, target.endsWith("/") ? basename(source) : ""),
         { recursive: true, verbatimSymlinks: true },
       );
   }

@@ -26,7 +26,7 @@ describe("the package that people install", () => {
   let packed: readonly string[] = [];
 
   beforeAll(async () => {
-    await run(process.execPath, ["build.js"], { cwd: packageRoot });
+    await run(process.execPath, ["tools/build.js"], { cwd: packageRoot });
     const { stdout } = await run("npm", ["pack", "--dry-run", "--ignore-scripts", "--json"], { cwd: packageRoot });
     const [{ files }] = JSON.parse(stdout) as [{ files: readonly { path: string }[] }];
     packed = files.map(({ path }) => path);

@@ -6,7 +6,7 @@ import { root } from "./planted-tree.ts";
 /** The top level holds the product, and beside it only what a tool looks for there. */
 const EXPECTED = {
   product: ["README.md", "alerts", "docs", "helm", "package.json", "runbooks", "src", "test", "tsconfig.json"],
-  people: ["ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "LICENSE", "SECURITY.md"],
+  people: ["CHANGELOG.md", "LICENSE"],
   tools: [
     ".ci",
     ".dependency-cruiser.js",
@@ -18,13 +18,7 @@ const EXPECTED = {
     ".prettierignore",
     ".prettierrc.json",
     "Dockerfile",
-    "build.js",
-    "jest.config.js",
-    "knip.jsonc",
     "package-lock.json",
-    "prepare.js",
-    "shipped.js",
-    "stryker.config.js",
     "tools",
   ],
 };

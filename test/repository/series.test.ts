@@ -79,7 +79,7 @@ describe("the series of the exporter", () => {
   });
 
   it("that the README, ARCHITECTURE, the chart and the changelog name are all emitted", async () => {
-    const files = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "helm/sealwatch/README.md"];
+    const files = ["README.md", "docs/ARCHITECTURE.md", "CHANGELOG.md", "helm/sealwatch/README.md"];
     const texts = await Promise.all(files.map(async (file) => await readFile(join(root, file), "utf8")));
     const named = texts.flatMap(namesIn).filter((name) => !NOT_SERIES.has(name) && !name.endsWith("_"));
 

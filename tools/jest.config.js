@@ -1,8 +1,12 @@
 import { availableParallelism } from "node:os";
-import { FULL_RUN } from "./test/support/tiers.ts";
+import { join } from "node:path";
+import { FULL_RUN } from "../test/support/tiers.ts";
+
+const rootDir = join(import.meta.dirname, "..");
 
 /** Node loads the modules and strips their types. That uses Jest's internals, so package.json pins its version. */
 const shared = {
+  rootDir,
   testEnvironment: "<rootDir>/test/support/jest/environment.js",
   runtime: "<rootDir>/test/support/jest/runtime.js",
   runner: "<rootDir>/test/support/jest/runner.js",
@@ -11,6 +15,7 @@ const shared = {
 };
 
 export default {
+  rootDir,
   projects: [
     { ...shared, displayName: "unit", testMatch: ["**/*.test.ts", "!**/*.{core,slow}.test.ts"] },
     { ...shared, displayName: "core", testMatch: ["**/*.core.test.ts"] },

@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 
-const root = import.meta.dirname;
+const root = join(import.meta.dirname, "..");
 const { env } = process;
 const isGlobal = env.npm_config_global === "true" || env.npm_config_location === "global";
 

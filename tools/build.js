@@ -4,7 +4,7 @@
  * `node_modules`, so the sources cannot be installed as they are. Files that are read or started at run time are found
  * through src/lib/package/files.ts.
  *
- * `node build.js FILE FOLDER` bundles only that file, in the same way: a bench must load what the program loads.
+ * `node tools/build.js FILE FOLDER` bundles only that file, in the same way: a bench must load what the program loads.
  */
 import { execFile } from "node:child_process";
 import { cp, readdir, readFile, rm, writeFile } from "node:fs/promises";
@@ -13,7 +13,7 @@ import { basename, dirname, extname, join, relative, sep } from "node:path";
 import { promisify } from "node:util";
 import { build } from "rolldown";
 
-const root = import.meta.dirname;
+const root = join(import.meta.dirname, "..");
 const src = join(root, "src");
 const dist = join(root, "dist");
 const files = (await readdir(src, { recursive: true, withFileTypes: true }))

@@ -1,5 +1,5 @@
 /*
- * node shipped.js audit|sbom: `npm audit`, or an SBOM (CycloneDX), of the packages that reach people: those that npm
+ * node tools/shipped.js audit|sbom: `npm audit`, or an SBOM (CycloneDX), of the packages that reach people: those that npm
  * installs, and those that build.js bundles. To npm the latter are for development, so `--omit=dev` would miss them.
  * `audit` needs only the lock file; `sbom` needs `npm ci`, with its build.
  */
@@ -8,7 +8,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-const root = import.meta.dirname;
+const root = join(import.meta.dirname, "..");
 const readJson = (path) => JSON.parse(readFileSync(join(root, path), "utf8"));
 const manifest = readJson("package.json");
 
@@ -68,6 +68,6 @@ else if (task === "sbom") {
   const whole = npm(["sbom", "--sbom-format=cyclonedx", "--sbom-type=application"], "pipe");
   if (whole !== undefined) process.stdout.write(`${JSON.stringify(cutDown(JSON.parse(whole)), undefined, 2)}\n`);
 } else {
-  process.stderr.write("usage: node shipped.js audit|sbom\n");
+  process.stderr.write("usage: node tools/shipped.js audit|sbom\n");
   process.exitCode = 2;
 }
