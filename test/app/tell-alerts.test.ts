@@ -59,6 +59,7 @@ describe("redrawAlerts", () => {
 
   it("lets the reload go on when the store cannot be asked", async () => {
     const alerts = { firing: async () => await Promise.reject(new Error("no disk")) };
-    await redrawAlerts({ alerts, slack: { publishAlert: () => {} }, logger: silentLogger });
+    const redrawn = redrawAlerts({ alerts, slack: { publishAlert: () => {} }, logger: silentLogger });
+await expect(redrawn).resolves.toBeUndefined();
   });
 });

@@ -1,10 +1,11 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Action, ActionContext, Check, Values } from "../../src/actions/action.ts";
 import { PERMITTED_POLICY } from "../../src/actions/shared/preconditions.ts";
-import { FailureError } from "../../src/lib/failure.ts";
+import { FailureError, type FailureReason } from "../../src/lib/failure.ts";
 import { compileExpression } from "../../src/runbook/expression/compile-expression.ts";
 import { evaluate } from "../../src/runbook/expression/evaluate.ts";
 import { zodObjectType, type ValueType } from "../../src/runbook/expression/types.ts";
+import { isActive } from "../actions/fake-changes.ts";
 import {
   createFakeCluster,
   FAKE_STATES,
@@ -13,6 +14,7 @@ import {
   type FakeState,
 } from "../actions/fake-cluster.ts";
 import { createFakeServices } from "../actions/fake-services.ts";
+import { forEachCase } from "../support/cases.ts";
 import { exampleOf, targetOf } from "./action-examples.ts";
 import { judgeWithoutNamespaces } from "./judge-policy.ts";
 
@@ -33,20 +35,42 @@ const WORLDS: readonly { readonly name: string; readonly states: readonly FakeSt
   { name: `all nodes are ${state}`, states: [state, state, state] },
 ]);
 
+const REASON_BY_STATE: Partial<Record<FakeState, FailureReason>> = {
+  sealed: "sealed",
+  uninitialized: "sealed",
+  removed: "sealed",
+  unreachable: "unreachable",
+  expired: "unreachable",
+  frozen: "timeout",
+  denied: "denied",
+  garbage: "invalid-answer",
+  limited: "rate-limited",
+};
+
+/** The reasons for which a call may fail while the nodes are in these states. A healthy cluster has none. */
+function possibleReasons(states: readonly FakeState[]): readonly FailureReason[] {
+  const reasons = states.flatMap((state) => REASON_BY_STATE[state] ?? []);
+  return states.filter((state) => isActive({ state })).length === 1 ? reasons : [...reasons, "no-leader"];
+}
+
 /** Says what every check keeps: its declared policy, no change, an end when asked for, a result or a failure in every state. */
 export function checkContract(check: Check): void {
   const input = exampleOf(check);
   contract(check, [{ name: "read", changes: false, ask: async (context) => await check.read(context, input) }]);
 
-  it.each(WORLDS)("gives just its declared outputs when $name", async ({ states }) => {
-    const answer = await settle(check.read(contextOf(createFakeCluster(states)), input));
-    if (answer instanceof FailureError) return;
-    expect(Object.keys(answer as object).sort()).toEqual(Object.keys(check.output.shape).sort());
-    expect(JSON.parse(JSON.stringify(answer))).toEqual(answer);
-    if (!check.name.includes(".")) return;
-    const sentence = check.sentence?.(answer as Values, input);
-    expect(sentence).toMatch(/^\S.{5,}/u);
-    expect(sentence).not.toMatch(/undefined|NaN|\[object|: [.]|[^.][.]{2}$/u);
+  it("gives just its declared outputs and a sentence in every cluster state that it can read", async () => {
+    const results: { name: string; result: Values }[] = [];
+    for (const { name, states } of WORLDS) {
+      const result = await settle(check.read(contextOf(createFakeCluster(states)), input));
+      if (!(result instanceof FailureError)) results.push({ name, result: result as Values });
+    }
+    await forEachCase(results, ({ result }) => {
+      expect(Object.keys(result).sort()).toEqual(Object.keys(check.output.shape).sort());
+      expect(JSON.parse(JSON.stringify(result))).toEqual(result);
+      const sentence = check.sentence?.(result, input);
+      expect(sentence).toMatch(/^\S.{5,}/u);
+      expect(sentence).not.toMatch(/undefined|NaN|\[object|: [.]|[^.][.]{2}$/u);
+    });
   });
 
   it("gives a result when the cluster is well", async () => {
@@ -110,13 +134,14 @@ export function actionContract(action: Action): void {
     expect(judgeWithoutNamespaces(action.grants, needed)).toEqual({ uncovered: [], unused: [] });
   });
 
-  it.each(WORLDS)("judges by the same values when read twice and $name", async ({ states }) => {
+  it("judges by the same values when read twice, in every cluster state", async () => { await forEachCase(WORLDS, async ({ states }) => {
     const fake = createFakeCluster(states);
     const before = await settle(action.preconditions(contextOf(fake), input));
     fake.progress();
     const after = await settle(action.preconditions(contextOf(fake), input));
     expect(after).toEqual(before);
   });
+});
 
   it("explains the call, its cost and its proof, naming the target", () => {
     const { call, cost, proof } = action.explain(input);
@@ -139,8 +164,7 @@ function contract(subject: Check | Action, asks: readonly Ask[]): void {
     expect(judgeWithoutNamespaces(subject.policy, needed)).toEqual({ uncovered: [], unused: [] });
   });
 
-  it("refuses a node that is not configured", async () => {
-    if (!("node" in subject.input.shape)) return;
+  if ("node" in subject.input.shape) it("refuses a node that is not configured", async () => {
     const context = contextOf(createFakeCluster(["active"]));
     // After the removal of a member that was no configured node, its name is rightly nowhere.
     const refusing = asks.filter(({ name }) => subject.name !== "vault.raft-remove-peer" || name !== "probe");
@@ -155,15 +179,19 @@ function contract(subject: Check | Action, asks: readonly Ask[]): void {
   });
 
   describe.each(asks)("$name", ({ ask, changes }) => {
-    it.each(WORLDS)("gives a result or a failure when $name", async ({ states }) => {
+    it("gives a result, or a failure that the cluster state explains, in every cluster state", async () => { await forEachCase(WORLDS, async ({ states }) => {
       const fake = createFakeCluster(states);
       const answer = await settle(ask(contextOf(fake)));
-      expect(answer instanceof Error ? answer.constructor : FailureError).toBe(FailureError);
+      if (answer instanceof Error) {
+        expect(answer).toBeInstanceOf(FailureError);
+        expect(possibleReasons(states)).toContain((answer as FailureError).reason);
+      }
       const changed = fake.calls.filter(changesSomething);
       if (!changes) expect(changed).toEqual([]);
       // A whole cluster is sealed node by node; nobody is called twice.
       else expect(new Set(changed.map(({ node, path }) => `${node} ${path}`)).size).toBe(changed.length);
     });
+});
 
     it("hands its signal to every call", async () => {
       const fake = createFakeCluster(["active", "standby", "unreachable"]);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { gauge, withValue, type Collector } from "../../src/exporter/collector.ts";
 import { createNodeCollector } from "../../src/exporter/collectors/node.ts";
+import { positionOf } from "../support/position.ts";
 import { fakeCluster } from "./fake-cluster.ts";
 import { serve } from "./serve.ts";
 
@@ -41,7 +42,7 @@ describe("a page with Vault's own metrics", () => {
     const page = await (await fetch(`${served.url}/metrics`)).text();
 
     expect(page.startsWith("# HELP vault_core_")).toBe(true);
-    expect(page.indexOf("vault_expire_num_leases{")).toBeLessThan(page.indexOf("sealwatch_"));
+    expect(positionOf(page, "vault_expire_num_leases{")).toBeLessThan(positionOf(page, "sealwatch_"));
     expect(page).toContain(`sealwatch_leases{vault_cluster="prod"} 42\n`);
     expect(page).toContain(`sealwatch_passthrough_success{vault_cluster="prod",vault_node="vault-0"} 1\n`);
     expect(page).toContain("process_cpu_user_seconds_total ");

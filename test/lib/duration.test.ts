@@ -31,7 +31,7 @@ describe("parseDuration", () => {
   });
 
   it("never throws", () => {
-    fc.assert(fc.property(fc.string(), (text) => ["number", "undefined"].includes(typeof parseDuration(text))));
+    fc.assert(fc.property(fc.string(), (text) => expect(["number", "undefined"]).toContain(typeof parseDuration(text))));
   });
 });
 

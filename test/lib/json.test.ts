@@ -35,7 +35,7 @@ describe("canonicalJson", () => {
   });
 
   it("is one text for equal values, in whatever order their keys were set", () => {
-    fc.assert(fc.property(anyJson, (value) => canonicalJson(reversed(value)) === canonicalJson(value)));
+    fc.assert(fc.property(anyJson, (value) => expect(canonicalJson(reversed(value))).toBe(canonicalJson(value))));
   });
 
   it("is two texts for two values", () => {

@@ -11,6 +11,7 @@ import { lintRunbook } from "../../src/runbook/lint.ts";
 import type { Runbook, Step } from "../../src/runbook/schema.ts";
 import { allSteps } from "../../src/runbook/steps.ts";
 import { countConditionsInTexts } from "../runbook/upgrade/count-conditions.ts";
+import { positionOf } from "../support/position.ts";
 import { readShipped } from "../support/shipped-runbook.ts";
 
 const folder = new URL("../../runbooks/", import.meta.url);
@@ -76,6 +77,7 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
 
 /** What these steps must be permitted. Without a token the diagnosis says what it does not know, so it needs nothing. */
 function policyNeeded(runbook: Runbook): ReturnType<typeof policyFor> {
+  expect(runbook.steps).not.toEqual([]);
   const withoutDiagnosis = [...checks].map(([name, check]) => {
     const policy = name === "vault.survivors" ? MEMBERS_POLICY : name.startsWith("cluster.") ? [] : check.policy;
     return [name, { ...check, policy: policy.filter(isRequired) }] as const;
@@ -176,14 +178,14 @@ describe("the runbooks", () => {
 
   it("need no token in sealed-node until the node is unsealed again, but for what it goes on without", () => {
     const { steps, ...rest } = runbook("sealed-node");
-    const before = steps.slice(0, steps.findIndex(({ id }) => id === "unsealed") + 1);
+    const before = steps.slice(0, stepIndex(steps, "unsealed") + 1);
     const needed = before.filter(({ onFailure }) => onFailure !== "continue");
     expect(policyNeeded({ ...rest, steps: needed })).toEqual([]);
   });
 
   it("need no token in kms-unavailable until all nodes are unsealed again, but for what it goes on without and what it watches", () => {
     const { steps, ...rest } = runbook("kms-unavailable");
-    const before = steps.slice(0, steps.findIndex(({ id }) => id === "end") + 1);
+    const before = steps.slice(0, stepIndex(steps, "end") + 1);
     // These two are there only when the metric could be read.
     const needed = before.filter(({ id, onFailure }) => onFailure !== "continue" && id !== "heals" && id !== "agrees");
     // The eviction asks raft only about a node that does not answer, and people can skip it.
@@ -199,7 +201,7 @@ describe("the runbooks", () => {
 
   it("need no token in lost-peer to learn that nobody leads or that the node answers", () => {
     const { steps, ...rest } = runbook("lost-peer");
-    const before = steps.slice(0, steps.findIndex(({ id }) => id === "silent") + 1);
+    const before = steps.slice(0, stepIndex(steps, "silent") + 1);
     expect(policyNeeded({ ...rest, steps: before })).toEqual([]);
   });
 
@@ -207,7 +209,7 @@ describe("the runbooks", () => {
     const { steps, ...rest } = runbook("no-leader");
     const before = steps.slice(
       0,
-      steps.findIndex(({ id }) => id === "step_down"),
+      stepIndex(steps, "step_down"),
     );
     expect(policyNeeded({ ...rest, steps: before }).map(({ path }) => path)).toEqual([
       "sys/host-info",
@@ -300,15 +302,14 @@ describe("the runbooks", () => {
 
   it("need no token in rebuild-from-snapshot until the node has shown that it is the old cluster", () => {
     const { steps, ...rest } = runbook("rebuild-from-snapshot");
-    const before = steps.slice(0, steps.findIndex(({ id }) => id === "same") + 1);
-    expect(before).not.toEqual([]);
+    const before = steps.slice(0, stepIndex(steps, "same") + 1);
     expect(policyNeeded({ ...rest, steps: before })).toEqual([]);
   });
 
   it("stop nothing in rollback-upgrade before the snapshot was read and the loss was typed", () => {
     const order = runbook("rollback-upgrade").steps.map(({ id }) => id);
-    const before = order.slice(0, order.indexOf("stop_all"));
-    expect(before.slice(before.indexOf("held"))).toEqual([
+    const before = order.slice(0, positionOf(order, "stop_all"));
+    expect(before.slice(positionOf(before, "held"))).toEqual([
       "held",
       "alone",
       "replication",
@@ -321,6 +322,11 @@ describe("the runbooks", () => {
     ]);
   });
 });
+
+function stepIndex(steps: readonly Step[], wanted: string): number {
+  const ids = steps.map(({ id }) => id);
+  return positionOf(ids, wanted);
+}
 
 /** The actions that a step may call, those of steps inside it too. */
 function actionsIn(step: Step): readonly string[] {

@@ -8,6 +8,7 @@ import { createWebRouter } from "../../src/web/router.ts";
 import type { WebOptions } from "../../src/web/routes/web.ts";
 import { startHttpServer, type HttpServer } from "../../src/web/server/server.ts";
 import { IS_SEALED, SEALED, toldProblem } from "../slack/told.ts";
+import { positionOf } from "../support/position.ts";
 import { fakeCluster, lookAt } from "./fake-cluster.ts";
 import {
   asking,
@@ -270,7 +271,7 @@ describe("a run's page", () => {
       "vault-2 is removed. Replace it",
       "Ended, resolved: every step is done",
     ];
-    const timeline = text.slice(text.indexOf("Timeline"));
+    const timeline = text.slice(positionOf(text, "Timeline"));
     const places = sentences.map((sentence) => timeline.indexOf(sentence));
     expect(places).not.toContain(-1);
     expect(places).toEqual(places.toSorted((left, right) => left - right));
@@ -499,7 +500,7 @@ describe("every page", () => {
         const query = `cluster=${encodeURIComponent(text)}`;
         for (const path of ["/", `/runbooks/lost-peer?${query}`, "/runs/R1", `/runs/${encodeURIComponent(text)}`]) {
           const { html } = await get(path);
-          const body = html.slice(html.indexOf("<main"), html.indexOf("</main>"));
+          const body = html.slice(positionOf(html, "<main"), positionOf(html, "</main>"));
           expect(body).not.toMatch(/<(?:script|img|!--|\/style)/u);
           expect(body.match(/<[^>]*>/gu)?.filter((tag) => / on\w+=/u.test(tag)) ?? []).toEqual([]);
         }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { terminalUser } from "../../../src/app/system.ts";
 import { main } from "../../../src/cli/main.ts";
+import { positionOf } from "../../support/position.ts";
 import { captureIo, call } from "../captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "../cluster-files.ts";
 
@@ -58,7 +59,7 @@ describe("sealwatch run --dry-run", () => {
     expect(err).toBe("");
     expect(code).toBe(1);
     expect(out).toContain("  Dry run: it only reads and plans, and changes nothing");
-    const plan = out.slice(out.indexOf("PLAN: "));
+    const plan = out.slice(positionOf(out, "PLAN: "));
     expect(plan).toMatch(/^PLAN: 1 call as things are now\n {2}1\. drop\n {5}call: {2}.*remove-peer/u);
     expect(plan).toContain("     gate:  destructive: 2 people must approve, each typing the cluster's name");
     expect(plan).toMatch(/now: {3}✔ /u);

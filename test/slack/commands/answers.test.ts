@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { ToldCluster } from "../../../src/diagnosis/told-cluster.ts";
+import { positionOf } from "../../support/position.ts";
 import { alertGroup, checked, finished, gateOpened, manualBegun, started, T0 } from "../timeline.ts";
 import { IS_SEALED, toldNode } from "../told.ts";
 import { clusterOf } from "../world.ts";
@@ -350,7 +351,7 @@ describe("/vault backup", () => {
     expect(answer).toContain("cannot list /b: &lt;!here&gt;");
     expect(answer).toContain("`staging` has no backup location configured");
     expect(answer).not.toContain("gone");
-    expect(answer.indexOf("*none*")).toBeLessThan(answer.indexOf("fresh"));
+    expect(positionOf(answer, "*none*")).toBeLessThan(positionOf(answer, "fresh"));
   });
 
   it("gives a report no size, and no green light while its job fails", async () => {
@@ -402,7 +403,7 @@ describe("/vault runbook", () => {
     await bot.alerts.put(alertGroup());
     const answer = await type(bot, "runbook");
     expect(answer).toContain("Firing: VaultNodeSealed");
-    expect(answer.indexOf('"stale-backup"')).toBeLessThan(answer.indexOf('"sealed-node"'));
+    expect(positionOf(answer, '"stale-backup"')).toBeLessThan(positionOf(answer, '"sealed-node"'));
     expect(answer).toContain('"value":"stale-backup"');
   });
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { alertCard, alertMessages, alertResolved, type AlertCard } from "../../../src/slack/draw/alert-card.ts";
 import { ACTIONS } from "../../../src/slack/ids.ts";
+import { positionOf } from "../../support/position.ts";
 import { ALERT, alertGroup, finished, gateOpened, started, T0 } from "../timeline.ts";
 import { actionsOf, loaded } from "./draw.ts";
 
@@ -93,7 +94,7 @@ describe("the card of an alert", () => {
     const text = textOf({ group: ofNodes(4) });
     expect(text).toContain("2 firing, 2 resolved");
     expect(text).toContain("*vault-0*\\n:red_circle: vault-0 is sealed");
-    expect(text.indexOf("*vault-2*")).toBeLessThan(text.indexOf("*vault-1*"));
+    expect(positionOf(text, "*vault-2*")).toBeLessThan(positionOf(text, "*vault-1*"));
   });
 
   it("of many nodes shows some and counts the rest", () => {

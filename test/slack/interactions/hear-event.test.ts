@@ -12,7 +12,7 @@ describe("events", () => {
   it("of a person who opens their Home make it true", async () => {
     await using world = await openWorld();
     await world.slack.event(home);
-    await world.slack.waitForHome("U0ALICE", () => true);
+    expect(await world.slack.waitForHome("U0ALICE", () => true)).toMatchObject({ type: "home" });
   });
 
   it("of another tab, and those that nobody asked for, do nothing", async () => {

@@ -105,6 +105,7 @@ describe("two replicas", () => {
     await world.time.pass(1000);
     await until(() => world.slack.messages().some(byKey("run:R1/note:0")));
     await silent.stop();
+    expect(world.slack.messages().filter(byKey("run:R1/note:0"))).toHaveLength(1);
   });
 
   it("leave what is due to whoever comes next when they stop: nothing is lost by a restart", async () => {

@@ -73,7 +73,8 @@ describe("the lane of edits", () => {
           lane.take(now);
           taken.push(now);
         }
-        return taken.every((from) => taken.filter((at) => at >= from && at < from + 60_000).length <= 40);
+        const perMinute = taken.map((from) => taken.filter((at) => at >= from && at < from + 60_000).length);
+expect(Math.max(...perMinute)).toBeLessThanOrEqual(40);
       }),
     );
   });

@@ -1,5 +1,6 @@
 import { ModernFakeTimers } from "@jest/fake-timers";
 import { ModuleMocker } from "jest-mock";
+import { tierOf } from "../tiers.ts";
 
 const TIMEOUT = Symbol.for("TEST_TIMEOUT_SYMBOL");
 
@@ -11,14 +12,21 @@ export default class ProcessEnvironment {
   fakeTimers = null;
   // oxlint-disable-next-line typescript/unbound-method -- it is put back, not called
   #before = { env: { ...process.env }, directory: process.cwd(), exit: process.exit, console: globalThis.console };
+  #requiresAssertions;
 
-  constructor({ projectConfig }) {
+  constructor({ projectConfig }, { testPath }) {
+    this.#requiresAssertions = tierOf(testPath) === "unit";
     this.fakeTimersModern = new ModernFakeTimers({ config: projectConfig, global: globalThis });
   }
 
   async setup() {
     // Jest maps positions to sources before it compiled them. Types are blanked out here, so V8's own positions are right.
     Reflect.deleteProperty(Error, "prepareStackTrace");
+  }
+
+  /** A quick test fails if it asserts nothing: after an early return, or in a loop over an empty list. */
+  handleTestEvent({ name }) {
+    if (name === "test_fn_start" && this.#requiresAssertions) globalThis.expect.hasAssertions();
   }
 
   async teardown() {

@@ -4,6 +4,7 @@ import { evaluate } from "../../../src/runbook/expression/evaluate.ts";
 import { FUNCTIONS, METHODS } from "../../../src/runbook/expression/syntax-tree.ts";
 import { referencePage } from "../../../tools/docs/reference-page.ts";
 import { runbookJsonSchema } from "../../../tools/docs/runbook-schema.ts";
+import { positionOf } from "../../support/position.ts";
 
 const page = referencePage();
 const lines = page.split("\n");
@@ -48,7 +49,7 @@ describe("the runbook reference", () => {
   });
 
   it("has examples that give what it says", () => {
-    const section = page.slice(page.indexOf("| example |"), page.indexOf("## Limits"));
+    const section = page.slice(positionOf(page, "| example |"), positionOf(page, "## Limits"));
     const examples = [...section.matchAll(/^\| `(.+?)` \| `(.+?)` \|/gmu)].map(([, source = "", gives]) => ({
       source,
       gives,

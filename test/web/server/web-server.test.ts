@@ -167,7 +167,8 @@ describeWith(["openssl"], "a server with TLS", () => {
 
     await servers.pop()?.close();
 
-    await gone;
+    const [hadError] = await gone;
+    expect(hadError).toBe(false);
   });
 });
 

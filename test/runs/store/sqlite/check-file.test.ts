@@ -32,7 +32,7 @@ describe("checking a whole file", () => {
     const path = await filledFile();
     const store = openSqliteStore({ path });
     await store.runs.append("R1", 1, [said("more")], summary());
-    await checkFile(path);
+    await expect(checkFile(path)).resolves.toBeUndefined();
     store.close();
   });
 
