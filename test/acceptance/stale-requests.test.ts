@@ -12,7 +12,7 @@ import { ACTIONS, BLOCKS, unnumbered } from "../../src/slack/ids.ts";
 import type { SubmitBody } from "../../src/slack/payloads.ts";
 import { call } from "../cli/captured-io.ts";
 import { actor } from "../runs/engine/run-specification.ts";
-import { fakeBot } from "../slack/actions/fake-bot.ts";
+import { fakeBot } from "../slack/fake-bot.ts";
 import { abortOpenRuns, HAND_OVER, pageAt, post, startSignInWorld, type SignInWorld } from "../web/sign-in-world.ts";
 
 jest.setTimeout(60_000);
@@ -109,7 +109,8 @@ async function terminal(words: readonly string[]): Promise<unknown> {
 
 /** Presses a button. If that opens a dialog, the result submits it. */
 async function press(button: { readonly action: string; readonly value: string }, value: string): Promise<Send> {
-  const { bot, click, form, memory } = fakeBot({ runs: world.app.core.runs });
+  const bot = fakeBot({ runs: world.app.core.runs });
+const { click, form, memory } = bot;
   await BUTTONS[unnumbered(button.action)]?.(bot, click(button.value));
   const typed = { [ACTIONS.input]: { value } };
   const body = {

@@ -14,7 +14,7 @@ import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { loadSettings } from "../app/load-settings.ts";
 import { call } from "../cli/captured-io.ts";
 import { startClusterFiles } from "../cli/cluster-files.ts";
-import { fakeBot, type } from "../slack/commands/fake-bot.ts";
+import { fakeBot, type } from "../slack/fake-bot.ts";
 
 const TROUBLES: readonly { readonly name: string; readonly make: (cluster: SimulatedCluster) => unknown }[] = [
   { name: "a sealed node", make: (cluster) => cluster.seal("vault-2") },

@@ -7,7 +7,7 @@ import { loadCatalog } from "../../src/runbook/catalog/load.ts";
 import { createWebRouter } from "../../src/web/router.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
 import { judged, NOW } from "../diagnosis/seen.ts";
-import { runbookOf } from "../slack/commands/fake-bot.ts";
+import { runbookOf } from "../slack/fake-bot.ts";
 import { WELL } from "../slack/told.ts";
 import { describeWith } from "../support/real.ts";
 import { openPage, PHONE, startChromium } from "./browser.ts";

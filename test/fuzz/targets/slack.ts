@@ -6,7 +6,7 @@ import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { listen } from "../../../src/slack/interactions.ts";
 import { ClickBody, CommandBody, SubmitBody } from "../../../src/slack/payloads.ts";
 import { fitted } from "../../../src/slack/publish/create-outgoing.ts";
-import { fakeBot } from "../../slack/commands/fake-bot.ts";
+import { fakeBot } from "../../slack/fake-bot.ts";
 import { gate, gateOpened, started, stuck } from "../../slack/timeline.ts";
 import type { Dice } from "../../support/dice.ts";
 import { fuzzerOf, type Target } from "../fuzz.ts";

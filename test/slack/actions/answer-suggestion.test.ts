@@ -4,7 +4,7 @@ import { answerSuggestion } from "../../../src/slack/actions/search.ts";
 import { startRunModal } from "../../../src/slack/actions/start-form.ts";
 import type { Bot } from "../../../src/slack/bot.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
-import { catalogOf, fakeBot, runbookOf } from "../commands/fake-bot.ts";
+import { catalogOf, fakeBot, runbookOf } from "../fake-bot.ts";
 import { runbook } from "../timeline.ts";
 import { clusterOf } from "../world.ts";
 

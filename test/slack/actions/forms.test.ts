@@ -3,6 +3,7 @@ import { webApi } from "@slack/bolt";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { BUTTONS } from "../../../src/slack/actions/registry.ts";
 import { ACTIONS, VIEWS } from "../../../src/slack/ids.ts";
+import { fakeBot, type FakeBot } from "../fake-bot.ts";
 import {
   asked,
   bob,
@@ -17,12 +18,11 @@ import {
   TYPED,
   unknown,
 } from "../timeline.ts";
-import { fakeBot, type FakeBot } from "./fake-bot.ts";
 
-async function press(world: FakeBot, action: string, value: string): Promise<string | undefined> {
+async function press(bot: FakeBot, action: string, value: string): Promise<string | undefined> {
   const handler = BUTTONS[action];
   if (handler === undefined) throw new Error(`no button has the id ${action}`);
-  return await handler(world.bot, world.click(value));
+  return await handler(bot, bot.click(value));
 }
 
 const GATE = "R1:step_down.1";
@@ -54,81 +54,81 @@ const FORMS: readonly { name: string; action: string; value: string; events: rea
 
 describe("a button that opens a form", () => {
   it.each(FORMS)("opens it before anything is read, then fills it: $name", async ({ action, value, events, asks }) => {
-    const world = fakeBot();
-    world.runs.append("R1", started("R1"), ...events);
-    expect(await press(world, action, value)).toBeUndefined();
-    expect(world.order).toEqual(["open", "read", "update"]);
-    expect(JSON.stringify(world.opened[0]?.blocks)).toContain("One moment");
-    expect(world.runs.asked).toEqual([]);
-    expect(world.form()).toBe(asks);
-    expect(world.shown()).toContain('"type":"input"');
+    const bot = fakeBot();
+    bot.runs.append("R1", started("R1"), ...events);
+    expect(await press(bot, action, value)).toBeUndefined();
+    expect(bot.order).toEqual(["open", "read", "update"]);
+    expect(JSON.stringify(bot.views[0]?.blocks)).toContain("One moment");
+    expect(bot.runs.asked).toEqual([]);
+    expect(bot.form()).toBe(asks);
+    expect(bot.shown()).toContain('"type":"input"');
   });
 
   it.each(FORMS)("says in it why there is none when the run ended: $name", async ({ action, value, events }) => {
-    const world = fakeBot();
-    world.runs.append("R1", started("R1"), ...events, finished());
-    expect(await press(world, action, value)).toBeUndefined();
-    expect(world.shown()).toMatch(/vault-2 serves again|the run ended/u);
-    expect(world.shown()).not.toContain('"type":"input"');
-    expect(world.refusals).toEqual(["stale"]);
+    const bot = fakeBot();
+    bot.runs.append("R1", started("R1"), ...events, finished());
+    expect(await press(bot, action, value)).toBeUndefined();
+    expect(bot.shown()).toMatch(/vault-2 serves again|the run ended/u);
+    expect(bot.shown()).not.toContain('"type":"input"');
+    expect(bot.refusals).toEqual(["stale"]);
   });
 
   it.each(FORMS)("remembers what it is about and where it was opened, nothing else: $name", async (form) => {
-    const world = fakeBot();
-    world.runs.append("R1", started("R1"), ...form.events);
-    await press(world, form.action, form.value);
+    const bot = fakeBot();
+    bot.runs.append("R1", started("R1"), ...form.events);
+    await press(bot, form.action, form.value);
     const known = ["runId", "what", "plan", "channel", "thread"];
-    expect(Object.keys(world.memory()).filter((key) => !known.includes(key))).toEqual([]);
-    expect(world.memory()).toMatchObject({ runId: "R1", channel: "C0INCIDENTS", thread: "1.000100" });
+    expect(Object.keys(bot.memory()).filter((key) => !known.includes(key))).toEqual([]);
+    expect(bot.memory()).toMatchObject({ runId: "R1", channel: "C0INCIDENTS", thread: "1.000100" });
   });
 
   it.each(FORMS)("says in it that a run is gone: $name", async ({ action, value }) => {
-    const world = fakeBot();
-    await press(world, action, value);
-    expect(world.shown()).toContain("This run can no longer be found.");
-    expect(world.refusals).toEqual(["unknown_action"]);
+    const bot = fakeBot();
+    await press(bot, action, value);
+    expect(bot.shown()).toContain("This run can no longer be found.");
+    expect(bot.refusals).toEqual(["unknown_action"]);
   });
 
   it("says in it what the run asks now, when it is at the same step but asks something else", async () => {
-    const world = fakeBot();
-    world.runs.append("R1", started("R1"), ...gateOpened());
-    await press(world, ACTIONS.skip, "R1:step_down");
-    expect(world.shown()).toContain("The run moved on. :lock: Approve: Make the leader step down");
-    expect(world.form()).toBeUndefined();
+    const bot = fakeBot();
+    bot.runs.append("R1", started("R1"), ...gateOpened());
+    await press(bot, ACTIONS.skip, "R1:step_down");
+    expect(bot.shown()).toContain("The run moved on. :lock: Approve: Make the leader step down");
+    expect(bot.form()).toBeUndefined();
   });
 
   it("says to press again when Slack opened nothing in time, and reads nothing", async () => {
-    const world = fakeBot();
-    world.slack.open = new Error("expired_trigger_id");
-    expect(await press(world, ACTIONS.abort, "R1:")).toContain("Nothing happened; press again.");
-    expect(world.order).toEqual(["open"]);
+    const bot = fakeBot();
+    bot.viewFailures.open = new Error("expired_trigger_id");
+    expect(await press(bot, ACTIONS.abort, "R1:")).toContain("Nothing happened; press again.");
+    expect(bot.order).toEqual(["open"]);
   });
 
   it("says to press again when the form could not be shown", async () => {
-    const world = fakeBot();
-    world.runs.append("R1", started("R1"), ...stuck());
-    world.slack.update = new Error("fatal_error");
-    expect(await press(world, ACTIONS.skip, "R1:step_down")).toContain("could not be shown");
+    const bot = fakeBot();
+    bot.runs.append("R1", started("R1"), ...stuck());
+    bot.viewFailures.update = new Error("fatal_error");
+    expect(await press(bot, ACTIONS.skip, "R1:step_down")).toContain("could not be shown");
   });
 
   it("says nothing to who closed it meanwhile", async () => {
-    const world = fakeBot();
-    world.runs.append("R1", started("R1"), ...stuck());
-    world.slack.update = new webApi.WebAPIPlatformError({ ok: false, error: "not_found" });
-    expect(await press(world, ACTIONS.skip, "R1:step_down")).toBeUndefined();
+    const bot = fakeBot();
+    bot.runs.append("R1", started("R1"), ...stuck());
+    bot.viewFailures.update = new webApi.WebAPIPlatformError({ ok: false, error: "not_found" });
+    expect(await press(bot, ACTIONS.skip, "R1:step_down")).toBeUndefined();
   });
 
   it("says in it that something failed, and logs it without what is secret", async () => {
     const token = `hvs.${"a".repeat(24)}`;
-    const world = fakeBot();
+    const bot = fakeBot();
     const failing = {
-      ...world.bot,
-      runs: { ...world.bot.runs, get: async () => await Promise.reject(new Error(token)) },
+      ...bot,
+      runs: { ...bot.runs, get: async () => await Promise.reject(new Error(token)) },
     };
-    await BUTTONS[ACTIONS.abort]?.(failing, world.click("R1:"));
-    expect(world.shown()).toContain("Something failed here");
-    expect(world.logs.join()).toContain("cannot draw a form for slack");
-    expect(world.logs.join()).not.toContain(token);
+    await BUTTONS[ACTIONS.abort]?.(failing, bot.click("R1:"));
+    expect(bot.shown()).toContain("Something failed here");
+    expect(bot.logs.join()).toContain("cannot draw a form for slack");
+    expect(bot.logs.join()).not.toContain(token);
   });
 });
 
@@ -150,11 +150,11 @@ describe("the form of a typed gate", () => {
     { name: "how long it still waits", says: "expires <!date^" },
     { name: "what to type", says: "Type the cluster's name" },
   ])("says $name", async ({ says }) => {
-    const world = fakeBot();
+    const bot = fakeBot();
     const voted: RunEvent = { type: "GateVoted", at: T0 + 4000, gate: "step_down.1", by: bob };
-    world.runs.append("R1", started("R1"), ...gateOpened({ ...TYPED, approvals: 2 }), voted);
-    await press(world, ACTIONS.confirmGate, GATE);
-    expect(world.shown()).toContain(says);
+    bot.runs.append("R1", started("R1"), ...gateOpened({ ...TYPED, approvals: 2 }), voted);
+    await press(bot, ACTIONS.confirmGate, GATE);
+    expect(bot.shown()).toContain(says);
   });
 
   const closings: readonly { name: string; events: readonly RunEvent[]; says: readonly string[] }[] = [
@@ -173,19 +173,19 @@ describe("the form of a typed gate", () => {
   ];
 
   it.each(closings)("says who closed the gate, when and why, when it is closed: $name", async ({ events, says }) => {
-    const world = fakeBot();
-    world.runs.append("R1", started("R1"), ...gateOpened(TYPED), ...events);
-    await press(world, ACTIONS.confirmGate, GATE);
-    for (const part of says) expect(world.shown()).toContain(part);
-    expect(world.shown()).toContain("Your click had no effect.");
+    const bot = fakeBot();
+    bot.runs.append("R1", started("R1"), ...gateOpened(TYPED), ...events);
+    await press(bot, ACTIONS.confirmGate, GATE);
+    for (const part of says) expect(bot.shown()).toContain(part);
+    expect(bot.shown()).toContain("Your click had no effect.");
   });
 
   it("is asked for by an old message too, whose button had another id", async () => {
-    const world = fakeBot();
-    world.runs.append("R1", started("R1"), ...gateOpened(TYPED));
-    await press(world, ACTIONS.approve, GATE);
-    expect(world.shown()).toContain("Type the cluster's name");
-    expect(world.runs.asked).toEqual([]);
+    const bot = fakeBot();
+    bot.runs.append("R1", started("R1"), ...gateOpened(TYPED));
+    await press(bot, ACTIONS.approve, GATE);
+    expect(bot.shown()).toContain("Type the cluster's name");
+    expect(bot.runs.asked).toEqual([]);
   });
 });
 
@@ -229,28 +229,28 @@ describe("a button that asks the run service at once", () => {
   ];
 
   it.each(cases)("$name", async ({ action, value, events, asks }) => {
-    const world = fakeBot();
-    world.runs.append("R1", started("R1"), ...events);
-    world.runs.answer = ({ runId }) => ({ ok: true, runId });
-    expect(await press(world, action, value)).toBeUndefined();
-    expect(world.runs.asked).toEqual([
+    const bot = fakeBot();
+    bot.runs.append("R1", started("R1"), ...events);
+    bot.runs.answer = ({ runId }) => ({ ok: true, runId });
+    expect(await press(bot, action, value)).toBeUndefined();
+    expect(bot.runs.asked).toEqual([
       expect.objectContaining({ ...asks, by: expect.objectContaining({ id: "bob" }) }),
     ]);
-    expect(world.opened).toEqual([]);
+    expect(bot.views).toEqual([]);
   });
 
   it.each(cases)("says why not, without markup of others: $name", async ({ action, value, events }) => {
-    const world = fakeBot();
-    world.runs.append("R1", started("R1"), ...events);
-    world.runs.answer = () => ({ ok: false, why: "<!channel> may not", code: "role" });
-    expect(await press(world, action, value)).toBe("&lt;!channel&gt; may not");
+    const bot = fakeBot();
+    bot.runs.append("R1", started("R1"), ...events);
+    bot.runs.answer = () => ({ ok: false, why: "<!channel> may not", code: "role" });
+    expect(await press(bot, action, value)).toBe("&lt;!channel&gt; may not");
   });
 
   it("asks why first when nobody knows what the call did, from an old message too", async () => {
-    const world = fakeBot();
-    world.runs.append("R1", started("R1"), ...unknown());
-    await press(world, ACTIONS.retry, "R1:step_down");
-    expect(world.shown()).toContain("How do you know that it did not take effect?");
-    expect(world.runs.asked).toEqual([]);
+    const bot = fakeBot();
+    bot.runs.append("R1", started("R1"), ...unknown());
+    await press(bot, ACTIONS.retry, "R1:step_down");
+    expect(bot.shown()).toContain("How do you know that it did not take effect?");
+    expect(bot.runs.asked).toEqual([]);
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Runbook } from "../../../src/runbook/schema.ts";
 import { offeredRunbooks } from "../../../src/slack/actions/open-runbook.ts";
+import { fakeBot } from "../fake-bot.ts";
 import { alertGroup, runbook } from "../timeline.ts";
-import { fakeBot } from "./fake-bot.ts";
 
 const more = (id: string, alerts: readonly string[]): Runbook => ({ ...runbook, id, title: id, alerts: [...alerts] });
 const catalogOf =
@@ -13,7 +13,7 @@ const catalogOf =
 describe("the runbooks that an alert's card offers", () => {
   it("are the one that answers it, and the others that list one of its alerts", () => {
     const catalog = catalogOf(more("kms-gone", ["VaultNodeSealed"]), runbook, more("leases", ["VaultLeases"]));
-    expect(offeredRunbooks(fakeBot({ catalog }).bot, alertGroup())).toEqual({
+    expect(offeredRunbooks(fakeBot({ catalog }), alertGroup())).toEqual({
       runbook: { id: "sealed-node", title: "A node is sealed", asks: false },
       others: [{ id: "kms-gone", title: "kms-gone" }],
     });
@@ -31,7 +31,7 @@ describe("the runbooks that an alert's card offers", () => {
     const [alert] = group.alerts;
     if (alert === undefined) throw new Error("the group has no alert");
     const named = { ...group, alerts: [{ ...alert, labels: { ...alert.labels, ...labels } }] };
-    const { bot } = fakeBot({ match: () => undefined, catalog: catalogOf() });
+    const bot = fakeBot({ match: () => undefined, catalog: catalogOf() });
     const offered = offeredRunbooks({ ...bot, files }, named);
     expect(offered).toMatchObject({ runbook: undefined, others: [] });
     expect(offered.broken).toContain("own.yaml:7:1: it ends in the middle");
@@ -40,7 +40,7 @@ describe("the runbooks that an alert's card offers", () => {
   it("come with a warning when the team's own, which would have answered, is broken", () => {
     const findings = [{ file: "own.yaml", line: 7, column: 1, rule: "yaml-syntax", message: "it ends" }];
     const own = { id: "own", alerts: ["VaultNodeSealed"], file: "own.yaml", layer: 1, findings };
-    const { bot } = fakeBot({ catalog: catalogOf(runbook) });
+    const bot = fakeBot({ catalog: catalogOf(runbook) });
     const offered = offeredRunbooks({ ...bot, files: { isLoaded: () => true, broken: () => [own] } }, alertGroup());
     expect(offered).toMatchObject({ runbook: { id: "sealed-node" }, broken: expect.stringContaining("own.yaml:7:1") });
   });
@@ -48,19 +48,19 @@ describe("the runbooks that an alert's card offers", () => {
   it("ask where the alerts differ, although the input has a default", () => {
     const own = { ...runbook, inputs: { destination: { type: "string", default: "nightly" } } } as const;
     const match = () => ({ runbook: runbook.id, inputs: {}, choices: { destination: ["nightly", "s3"] } });
-    const { bot } = fakeBot({ match, catalog: catalogOf(own) });
+    const bot = fakeBot({ match, catalog: catalogOf(own) });
     expect(offeredRunbooks(bot, alertGroup()).runbook).toMatchObject({ asks: true });
   });
 
   it("include those that answer other alerts of the group", () => {
     const match = () => ({ runbook: runbook.id, inputs: {}, others: ["diagnose"] });
-    const { bot } = fakeBot({ match, catalog: catalogOf(runbook, more("diagnose", [])) });
+    const bot = fakeBot({ match, catalog: catalogOf(runbook, more("diagnose", [])) });
     expect(offeredRunbooks(bot, alertGroup()).others).toEqual([{ id: "diagnose", title: "diagnose" }]);
   });
 
   it("ask for what no label gives", () => {
     const match = () => ({ runbook: runbook.id, inputs: { cluster: "prod" } });
-    expect(offeredRunbooks(fakeBot({ match }).bot, alertGroup()).runbook).toMatchObject({ asks: true });
+    expect(offeredRunbooks(fakeBot({ match }), alertGroup()).runbook).toMatchObject({ asks: true });
   });
 
   it.each([
@@ -68,6 +68,6 @@ describe("the runbooks that an alert's card offers", () => {
     { name: "the one that answers it is gone", match: () => ({ runbook: "gone", inputs: {} }) },
   ])("are none when $name", ({ match }) => {
     const catalog = catalogOf(more("kms-gone", ["VaultNodeSealed"]));
-    expect(offeredRunbooks(fakeBot({ match, catalog }).bot, alertGroup())).toEqual({ runbook: undefined, others: [] });
+    expect(offeredRunbooks(fakeBot({ match, catalog }), alertGroup())).toEqual({ runbook: undefined, others: [] });
   });
 });

@@ -3,7 +3,7 @@ import type { Click } from "../../../src/slack/actions/button.ts";
 import { startRunModal } from "../../../src/slack/actions/start-form.ts";
 import { changeCluster, pickRunbook } from "../../../src/slack/actions/start-run.ts";
 import { BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
-import { catalogOf, fakeBot } from "../commands/fake-bot.ts";
+import { catalogOf, fakeBot } from "../fake-bot.ts";
 import { identify } from "../memory.ts";
 import { runbook } from "../timeline.ts";
 

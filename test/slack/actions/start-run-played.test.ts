@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { StandInView } from "../../../src/demo/slack/workspace.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
-import { catalogOf, runbookOf } from "../commands/fake-bot.ts";
+import { catalogOf, runbookOf } from "../fake-bot.ts";
 import { identify } from "../memory.ts";
 import { clusterOf, openWorld, type World } from "../world.ts";
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "@jest/globals";
 import type { ToldCluster } from "../../../src/diagnosis/told-cluster.ts";
 import { positionOf } from "../../support/position.ts";
+import { catalogOf, factsOf, fakeBot, runbookOf, type, type FakeBot } from "../fake-bot.ts";
 import { alertGroup, checked, finished, gateOpened, manualBegun, started, T0 } from "../timeline.ts";
 import { IS_SEALED, toldNode } from "../told.ts";
 import { clusterOf } from "../world.ts";
-import { catalogOf, factsOf, fakeBot, runbookOf, type, type FakeBot } from "./fake-bot.ts";
 
 /** Two open runs and one that ended, three runbooks, an alert that fires. */
 function busyBot(): FakeBot {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { readWords } from "../../../src/slack/commands/read-words.ts";
+import { catalogOf, factsOf, fakeBot, runbookOf, type, type FakeBot } from "../fake-bot.ts";
 import { checked, gateOpened, started, stuck, T0 } from "../timeline.ts";
 import { toldProblem } from "../told.ts";
 import { clusterOf } from "../world.ts";
-import { catalogOf, factsOf, fakeBot, runbookOf, type, type FakeBot } from "./fake-bot.ts";
 
 const SECRET = `hvs.${"Canary0".repeat(5)}`;
 const hostile = fc.oneof(

@@ -3,8 +3,8 @@ import { declarations } from "../../../src/app/core.ts";
 import { loadCatalog } from "../../../src/runbook/catalog/load.ts";
 import { pickRunbook } from "../../../src/slack/actions/start-run.ts";
 import type { Bot } from "../../../src/slack/bot.ts";
+import { CHANNEL, fakeBot, type, type FakeBot } from "../fake-bot.ts";
 import { toldProblem, WELL } from "../told.ts";
-import { CHANNEL, fakeBot, type, type FakeBot } from "./fake-bot.ts";
 
 /** What people type after `/vault`, by the runbook that they mean. */
 const PHRASES = {

@@ -1,10 +1,11 @@
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { showDetails } from "../../../src/slack/actions/look-into-run.ts";
-import { fakeBot } from "../actions/fake-bot.ts";
+import { fakeBot } from "../fake-bot.ts";
 
 /** What a click on Details shows, as JSON. */
 export async function detailsOf(events: readonly RunEvent[]): Promise<string> {
-  const { bot, runs, click, shown } = fakeBot();
+  const bot = fakeBot();
+const { runs, click, shown } = bot;
   runs.append("R1", ...events);
   await showDetails({ ...bot, insight: { ...bot.insight, cluster: async () => undefined } }, click("R1:"));
   return shown();

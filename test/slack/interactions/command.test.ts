@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import type { Insight } from "../../../src/slack/insight.ts";
-import { factsOf } from "../commands/fake-bot.ts";
+import { factsOf } from "../fake-bot.ts";
 import { checked, finished, gateOpened, started } from "../timeline.ts";
 import { IS_SEALED } from "../told.ts";
 import { clusterOf, littleInsight, openWorld, textOf, type World } from "../world.ts";

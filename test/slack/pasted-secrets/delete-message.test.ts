@@ -1,19 +1,19 @@
 import { describe, expect, it } from "@jest/globals";
 import { webApi } from "@slack/bolt";
 import { deleteMessage, rememberPasted } from "../../../src/slack/actions/delete-message.ts";
-import { clickOf, fakeBot } from "./fake-bot.ts";
+import { clickOf, fakeBot } from "../fake-bot.ts";
 
 const PASTED = { channel: "C0INCIDENTS", ts: "1700000001.000200", author: "U0ALICE" };
 
 async function world(deleting: () => Promise<void> = async () => {}) {
   const deleted: string[] = [];
-  const fake = fakeBot({
+  const fake = fakeBot({ outgoing: {
     deleteAsUser: async (channel, ts) => {
       await deleting();
       deleted.push(`${channel}/${ts}`);
     },
-  });
-  return { ...fake, deleted, value: await rememberPasted(fake.messages, PASTED) };
+  } });
+  return { ...fake, bot: fake, deleted, value: await rememberPasted(fake.messages, PASTED) };
 }
 
 function refusal(error: string): Error {
@@ -36,16 +36,16 @@ describe("the button that deletes a message with a secret", () => {
   it.each([undefined, "viewer", "responder", "approver"] as const)(
     "refuses somebody else with the role %s, and counts it",
     async (role) => {
-      const { bot, value, deleted, refused } = await world();
+      const { bot, value, deleted, refusals } = await world();
       expect(await deleteMessage(bot, clickOf("U0CAROL", value, role))).toContain("Only the author");
-      expect({ deleted, refused }).toEqual({ deleted: [], refused: ["role"] });
+      expect({ deleted, refusals }).toEqual({ deleted: [], refusals: ["role"] });
     },
   );
 
   it.each(["", "C0INCIDENTS:1700000001.000200", "0".repeat(16)])("refuses the edited value %p", async (value) => {
-    const { bot, deleted, refused } = await world();
+    const { bot, deleted, refusals } = await world();
     expect(await deleteMessage(bot, clickOf("U0ALICE", value, "admin"))).toContain("no longer works");
-    expect({ deleted, refused }).toEqual({ deleted: [], refused: ["unknown_action"] });
+    expect({ deleted, refusals }).toEqual({ deleted: [], refusals: ["unknown_action"] });
   });
 
   it("says that the message is gone already when it is", async () => {
@@ -62,7 +62,7 @@ describe("the button that deletes a message with a secret", () => {
 
   it("says so when the token was taken out of the configuration meanwhile", async () => {
     const { bot, value, messages } = await world();
-    const without = { ...fakeBot().bot, messages };
+    const without = { ...fakeBot(), messages };
     expect(bot.outgoing.deleteAsUser).toBeDefined();
     expect(await deleteMessage(without, clickOf("U0ALICE", value))).toContain("no longer has a token");
   });

@@ -2,8 +2,8 @@ import { describe, expect, it } from "@jest/globals";
 import { alertId } from "../../../src/alerting/records/read-alerts.ts";
 import { KEYS } from "../../../src/slack/ids.ts";
 import { readMessage } from "../../../src/slack/pasted-secrets.ts";
+import { fakeBot } from "../fake-bot.ts";
 import { started } from "../timeline.ts";
-import { fakeBot } from "./fake-bot.ts";
 
 const SHARE = "Zk3vQ1c9xT7bLr0aYpW5uEoN8dHsJ2mG4iKfXtVqBzRw";
 const THREAD = "1700000000.000100";
@@ -38,58 +38,67 @@ const unread = [
   { name: "ordinary words", event: { ...reply, text: "node vault-2 is sealed again, commit 8680f05" } },
 ];
 
+const channelOf = (cluster?: string): string => (cluster === "staging" ? "C0STAGING" : "C0INCIDENTS");
+
 describe("reading people's messages", () => {
   it("tells the author alone, in the thread, what it is, how to rotate it and how to delete it, and repeats nothing", async () => {
-    const { bot, shown, refused, logs } = fakeBot();
+    const bot = fakeBot();
+const { privateMessages, refusals, logs } = bot;
     await readMessage(bot, reply);
-    expect(shown).toMatchObject([{ how: "whisper", to: "U0ALICE", where: `C0INCIDENTS/${THREAD}` }]);
-    const said = JSON.stringify(shown[0]?.content);
+    expect(privateMessages).toMatchObject([{ how: "whisper", to: "U0ALICE", where: `C0INCIDENTS/${THREAD}` }]);
+    const said = JSON.stringify(privateMessages[0]?.content);
     expect(said).toContain("key share");
     expect(said).toContain("vault operator rekey");
     expect(said).toContain("Delete message");
-    expect(refused).toEqual(["secret"]);
+    expect(refusals).toEqual(["secret"]);
     expect(logs.join("\n")).toContain('"kind":"key share"');
     expect(`${said}${logs.join("")}`).not.toContain(SHARE.slice(0, 12));
   });
 
   it("sends a direct message when the thread cannot be written to", async () => {
-    const { bot, shown, logs } = fakeBot({
+    const bot = fakeBot({ outgoing: {
       whisper: async () => await Promise.reject(new Error("user_not_in_channel")),
-    });
+    } });
+const { privateMessages, logs } = bot;
     await readMessage(bot, reply);
-    expect(shown).toMatchObject([{ how: "direct", to: "U0ALICE" }]);
+    expect(privateMessages).toMatchObject([{ how: "direct", to: "U0ALICE" }]);
     expect(logs.join("\n")).toContain("cannot tell a person");
   });
 
   it("never rejects, whatever Slack does", async () => {
     const broken = async () => await Promise.reject(new Error("away"));
-    const { bot, refused } = fakeBot({ whisper: broken, direct: broken });
+    const bot = fakeBot({ outgoing: { whisper: broken, direct: broken } });
+const { refusals } = bot;
     await expect(readMessage(bot, reply)).resolves.toBeUndefined();
-    expect(refused).toEqual(["secret"]);
+    expect(refusals).toEqual(["secret"]);
   });
 
   it("looks at edits too", async () => {
-    const { bot, shown } = fakeBot();
+    const bot = fakeBot();
+const { privateMessages } = bot;
     await readMessage(bot, edited);
-    expect(shown).toMatchObject([{ to: "U0ALICE", where: `C0INCIDENTS/${THREAD}` }]);
+    expect(privateMessages).toMatchObject([{ to: "U0ALICE", where: `C0INCIDENTS/${THREAD}` }]);
   });
 
   it("looks at a cluster's own channel, and at messages outside threads", async () => {
-    const { bot, shown } = fakeBot();
+    const bot = fakeBot({ channelOf });
+const { privateMessages } = bot;
     await readMessage(bot, { ...reply, channel: "C0STAGING", thread_ts: undefined });
-    expect(shown).toMatchObject([{ where: "C0STAGING/" }]);
+    expect(privateMessages).toMatchObject([{ where: "C0STAGING/" }]);
   });
 
   it.each(unread)("says nothing about $name", async ({ event }) => {
-    const { bot, shown, refused, logs } = fakeBot();
+    const bot = fakeBot();
+const { privateMessages, refusals, logs } = bot;
     await readMessage(bot, event);
-    expect({ shown, refused, logs }).toEqual({ shown: [], refused: [], logs: [] });
+    expect({ privateMessages, refusals, logs }).toEqual({ privateMessages: [], refusals: [], logs: [] });
   });
 
   it("offers a button when it can delete, whose value says nothing", async () => {
-    const { bot, shown, messages } = fakeBot({ deleteAsUser: async () => {} });
+    const bot = fakeBot({ outgoing: { deleteAsUser: async () => {} } });
+const { privateMessages, messages } = bot;
     await readMessage(bot, reply);
-    const value = /"value":"(?<value>[^"]+)"/u.exec(JSON.stringify(shown[0]?.content))?.groups?.["value"] ?? "";
+    const value = /"value":"(?<value>[^"]+)"/u.exec(JSON.stringify(privateMessages[0]?.content))?.groups?.["value"] ?? "";
     expect(value).toMatch(/^[0-9a-f]{16}$/u);
     expect([...messages.all.values()]).toEqual([
       { key: `pasted:${value}/message`, channel: "C0INCIDENTS", ts: reply.ts, digest: "by:U0ALICE" },
@@ -97,11 +106,12 @@ describe("reading people's messages", () => {
   });
 
   it("tells the author in words when the store is away", async () => {
-    const { bot, shown, messages } = fakeBot({ deleteAsUser: async () => {} });
+    const bot = fakeBot({ outgoing: { deleteAsUser: async () => {} } });
+const { privateMessages, messages } = bot;
     messages.failPuts = 1;
     await readMessage(bot, reply);
-    expect(JSON.stringify(shown[0]?.content)).toContain("Delete message");
-    expect(JSON.stringify(shown[0]?.content)).not.toContain('"button"');
+    expect(JSON.stringify(privateMessages[0]?.content)).toContain("Delete message");
+    expect(JSON.stringify(privateMessages[0]?.content)).not.toContain('"button"');
   });
 });
 
@@ -109,7 +119,8 @@ describe("the timeline of the run whose thread it is", () => {
   const NOTE = "a person pasted something that looks like a key share into this thread; they were told to rotate it";
 
   it("gets a note without a word of the message", async () => {
-    const { bot, runs, messages } = fakeBot();
+    const bot = fakeBot();
+const { runs, messages } = bot;
     runs.append("R1", started("R1"));
     runs.append("R2", started("R2"));
     runs.answer = ({ runId }) => ({ ok: true, runId });
@@ -120,7 +131,8 @@ describe("the timeline of the run whose thread it is", () => {
   });
 
   it("is found under its alert's card too", async () => {
-    const { bot, runs, messages } = fakeBot();
+    const bot = fakeBot();
+const { runs, messages } = bot;
     runs.append("R1", started("R1", { surface: "alert", alertGroup: "group" }));
     runs.answer = ({ runId }) => ({ ok: true, runId });
     const key = KEYS.alertCard(await alertId("group"));
@@ -131,7 +143,8 @@ describe("the timeline of the run whose thread it is", () => {
 
   it("says that the author could not be told, when nothing reached them", async () => {
     const broken = async () => await Promise.reject(new Error("away"));
-    const { bot, runs, messages } = fakeBot({ whisper: broken, direct: broken });
+    const bot = fakeBot({ outgoing: { whisper: broken, direct: broken } });
+const { runs, messages } = bot;
     runs.append("R1", started("R1"));
     runs.answer = ({ runId }) => ({ ok: true, runId });
     await messages.put({ key: KEYS.runCard("R1"), channel: "C0INCIDENTS", ts: THREAD, digest: "live:1" });
@@ -140,7 +153,8 @@ describe("the timeline of the run whose thread it is", () => {
   });
 
   it("gets nothing from a message outside its thread", async () => {
-    const { bot, runs, messages } = fakeBot();
+    const bot = fakeBot({ channelOf });
+const { runs, messages } = bot;
     runs.append("R1", started("R1"));
     await messages.put({ key: KEYS.runCard("R1"), channel: "C0INCIDENTS", ts: THREAD, digest: "live:1" });
     await readMessage(bot, { ...reply, thread_ts: undefined });

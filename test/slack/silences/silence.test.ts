@@ -15,7 +15,7 @@ import { matcherWords } from "../../../src/slack/draw/silences.ts";
 import { ACTIONS, BLOCKS } from "../../../src/slack/ids.ts";
 import { choicesForGroup, choicesForWords, type Choices } from "../../../src/slack/silences/choices.ts";
 import { storeSilences } from "../../../src/slack/silences/follow.ts";
-import { fakeBot } from "../actions/fake-bot.ts";
+import { fakeBot } from "../fake-bot.ts";
 import { ALERT, alertGroup, GROUP_KEY, T0 } from "../timeline.ts";
 import { buttonsOf, textOf } from "../world.ts";
 
@@ -50,7 +50,7 @@ function open(role: Actor["role"] = "responder") {
     refreshMs: 15_000,
   };
   const fake = fakeBot({ messages, records, outbox, inbox, silencer, clock: { now: () => time.now } }, role);
-  const bot = { ...fake.bot, silencer };
+  const bot = { ...fake, silencer };
   const submit = async (formId: string, change: Readonly<Record<string, string>> = {}) => {
     const chosen = {
       [BLOCKS.silenceAlert]: "Every alert",
@@ -233,7 +233,8 @@ describe("an alert's card", () => {
 describe("without alertmanager.api", () => {
   it("a card has no button, and the command says what to set", async () => {
     expect(buttonsOf(alertCard({ ...CARD, group: alertGroup() }))).not.toContain(ACTIONS.silence);
-    const { bot, click } = fakeBot();
+    const bot = fakeBot();
+const { click } = bot;
     for (const text of ["silence", "silence prod"])
       expect((await answerSlash(bot, text, click("")))?.text).toContain("Set `alertmanager.api.urls`");
   });
