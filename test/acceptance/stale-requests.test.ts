@@ -110,7 +110,7 @@ async function terminal(words: readonly string[]): Promise<unknown> {
 /** Presses a button. If that opens a dialog, the result submits it. */
 async function press(button: { readonly action: string; readonly value: string }, value: string): Promise<Send> {
   const bot = fakeBot({ runs: world.app.core.runs });
-const { click, form, memory } = bot;
+  const { click, form, memory } = bot;
   await BUTTONS[unnumbered(button.action)]?.(bot, click(button.value));
   const typed = { [ACTIONS.input]: { value } };
   const body = {

@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { setTimeout as delay } from "node:timers/promises";
 import { FailureError, type FailureReason, type Obstacle } from "../../src/lib/failure.ts";
 import type { PolicyRule } from "../../src/lib/vault-policy.ts";
 import { policyRuleOf } from "../../src/vault/answer-failure.ts";
@@ -9,7 +11,7 @@ import { fakeOperator } from "../vault/minting/fake-operator.ts";
 import { fakeAnswer, fakeStream } from "./fake-answers.ts";
 import { applyChange, isActive } from "./fake-changes.ts";
 
-/** What a fake node does. `expired` is there with an expired certificate, `frozen` times out, `hanging` answers only when the signal ends, `denied` is active but refuses tokens. */
+/** What a fake node does. `expired` is there with an expired certificate, `frozen` times out, `hanging` fails only when the signal or the timeout ends the call, `denied` is active but refuses tokens. */
 export const FAKE_STATES = [
   "active",
   "standby",
@@ -103,9 +105,23 @@ const CAPABILITIES = "sys/capabilities-self";
 /** Needs no policy. */
 const ANY_TOKEN_READS = "sys/internal/ui/mounts";
 
+/** Runs around each request: `next` behaves as the node's state says, with `body` instead of the usual response. */
+export type Interceptor = (
+  request: VaultRequest,
+  context: { readonly node: string; readonly how: "request" | "stream" },
+  next: (body?: unknown) => Promise<FakeAnswer>,
+) => Promise<FakeAnswer>;
+
+type Options = { readonly name?: string; readonly intercept?: Interceptor };
+
 /** Builds a cluster of `vault-0`, `vault-1` … in these states; the raft ids are `raft-0`, `raft-1` …, so that none is taken for a name. */
-export function createFakeCluster(states: readonly FakeState[]): FakeCluster {
-  const nodes = states.map((state, index) => stateOf(state, index));
+export function createFakeCluster(
+  states: readonly (FakeState | Partial<FakeNode>)[],
+  options: Options = {},
+): FakeCluster {
+  const nodes = states.map((each, index) =>
+    typeof each === "string" ? stateOf(each, index) : { ...stateOf(each.state ?? "standby", index), ...each },
+  );
   const node = (name: string): FakeNode => nodes.find((held) => held.name === name) ?? fail("not-found", name);
   const calls: FakeCall[] = [];
   let step = 0;
@@ -126,8 +142,8 @@ export function createFakeCluster(states: readonly FakeState[]): FakeCluster {
     },
     cluster: undefined as unknown as VaultCluster,
   };
-  const vaultNodes = nodes.map((held) => nodeOf(held, { nodes, calls, fake, time: () => step }));
-  return Object.assign(fake, { cluster: createCluster(vaultNodes, fake) });
+  const vaultNodes = nodes.map((held) => nodeOf(held, { nodes, calls, fake, time: () => step }, options.intercept));
+  return Object.assign(fake, { cluster: createCluster(options.name ?? "prod", vaultNodes, fake) });
 }
 
 /** What the nodes of a fake cluster share. */
@@ -163,16 +179,18 @@ function stateOf(state: FakeState, index: number): FakeNode {
   };
 }
 
-function createCluster(vaultNodes: readonly VaultNode[], fake: FakeCluster): VaultCluster {
-  return fakeClusterOf("prod", vaultNodes, {
+function createCluster(clusterName: string, vaultNodes: readonly VaultNode[], fake: FakeCluster): VaultCluster {
+  return fakeClusterOf(clusterName, vaultNodes, {
     node: (name) => vaultNodes.find((held) => held.name === name) ?? fail("not-found", name),
     activeNode: async (options) => {
       for (const held of vaultNodes) if ((await leads(held, options)) === true) return held;
-      return fail("no-leader", "prod");
+      return fail("no-leader", clusterName);
     },
     identity: async (options) => {
-      if (options?.signal?.aborted === true) return fail("aborted", "prod");
-      return await Promise.resolve(typeof fake.identity === "string" ? fail(fake.identity, "prod") : fake.identity);
+      if (options?.signal?.aborted === true) return fail("aborted", clusterName);
+      return await Promise.resolve(
+        typeof fake.identity === "string" ? fail(fake.identity, clusterName) : fake.identity,
+      );
     },
     operator: fakeOperator(() => fake.cluster),
     knownIdentity: () => (typeof fake.identity === "string" ? undefined : fake.identity),
@@ -190,7 +208,7 @@ async function leads(node: VaultNode, options: CallOptions | undefined): Promise
   }
 }
 
-function nodeOf(held: FakeNode, world: World): VaultNode {
+function nodeOf(held: FakeNode, world: World, intercept?: Interceptor): VaultNode {
   const members: Partial<VaultNode> = {
     get raftNodeId() {
       return held.configuredId;
@@ -202,7 +220,7 @@ function nodeOf(held: FakeNode, world: World): VaultNode {
     // Without the retries of the real one, which wait in real time.
     seal: async (options) => await node.change({ method: "PUT", path: "sys/seal" }, options),
   };
-  const node = fakeNode(held.name, members, async (request, how) => {
+  const respond = async (request: VaultRequest, how: "request" | "stream", given?: unknown): Promise<FakeAnswer> => {
     const { path, token, signal, timeoutMs } = request;
     const changes = token === "operate" && path !== CAPABILITIES && path !== ANY_TOKEN_READS;
     const rule =
@@ -212,12 +230,17 @@ function nodeOf(held: FakeNode, world: World): VaultNode {
     const method = changes ? "change" : how === "stream" ? "stream" : "read";
     world.calls.push({ node: held.name, method, path, signal, timeoutMs, ...rule });
     await answerOrFail(held, request);
+    if (given !== undefined) return { body: given };
     if (changes) return { body: applyChange(request, held, world) };
     if (token === "operate") return { body: capabilitiesOf(held, request, world.fake) };
     if (path === "sys/health") return healthOf(held);
     if (refusesWithoutToken(request, world.fake)) return fail("denied", held.name);
     const body = how === "stream" ? streamOf(path, world.fake) : answerOf(held, request, world);
     return { body: body ?? fail("not-found", held.name) };
+  };
+  const node = fakeNode(held.name, members, async (request, how) => {
+    const next = async (body?: unknown): Promise<FakeAnswer> => await respond(request, how, body);
+    return await (intercept?.(request, { node: held.name, how }, next) ?? next());
   });
   return node;
 }
@@ -259,12 +282,12 @@ function isWell({ state }: Pick<FakeNode, "state">): boolean {
   return isActive({ state }) || state === "standby";
 }
 
-async function answerOrFail(node: FakeNode, { path, signal, token }: VaultRequest): Promise<void> {
+async function answerOrFail(node: FakeNode, { path, signal, token, timeoutMs }: VaultRequest): Promise<void> {
   if (signal?.aborted === true) fail("aborted", node.name);
   const alwaysAnswers = path === "sys/health" || path === "sys/seal-status";
   switch (node.state) {
     case "hanging":
-      return await endOf(signal, node);
+      return await endOf(signal, timeoutMs, node);
     case "unreachable":
       return fail("unreachable", node.name);
     case "expired":
@@ -286,13 +309,12 @@ async function answerOrFail(node: FakeNode, { path, signal, token }: VaultReques
   }
 }
 
-async function endOf(signal: AbortSignal | undefined, node: FakeNode): Promise<never> {
+async function endOf(signal: AbortSignal | undefined, timeoutMs: number | undefined, node: FakeNode): Promise<never> {
   if (signal === undefined) throw new Error("a call was made without a signal: it could never be ended");
-  return await new Promise((_, reject) => {
-    signal.addEventListener("abort", () => {
-      reject(new FailureError({ reason: "aborted", retryable: true, message: `cannot call ${node.name}: aborted` }));
-    });
-  });
+  await (timeoutMs === undefined ? once(signal, "abort") : delay(timeoutMs, 0, { signal }).catch(() => {}));
+  const timedOut = !signal.aborted || (signal.reason as Error).name === "TimeoutError";
+  const reason = timedOut ? "timeout" : "aborted";
+  throw new FailureError({ reason, retryable: true, message: `cannot call ${node.name}: ${reason}` });
 }
 
 function isSealed({ state }: FakeNode): boolean {
@@ -323,8 +345,7 @@ function sealStatusOf(node: FakeNode) {
     type: node.sealType,
     initialized: node.state !== "uninitialized",
     sealed: isSealed(node),
-    t: 3,
-    n: 5,
+    ...(node.state === "uninitialized" ? { t: 0, n: 0 } : { t: 3, n: 5 }),
     progress: isSealed(node) ? node.progress : 0,
     nonce: node.nonce,
     version: "2.6.2",

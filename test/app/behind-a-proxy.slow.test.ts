@@ -7,7 +7,7 @@ import { createWebRouter } from "../../src/web/router.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
 import { RUNBOOKS } from "../results/subjects.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { fakeCluster, lookAt } from "../web/fake-cluster.ts";
+import { fakeCluster, lookAt } from "../web/cluster-fixture.ts";
 import { atGate, loaded, lockedOut, lostPeer, NIGHT, shownRuns } from "../web/runs.ts";
 import { writeSettings } from "./settings-files.ts";
 

@@ -60,6 +60,6 @@ describe("redrawAlerts", () => {
   it("lets the reload go on when the store cannot be asked", async () => {
     const alerts = { firing: async () => await Promise.reject(new Error("no disk")) };
     const redrawn = redrawAlerts({ alerts, slack: { publishAlert: () => {} }, logger: silentLogger });
-await expect(redrawn).resolves.toBeUndefined();
+    await expect(redrawn).resolves.toBeUndefined();
   });
 });

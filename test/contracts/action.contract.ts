@@ -47,9 +47,9 @@ const REASON_BY_STATE: Partial<Record<FakeState, FailureReason>> = {
   limited: "rate-limited",
 };
 
-/** The reasons for which a call may fail while the nodes are in these states. A healthy cluster has none. */
+/** The reasons for which a call may fail while the nodes are in these states. A guard may refuse in any state. */
 function possibleReasons(states: readonly FakeState[]): readonly FailureReason[] {
-  const reasons = states.flatMap((state) => REASON_BY_STATE[state] ?? []);
+  const reasons: FailureReason[] = ["refused", ...states.flatMap((state) => REASON_BY_STATE[state] ?? [])];
   return states.filter((state) => isActive({ state })).length === 1 ? reasons : [...reasons, "no-leader"];
 }
 
@@ -134,14 +134,15 @@ export function actionContract(action: Action): void {
     expect(judgeWithoutNamespaces(action.grants, needed)).toEqual({ uncovered: [], unused: [] });
   });
 
-  it("judges by the same values when read twice, in every cluster state", async () => { await forEachCase(WORLDS, async ({ states }) => {
-    const fake = createFakeCluster(states);
-    const before = await settle(action.preconditions(contextOf(fake), input));
-    fake.progress();
-    const after = await settle(action.preconditions(contextOf(fake), input));
-    expect(after).toEqual(before);
+  it("judges by the same values when read twice, in every cluster state", async () => {
+    await forEachCase(WORLDS, async ({ states }) => {
+      const fake = createFakeCluster(states);
+      const before = await settle(action.preconditions(contextOf(fake), input));
+      fake.progress();
+      const after = await settle(action.preconditions(contextOf(fake), input));
+      expect(after).toEqual(before);
+    });
   });
-});
 
   it("explains the call, its cost and its proof, naming the target", () => {
     const { call, cost, proof } = action.explain(input);
@@ -164,12 +165,13 @@ function contract(subject: Check | Action, asks: readonly Ask[]): void {
     expect(judgeWithoutNamespaces(subject.policy, needed)).toEqual({ uncovered: [], unused: [] });
   });
 
-  if ("node" in subject.input.shape) it("refuses a node that is not configured", async () => {
-    const context = contextOf(createFakeCluster(["active"]));
-    // After the removal of a member that was no configured node, its name is rightly nowhere.
-    const refusing = asks.filter(({ name }) => subject.name !== "vault.raft-remove-peer" || name !== "probe");
-    for (const { ask } of refusing) expect(await settle(ask(context))).toMatchObject({ reason: "not-found" });
-  });
+  if ("node" in subject.input.shape)
+    it("refuses a node that is not configured", async () => {
+      const context = contextOf(createFakeCluster(["active"]));
+      // After the removal of a member that was no configured node, its name is rightly nowhere.
+      const refusing = asks.filter(({ name }) => subject.name !== "vault.raft-remove-peer" || name !== "probe");
+      for (const { ask } of refusing) expect(await settle(ask(context))).toMatchObject({ reason: "not-found" });
+    });
 
   it("refuses an input that it does not declare", async () => {
     const context = contextOf(createFakeCluster(["active", "standby", "standby"]));
@@ -179,19 +181,20 @@ function contract(subject: Check | Action, asks: readonly Ask[]): void {
   });
 
   describe.each(asks)("$name", ({ ask, changes }) => {
-    it("gives a result, or a failure that the cluster state explains, in every cluster state", async () => { await forEachCase(WORLDS, async ({ states }) => {
-      const fake = createFakeCluster(states);
-      const answer = await settle(ask(contextOf(fake)));
-      if (answer instanceof Error) {
-        expect(answer).toBeInstanceOf(FailureError);
-        expect(possibleReasons(states)).toContain((answer as FailureError).reason);
-      }
-      const changed = fake.calls.filter(changesSomething);
-      if (!changes) expect(changed).toEqual([]);
-      // A whole cluster is sealed node by node; nobody is called twice.
-      else expect(new Set(changed.map(({ node, path }) => `${node} ${path}`)).size).toBe(changed.length);
+    it("gives a result, or a failure that the cluster state explains, in every cluster state", async () => {
+      await forEachCase(WORLDS, async ({ states }) => {
+        const fake = createFakeCluster(states);
+        const answer = await settle(ask(contextOf(fake)));
+        if (answer instanceof Error) {
+          expect(answer).toBeInstanceOf(FailureError);
+          expect(possibleReasons(states)).toContain((answer as FailureError).reason);
+        }
+        const changed = fake.calls.filter(changesSomething);
+        if (!changes) expect(changed).toEqual([]);
+        // A whole cluster is sealed node by node; nobody is called twice.
+        else expect(new Set(changed.map(({ node, path }) => `${node} ${path}`)).size).toBe(changed.length);
+      });
     });
-});
 
     it("hands its signal to every call", async () => {
       const fake = createFakeCluster(["active", "standby", "unreachable"]);

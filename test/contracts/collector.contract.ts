@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { Collector, Family, Outcome } from "../../src/exporter/collector.ts";
 import { collect } from "../../src/exporter/scrape.ts";
 import { mergePolicy } from "../../src/lib/vault-policy.ts";
-import { fakeCluster, type FakeCluster, type FakeNode, type FakeState } from "../exporter/fake-cluster.ts";
+import { fakeCluster, type FakeCluster, type FakeNode, type FakeState } from "../exporter/cluster-fixture.ts";
 import { clock } from "../exporter/scrape.ts";
 import { isOnSuspicion, isUsedByFakes } from "./judge-policy.ts";
 

@@ -11,7 +11,7 @@ import { createKeyWatch } from "../../src/kms/watch.ts";
 import { silentLogger, type LogFacts } from "../../src/lib/logger.ts";
 import { serveHttp } from "../backup/fault-server.ts";
 import { judged } from "../diagnosis/seen.ts";
-import { fakeCluster } from "../exporter/fake-cluster.ts";
+import { fakeCluster } from "../exporter/cluster-fixture.ts";
 import { outcomeOf } from "../exporter/scrape.ts";
 
 /** How each trouble shows in the metrics and the log, and to `doctor`. No two are alike. */

@@ -114,7 +114,7 @@ export function changesContract({ product, server, open }: SystemContractOptions
       const former = await active();
       await former.change(leaderStepDown);
       await waitFor("another leader", async () => ((await active()).name === former.name ? undefined : true));
-expect(await former.sealStatus()).toMatchObject({ sealed: false });
+      expect(await former.sealStatus()).toMatchObject({ sealed: false });
     });
 
     it("seal the node that is called, where the product seals standbys, and a sealed one again", async () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createDiagnosis, createDiagnosisMemory } from "../../src/diagnosis/diagnosis.ts";
 import { nameAddresses } from "../../src/diagnosis/facts/members.ts";
 import { createReads } from "../../src/exporter/cluster-reads.ts";
-import { fakeCluster, NOW } from "../exporter/fake-cluster.ts";
+import { fakeCluster, NOW } from "../exporter/cluster-fixture.ts";
 import { seen } from "./seen.ts";
 
 describe("the nodes' own cluster addresses", () => {

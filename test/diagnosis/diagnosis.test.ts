@@ -3,7 +3,7 @@ import { createDiagnosis, createDiagnosisMemory, DIAGNOSIS_NATIVE } from "../../
 import type { Memory } from "../../src/diagnosis/judge.ts";
 import { defineProblem } from "../../src/diagnosis/problem.ts";
 import { createReads } from "../../src/exporter/cluster-reads.ts";
-import { fakeCluster, NOW, type FakeClusterOptions } from "../exporter/fake-cluster.ts";
+import { fakeCluster, NOW, type FakeClusterOptions } from "../exporter/cluster-fixture.ts";
 
 /** Is there when writes wait. */
 const waits = defineProblem({

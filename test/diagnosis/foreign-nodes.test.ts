@@ -6,7 +6,7 @@ import { createNodeCollector } from "../../src/exporter/collectors/node.ts";
 import { createRaftCollector } from "../../src/exporter/collectors/raft.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
-import { fakeCluster, OUR_ID, type FakeClusterOptions, type FakeNode } from "../exporter/fake-cluster.ts";
+import { fakeCluster, OUR_ID, type FakeClusterOptions, type FakeNode } from "../exporter/cluster-fixture.ts";
 import { clock, outcomeOf } from "../exporter/scrape.ts";
 
 const raft = createRaftCollector();

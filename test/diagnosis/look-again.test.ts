@@ -8,7 +8,7 @@ import { wait } from "../../src/lib/clock.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { tokenLookupSelf } from "../../src/vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../src/vault/node.ts";
-import { fakeCluster } from "../exporter/fake-cluster.ts";
+import { fakeCluster } from "../exporter/cluster-fixture.ts";
 import { createManualTime } from "../runs/runner/manual-time.ts";
 
 /** The audited read takes `firstMs` at the first look, and `laterMs` from then on. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { autopilotReport, judgeMember } from "../../src/diagnosis/facts/members.ts";
-import { autopilotServer, autopilotState } from "../exporter/fake-cluster.ts";
+import { autopilotServer, autopilotState } from "../exporter/cluster-fixture.ts";
 import { NOW } from "./seen.ts";
 
 const LAGS = { healthy: false, lastIndex: 7500 };

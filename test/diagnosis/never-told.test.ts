@@ -3,7 +3,7 @@ import { createDiagnosis, DIAGNOSIS_NATIVE } from "../../src/diagnosis/diagnosis
 import { requestsFail } from "../../src/diagnosis/problems/requests-fail.ts";
 import { unknownLines } from "../../src/diagnosis/told-cluster.ts";
 import { createReads } from "../../src/exporter/cluster-reads.ts";
-import { fakeCluster } from "../exporter/fake-cluster.ts";
+import { fakeCluster } from "../exporter/cluster-fixture.ts";
 import { clock } from "../exporter/scrape.ts";
 
 it.each([

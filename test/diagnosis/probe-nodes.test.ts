@@ -4,7 +4,7 @@ import { createCollectors } from "../../src/exporter/registry.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import type { CallOptions } from "../../src/vault/call.ts";
 import type { Endpoint, StreamedEndpoint } from "../../src/vault/endpoint.ts";
-import { fakeCluster, NOW, type FakeNode } from "../exporter/fake-cluster.ts";
+import { fakeCluster, NOW, type FakeNode } from "../exporter/cluster-fixture.ts";
 import { clock, scrape } from "../exporter/scrape.ts";
 
 const deadline = { signal: new AbortController().signal, timeoutMs: 50 };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { probeNodes } from "../../src/diagnosis/probe-nodes.ts";
 import { activeProbe } from "../../src/exporter/collector.ts";
-import { fakeCluster, type FakeNode } from "./fake-cluster.ts";
+import { fakeCluster, type FakeNode } from "./cluster-fixture.ts";
 import { clock } from "./scrape.ts";
 
 const probed = async (nodes: readonly FakeNode[]) => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { AUTH_FAMILIES, authFamilies } from "../../src/exporter/scrape-families.ts";
-import { fakeCluster } from "./fake-cluster.ts";
+import { fakeCluster } from "./cluster-fixture.ts";
 
 describe("the families of logging in", () => {
   it("count what a cluster's token took", () => {

@@ -5,7 +5,7 @@ import { SCRAPE_FAMILIES } from "../../src/exporter/scrape-families.ts";
 import { listedWatch, provenWatch, reportingWatch } from "../backup/fake-watch.ts";
 import { collectorContract } from "../contracts/collector.contract.ts";
 import { DOOMED, fakeKeyWatch } from "../kms/fake-watch.ts";
-import { NOW } from "./fake-cluster.ts";
+import { NOW } from "./cluster-fixture.ts";
 
 const create = (): readonly Collector[] =>
   createCollectors({

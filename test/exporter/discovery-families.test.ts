@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { DISCOVERY_FAMILIES, discoveryFamilies } from "../../src/exporter/scrape-families.ts";
-import { fakeCluster } from "./fake-cluster.ts";
+import { fakeCluster } from "./cluster-fixture.ts";
 
 const NODES = [{ name: "vault-0", address: "https://10.0.0.7:8200" }];
 

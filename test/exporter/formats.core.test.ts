@@ -11,7 +11,7 @@ import { expose } from "../../src/exporter/expose.ts";
 import { startPrometheus } from "../support/prometheus.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { fakeCluster, type FakeCluster } from "./fake-cluster.ts";
+import { fakeCluster, type FakeCluster } from "./cluster-fixture.ts";
 import { openMetricsMistakes } from "./openmetrics-check.ts";
 import { serve } from "./serve.ts";
 

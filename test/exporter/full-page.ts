@@ -9,7 +9,7 @@ import { listedWatch, provenWatch, reportingWatch } from "../backup/fake-watch.t
 import { HARDENED } from "../diagnosis/hardening/evidence.ts";
 import { DOOMED, fakeKeyWatch, DENIED, FORBIDDEN } from "../kms/fake-watch.ts";
 import { createManualTime } from "../runs/runner/manual-time.ts";
-import { autopilotServer, autopilotState, fakeCluster, NOW, raftServer, type FakeCluster } from "./fake-cluster.ts";
+import { autopilotServer, autopilotState, fakeCluster, NOW, raftServer, type FakeCluster } from "./cluster-fixture.ts";
 import { clusterWith } from "./lease-walk/watched-cluster.ts";
 import { NATIVE_METRICS, recorded } from "./system-answers.ts";
 

@@ -6,7 +6,7 @@ import { FailureError } from "../../src/lib/failure.ts";
 import { sysMetrics } from "../../src/vault/endpoints/server.ts";
 import { createKeptAnswers, type Reader } from "../../src/vault/kept-answers.ts";
 import type { VaultNode } from "../../src/vault/node.ts";
-import { fakeCluster } from "./fake-cluster.ts";
+import { fakeCluster } from "./cluster-fixture.ts";
 
 /** Looks at a cluster whose active node has these methods. */
 function looksAt(methods: Partial<VaultNode>, time = { now: 0 }) {

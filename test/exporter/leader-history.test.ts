@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { probeNodes, type NodeProbe } from "../../src/diagnosis/probe-nodes.ts";
 import { createLeaderHistory } from "../../src/exporter/collectors/leadership.ts";
-import { fakeCluster, NOW, type FakeNode } from "./fake-cluster.ts";
+import { fakeCluster, NOW, type FakeNode } from "./cluster-fixture.ts";
 
 const EARLY = "2026-11-22T00:00:00.123456789Z";
 const LATE = "2026-11-22T01:00:00Z";

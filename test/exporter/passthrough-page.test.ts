@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { gauge, withValue, type Collector } from "../../src/exporter/collector.ts";
 import { createNodeCollector } from "../../src/exporter/collectors/node.ts";
 import { positionOf } from "../support/position.ts";
-import { fakeCluster } from "./fake-cluster.ts";
+import { fakeCluster } from "./cluster-fixture.ts";
 import { serve } from "./serve.ts";
 
 const METRICS = `# HELP vault_core_unsealed Whether it is.

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { expect, it } from "@jest/globals";
 import type { Timers } from "../../src/lib/clock.ts";
-import { fakeCluster } from "./fake-cluster.ts";
+import { fakeCluster } from "./cluster-fixture.ts";
 import { serve } from "./serve.ts";
 
 /** More than the buffers of both ends hold together, so that a page is never out before it is read. */

@@ -3,7 +3,7 @@ import { gauge, withValue, type Collector } from "../../src/exporter/collector.t
 import { createNodeCollector } from "../../src/exporter/collectors/node.ts";
 import { createRaftCollector } from "../../src/exporter/collectors/raft.ts";
 import { silentLogger, type LogFacts } from "../../src/lib/logger.ts";
-import { fakeCluster } from "./fake-cluster.ts";
+import { fakeCluster } from "./cluster-fixture.ts";
 import { serve } from "./serve.ts";
 
 const raft = createRaftCollector();

@@ -3,7 +3,7 @@ import { expose } from "../../src/exporter/expose.ts";
 import { collect } from "../../src/exporter/scrape.ts";
 import { SCRAPE_FAMILIES, scrapeFamilies } from "../../src/exporter/scrape-families.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
-import { NOW } from "./fake-cluster.ts";
+import { NOW } from "./cluster-fixture.ts";
 
 /** A clock that stands still, so that durations are 0 and pages can be compared. */
 export const clock = { now: () => NOW };

@@ -7,7 +7,7 @@ import { license } from "../../src/exporter/collectors/license.ts";
 import { startSimulatedCluster, type SimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { createKeptAnswers } from "../../src/vault/kept-answers.ts";
 import { readRules, SUBJECTS } from "../alerts/read-alerts.ts";
-import { fakeCluster } from "./fake-cluster.ts";
+import { fakeCluster } from "./cluster-fixture.ts";
 import { INTERVAL_MS, startPacedWatch } from "./paced-watch.ts";
 import { recorded } from "./system-answers.ts";
 

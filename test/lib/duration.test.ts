@@ -31,7 +31,9 @@ describe("parseDuration", () => {
   });
 
   it("never throws", () => {
-    fc.assert(fc.property(fc.string(), (text) => expect(["number", "undefined"]).toContain(typeof parseDuration(text))));
+    fc.assert(
+      fc.property(fc.string(), (text) => expect(["number", "undefined"]).toContain(typeof parseDuration(text))),
+    );
   });
 });
 

@@ -207,10 +207,7 @@ describe("the runbooks", () => {
 
   it("need no token in no-leader until somebody leads, but for reading members and machines where they answer", () => {
     const { steps, ...rest } = runbook("no-leader");
-    const before = steps.slice(
-      0,
-      stepIndex(steps, "step_down"),
-    );
+    const before = steps.slice(0, stepIndex(steps, "step_down"));
     expect(policyNeeded({ ...rest, steps: before }).map(({ path }) => path)).toEqual([
       "sys/host-info",
       "sys/storage/raft/configuration",

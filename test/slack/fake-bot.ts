@@ -100,7 +100,8 @@ function fakeSlack(order: string[]) {
     post: unasked,
     direct: async (to, content) => void privateMessages.push({ how: "direct", to, where: to, content }),
     update: unasked,
-    whisper: async ({ channel, threadTs = "" }, to, content) => void privateMessages.push({ how: "whisper", to, where: `${channel}/${threadTs}`, content }),
+    whisper: async ({ channel, threadTs = "" }, to, content) =>
+      void privateMessages.push({ how: "whisper", to, where: `${channel}/${threadTs}`, content }),
     respond: unasked,
     publishHome: unasked,
     upload: unasked,
@@ -130,8 +131,8 @@ function fakeSlack(order: string[]) {
   };
 }
 
-/** `role` is that of the person behind `click`. */
-export function fakeBot(change: Overrides = {}, role: Role = "responder"): FakeBot {
+/** With `role`, everybody has that role. Otherwise people have those of `identify`, and a click is a responder's. */
+export function fakeBot(change: Overrides = {}, role?: Role): FakeBot {
   const { outbox, inbox, records } = createMemoryStore();
   const clusters = change.clusters ?? [
     clusterOf("prod", ["vault-0", "vault-1", "vault-2"]),
@@ -147,6 +148,7 @@ export function fakeBot(change: Overrides = {}, role: Role = "responder"): FakeB
       order.push(name);
       return call(...args);
     };
+  const bob = async (): Promise<Actor> => ({ id: "bob", name: "bob", role: role ?? "responder", groups: [] });
   const [runs, alerts, slack] = [memoryRuns(), memoryAlerts(), fakeSlack(order)];
   return {
     runs: Object.assign(runs, {
@@ -162,8 +164,9 @@ export function fakeBot(change: Overrides = {}, role: Role = "responder"): FakeB
     insight: insightOf(clusters),
     observer: { ...silentObserver, refused: (reason) => void refusals.push(reason) },
     catalog: () => new Map([[runbook.id, { runbook, digest: "ab".repeat(32) }]]),
-    match: ({ key }) => key === GROUP_KEY ? { runbook: runbook.id, inputs: { cluster: "prod", node: "vault-2" } } : undefined,
-    identify: recorded("identify", identify),
+    match: ({ key }) =>
+      key === GROUP_KEY ? { runbook: runbook.id, inputs: { cluster: "prod", node: "vault-2" } } : undefined,
+    identify: recorded("identify", role === undefined ? identify : bob),
     inTurn: createKeyedMutex().run,
     channel: CHANNEL,
     channelOf: () => CHANNEL,
@@ -179,7 +182,7 @@ export function fakeBot(change: Overrides = {}, role: Role = "responder"): FakeB
     order,
     click: (value) => ({
       ...clickOf("U0BOB", value),
-      identify: recorded("identify", async () => ({ id: "bob", name: "bob", role, groups: [] })),
+      identify: recorded("identify", bob),
     }),
   } as FakeBot;
 }

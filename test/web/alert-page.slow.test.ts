@@ -11,7 +11,7 @@ import { runbookOf } from "../slack/fake-bot.ts";
 import { WELL } from "../slack/told.ts";
 import { describeWith } from "../support/real.ts";
 import { openPage, PHONE, startChromium } from "./browser.ts";
-import { fakeCluster } from "./fake-cluster.ts";
+import { fakeCluster } from "./cluster-fixture.ts";
 import { overBudget } from "./page-budget.ts";
 import { shownRuns } from "./runs.ts";
 

@@ -6,7 +6,7 @@ import { openServerApi } from "../../src/cli/remote/server-api.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import { readRequest, type Offer } from "../../src/runbook/request/read-request.ts";
 import { createApiRouter, type ApiOptions } from "../../src/web/api.ts";
-import { fakeCluster } from "./fake-cluster.ts";
+import { fakeCluster } from "./cluster-fixture.ts";
 import { lostPeer } from "./runs.ts";
 
 /** An API without runs, for a viewer. Its list holds only the limit that it was asked for. */

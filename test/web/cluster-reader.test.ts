@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { createClusterReader } from "../../src/web/cluster-reader.ts";
-import { fakeCluster, lookAt } from "./fake-cluster.ts";
+import { fakeCluster, lookAt } from "./cluster-fixture.ts";
 
 describe("the cluster reader", () => {
   it("looks once for all who ask within 2 s, and again after that", async () => {

@@ -6,7 +6,7 @@ import { createWebRouter } from "../../src/web/router.ts";
 import { startHttpServer, type HttpServer } from "../../src/web/server/server.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { describeWith } from "../support/real.ts";
-import { fakeCluster, lookAt } from "./fake-cluster.ts";
+import { fakeCluster, lookAt } from "./cluster-fixture.ts";
 import { atGate, loaded, lostPeer, manual, NIGHT, resolved, shownRuns } from "./runs.ts";
 
 /** Chromium looks for its maker's hosts unless it is told not to. */

@@ -9,7 +9,7 @@ import type { WebOptions } from "../../src/web/routes/web.ts";
 import { startHttpServer, type HttpServer } from "../../src/web/server/server.ts";
 import { IS_SEALED, SEALED, toldProblem } from "../slack/told.ts";
 import { positionOf } from "../support/position.ts";
-import { fakeCluster, lookAt } from "./fake-cluster.ts";
+import { fakeCluster, lookAt } from "./cluster-fixture.ts";
 import {
   asking,
   atGate,

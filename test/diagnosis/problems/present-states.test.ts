@@ -7,7 +7,7 @@ import { createCollectors } from "../../../src/exporter/registry.ts";
 import { collect } from "../../../src/exporter/scrape.ts";
 import type { KeyReport } from "../../../src/kms/report.ts";
 import { DAY_MS } from "../../../src/lib/alert-thresholds.ts";
-import { fakeCluster } from "../../exporter/fake-cluster.ts";
+import { fakeCluster } from "../../exporter/cluster-fixture.ts";
 import { judged, NOW, seen } from "../seen.ts";
 
 const LIMITS = { clock: { now: () => NOW }, signal: new AbortController().signal, timeoutMs: 5000 };

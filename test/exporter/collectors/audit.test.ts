@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { audit } from "../../../src/exporter/collectors/audit.ts";
 import { expose } from "../../../src/exporter/expose.ts";
 import { collect } from "../../../src/exporter/scrape.ts";
-import { fakeCluster, NOW } from "../fake-cluster.ts";
+import { fakeCluster, NOW } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf, withoutHelp } from "../scrape.ts";
 
 const nodes = [

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { BackupWatch } from "../../../src/backup/watch.ts";
 import { createBackupCollector } from "../../../src/exporter/collectors/backup.ts";
 import { EMPTY, fakeWatch, listedWatch, PASSED_DRILL, provenWatch, reportingWatch } from "../../backup/fake-watch.ts";
-import { fakeCluster, NOW } from "../fake-cluster.ts";
+import { fakeCluster, NOW } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
 
 const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "unreachable" }] });

@@ -5,7 +5,7 @@ import { createHardeningCollector } from "../../../src/exporter/collectors/harde
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { BUCKET, HARDENED, HOUR } from "../../diagnosis/hardening/evidence.ts";
 import { createManualTime } from "../../runs/runner/manual-time.ts";
-import { fakeCluster } from "../fake-cluster.ts";
+import { fakeCluster } from "../cluster-fixture.ts";
 import { samplesOf } from "../scrape.ts";
 
 function start(change: Partial<Evidence> = {}) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { host } from "../../../src/exporter/collectors/host.ts";
 import type { Endpoint } from "../../../src/vault/endpoint.ts";
-import { fakeCluster, type FakeCluster, type FakeNode } from "../fake-cluster.ts";
+import { fakeCluster, type FakeCluster, type FakeNode } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
 
 const ACTIVE: FakeNode = { name: "vault-0", state: "active" };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { keyring } from "../../../src/exporter/collectors/keyring.ts";
-import { fakeCluster } from "../fake-cluster.ts";
+import { fakeCluster } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
 
 const nodes = [

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { createKmsKeyCollector } from "../../../src/exporter/collectors/kms-key.ts";
 import { DENIED, DOOMED, fakeKeyWatch } from "../../kms/fake-watch.ts";
-import { fakeCluster } from "../fake-cluster.ts";
+import { fakeCluster } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
 
 const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "sealed" }] });

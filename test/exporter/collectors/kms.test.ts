@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { kms } from "../../../src/exporter/collectors/kms.ts";
-import { fakeCluster, NOW, type FakeClusterOptions, type FakeNode } from "../fake-cluster.ts";
+import { fakeCluster, NOW, type FakeClusterOptions, type FakeNode } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
 
 const AUTO_UNSEAL = { type: "awskms", recoverySeal: true };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { createLeadershipCollector } from "../../../src/exporter/collectors/leadership.ts";
-import { fakeCluster, type FakeNode } from "../fake-cluster.ts";
+import { fakeCluster, type FakeNode } from "../cluster-fixture.ts";
 import { samplesOf } from "../scrape.ts";
 
 const leads = (name: string, activeTime: string): FakeNode => ({ name, state: "active", leader: { activeTime } });

@@ -4,7 +4,7 @@ import { mergePolicy } from "../../../src/lib/vault-policy.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import { isUsedByFakes } from "../../contracts/judge-policy.ts";
 import { createManualTime } from "../../runs/runner/manual-time.ts";
-import type { FakeCluster } from "../fake-cluster.ts";
+import type { FakeCluster } from "../cluster-fixture.ts";
 import { clusterWith } from "../lease-walk/watched-cluster.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { createLeasesCollector, MOUNT_NAMES_MAX_AGE_MS } from "../../../src/exporter/collectors/leases.ts";
 import { collect } from "../../../src/exporter/scrape.ts";
-import { fakeCluster, NOW, type FakeCluster } from "../fake-cluster.ts";
+import { fakeCluster, NOW, type FakeCluster } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
 
 const nodes = [

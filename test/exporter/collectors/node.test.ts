@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { createNodeCollector } from "../../../src/exporter/collectors/node.ts";
 import type { ListenerCertificate } from "../../../src/vault/call.ts";
-import { fakeCluster, NOW, type FakeNode } from "../fake-cluster.ts";
+import { fakeCluster, NOW, type FakeNode } from "../cluster-fixture.ts";
 import { samplesOf } from "../scrape.ts";
 
 /** Scrapes these nodes once, or again with a collector that saw them before. */

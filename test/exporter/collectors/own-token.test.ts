@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { ownToken } from "../../../src/exporter/collectors/own-token.ts";
 import { tokenLookupSelf } from "../../../src/vault/endpoints/tokens.ts";
-import { fakeCluster } from "../fake-cluster.ts";
+import { fakeCluster } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
 import { recorded } from "../system-answers.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { quotas } from "../../../src/exporter/collectors/quotas.ts";
 import { collect } from "../../../src/exporter/scrape.ts";
-import { fakeCluster, NOW, type FakeClusterOptions } from "../fake-cluster.ts";
+import { fakeCluster, NOW, type FakeClusterOptions } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf, scrape } from "../scrape.ts";
 
 const nodes = [

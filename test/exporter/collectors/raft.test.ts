@@ -9,7 +9,7 @@ import {
   raftServer,
   type FakeNode,
   type FakeState,
-} from "../fake-cluster.ts";
+} from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf, scrape } from "../scrape.ts";
 
 const raft = createRaftCollector();

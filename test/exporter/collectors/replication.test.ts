@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { replication } from "../../../src/exporter/collectors/replication.ts";
-import { fakeCluster, type FakeClusterOptions, type FakeNode } from "../fake-cluster.ts";
+import { fakeCluster, type FakeClusterOptions, type FakeNode } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
 import { recorded } from "../system-answers.ts";
 

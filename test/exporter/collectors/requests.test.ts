@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { createRequestsCollector } from "../../../src/exporter/collectors/requests.ts";
-import { fakeCluster } from "../fake-cluster.ts";
+import { fakeCluster } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
 import { NATIVE_METRICS } from "../system-answers.ts";
 

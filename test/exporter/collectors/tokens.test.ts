@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { tokens } from "../../../src/exporter/collectors/tokens.ts";
-import { fakeCluster } from "../fake-cluster.ts";
+import { fakeCluster } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
 
 const nodes = [

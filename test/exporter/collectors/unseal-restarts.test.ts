@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { probeNodes, type NodeProbe } from "../../../src/diagnosis/probe-nodes.ts";
 import { createUnsealRestarts } from "../../../src/exporter/collectors/node.ts";
-import { fakeCluster, NOW, type FakeNode } from "../fake-cluster.ts";
+import { fakeCluster, NOW, type FakeNode } from "../cluster-fixture.ts";
 
 const SECOND = 1000;
 const signal = new AbortController().signal;

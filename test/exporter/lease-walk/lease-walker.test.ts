@@ -5,7 +5,7 @@ import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { recordingLogger } from "../../app/recording-logger.ts";
 import { createManualTime, type ManualTime } from "../../runs/runner/manual-time.ts";
-import { fakeCluster } from "../fake-cluster.ts";
+import { fakeCluster } from "../cluster-fixture.ts";
 import { clusterWith, listed, MOUNTS } from "./watched-cluster.ts";
 
 const HOUR_MS = 3_600_000;

@@ -3,7 +3,7 @@ import { walkLeases, type Walk, type WalkOptions } from "../../../src/exporter/l
 import { FailureError } from "../../../src/lib/failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
 import { createManualTime, T0 } from "../../runs/runner/manual-time.ts";
-import type { FakeCluster } from "../fake-cluster.ts";
+import type { FakeCluster } from "../cluster-fixture.ts";
 import { clusterWith, impatient, listed, nodeWith } from "./watched-cluster.ts";
 
 const LIMITS = { requestsPerSecond: 100, maxRequests: 100, maxDepth: 4, maxLatency: 3 };

@@ -1,6 +1,6 @@
 import type { Timers } from "../../../src/lib/clock.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
-import { fakeCluster, type FakeCluster } from "../fake-cluster.ts";
+import { fakeCluster, type FakeCluster } from "../cluster-fixture.ts";
 
 /** Leases by their prefix, as a fake cluster lists them: `{ "auth/userpass/login/alice/": 3 }`. */
 export type Leases = Readonly<Record<string, number>>;

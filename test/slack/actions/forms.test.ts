@@ -233,9 +233,7 @@ describe("a button that asks the run service at once", () => {
     bot.runs.append("R1", started("R1"), ...events);
     bot.runs.answer = ({ runId }) => ({ ok: true, runId });
     expect(await press(bot, action, value)).toBeUndefined();
-    expect(bot.runs.asked).toEqual([
-      expect.objectContaining({ ...asks, by: expect.objectContaining({ id: "bob" }) }),
-    ]);
+    expect(bot.runs.asked).toEqual([expect.objectContaining({ ...asks, by: expect.objectContaining({ id: "bob" }) })]);
     expect(bot.views).toEqual([]);
   });
 

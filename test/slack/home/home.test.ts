@@ -22,7 +22,7 @@ describe("Home in Slack", () => {
     const { slack, runs, bot, time } = world;
     await slack.as("U0BOB").openHome();
     await until(() => slack.homes("U0BOB") !== undefined);
-expect(JSON.stringify(slack.homes("U0BOB"))).not.toContain("sys/step-down");
+    expect(JSON.stringify(slack.homes("U0BOB"))).not.toContain("sys/step-down");
     runs.append("R1", started("R1"), ...gateOpened());
     await bot.idle();
     await time.pass(10_001);
@@ -43,7 +43,7 @@ expect(JSON.stringify(slack.homes("U0BOB"))).not.toContain("sys/step-down");
     await until(() => JSON.stringify(slack.homes("U0ALICE") ?? {}).includes(ACTIONS.pickRunbook));
     await slack.as("U0ALICE").clickHome(ACTIONS.pickRunbook, "sealed-node");
     await until(() => JSON.stringify(slack.views("U0ALICE")).includes("A node is sealed"));
-expect(slack.views("U0ALICE")).toHaveLength(1);
+    expect(slack.views("U0ALICE")).toHaveLength(1);
   });
 
   it("finds a runbook among many by what is typed", async () => {

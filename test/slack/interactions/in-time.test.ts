@@ -44,7 +44,7 @@ describe("an answer that takes longer than people wait", () => {
     await world.slack.waitForEphemeral("U0ALICE", ({ text }) => text.includes(WORKING));
     release();
     await world.slack.waitForEphemeral("U0ALICE", ({ text }) => text.includes("R7"));
-expect(world.runs.started).toHaveLength(1);
+    expect(world.runs.started).toHaveLength(1);
   });
 
   it("is announced to who submitted a form, which closes, and follows", async () => {

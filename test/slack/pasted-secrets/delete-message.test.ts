@@ -7,12 +7,14 @@ const PASTED = { channel: "C0INCIDENTS", ts: "1700000001.000200", author: "U0ALI
 
 async function world(deleting: () => Promise<void> = async () => {}) {
   const deleted: string[] = [];
-  const fake = fakeBot({ outgoing: {
-    deleteAsUser: async (channel, ts) => {
-      await deleting();
-      deleted.push(`${channel}/${ts}`);
+  const fake = fakeBot({
+    outgoing: {
+      deleteAsUser: async (channel, ts) => {
+        await deleting();
+        deleted.push(`${channel}/${ts}`);
+      },
     },
-  } });
+  });
   return { ...fake, bot: fake, deleted, value: await rememberPasted(fake.messages, PASTED) };
 }
 

@@ -52,8 +52,8 @@ describe("a secret that a person pastes into a run's thread", () => {
     const threadTs = await openRun(world);
     const ts = await world.slack.as("U0ALICE").say("my share follows", { threadTs });
     await world.slack.as("U0ALICE").edit(ts, SHARE);
-const warning = await world.slack.waitForEphemeral("U0ALICE", ({ text }) => text.includes("key share"));
-expect(JSON.stringify(warning)).not.toContain(SHARE);
+    const warning = await world.slack.waitForEphemeral("U0ALICE", ({ text }) => text.includes("key share"));
+    expect(JSON.stringify(warning)).not.toContain(SHARE);
   });
 
   it("is deleted when its author presses the button", async () => {

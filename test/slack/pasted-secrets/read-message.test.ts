@@ -43,7 +43,7 @@ const channelOf = (cluster?: string): string => (cluster === "staging" ? "C0STAG
 describe("reading people's messages", () => {
   it("tells the author alone, in the thread, what it is, how to rotate it and how to delete it, and repeats nothing", async () => {
     const bot = fakeBot();
-const { privateMessages, refusals, logs } = bot;
+    const { privateMessages, refusals, logs } = bot;
     await readMessage(bot, reply);
     expect(privateMessages).toMatchObject([{ how: "whisper", to: "U0ALICE", where: `C0INCIDENTS/${THREAD}` }]);
     const said = JSON.stringify(privateMessages[0]?.content);
@@ -56,10 +56,12 @@ const { privateMessages, refusals, logs } = bot;
   });
 
   it("sends a direct message when the thread cannot be written to", async () => {
-    const bot = fakeBot({ outgoing: {
-      whisper: async () => await Promise.reject(new Error("user_not_in_channel")),
-    } });
-const { privateMessages, logs } = bot;
+    const bot = fakeBot({
+      outgoing: {
+        whisper: async () => await Promise.reject(new Error("user_not_in_channel")),
+      },
+    });
+    const { privateMessages, logs } = bot;
     await readMessage(bot, reply);
     expect(privateMessages).toMatchObject([{ how: "direct", to: "U0ALICE" }]);
     expect(logs.join("\n")).toContain("cannot tell a person");
@@ -68,37 +70,38 @@ const { privateMessages, logs } = bot;
   it("never rejects, whatever Slack does", async () => {
     const broken = async () => await Promise.reject(new Error("away"));
     const bot = fakeBot({ outgoing: { whisper: broken, direct: broken } });
-const { refusals } = bot;
+    const { refusals } = bot;
     await expect(readMessage(bot, reply)).resolves.toBeUndefined();
     expect(refusals).toEqual(["secret"]);
   });
 
   it("looks at edits too", async () => {
     const bot = fakeBot();
-const { privateMessages } = bot;
+    const { privateMessages } = bot;
     await readMessage(bot, edited);
     expect(privateMessages).toMatchObject([{ to: "U0ALICE", where: `C0INCIDENTS/${THREAD}` }]);
   });
 
   it("looks at a cluster's own channel, and at messages outside threads", async () => {
     const bot = fakeBot({ channelOf });
-const { privateMessages } = bot;
+    const { privateMessages } = bot;
     await readMessage(bot, { ...reply, channel: "C0STAGING", thread_ts: undefined });
     expect(privateMessages).toMatchObject([{ where: "C0STAGING/" }]);
   });
 
   it.each(unread)("says nothing about $name", async ({ event }) => {
     const bot = fakeBot();
-const { privateMessages, refusals, logs } = bot;
+    const { privateMessages, refusals, logs } = bot;
     await readMessage(bot, event);
     expect({ privateMessages, refusals, logs }).toEqual({ privateMessages: [], refusals: [], logs: [] });
   });
 
   it("offers a button when it can delete, whose value says nothing", async () => {
     const bot = fakeBot({ outgoing: { deleteAsUser: async () => {} } });
-const { privateMessages, messages } = bot;
+    const { privateMessages, messages } = bot;
     await readMessage(bot, reply);
-    const value = /"value":"(?<value>[^"]+)"/u.exec(JSON.stringify(privateMessages[0]?.content))?.groups?.["value"] ?? "";
+    const value =
+      /"value":"(?<value>[^"]+)"/u.exec(JSON.stringify(privateMessages[0]?.content))?.groups?.["value"] ?? "";
     expect(value).toMatch(/^[0-9a-f]{16}$/u);
     expect([...messages.all.values()]).toEqual([
       { key: `pasted:${value}/message`, channel: "C0INCIDENTS", ts: reply.ts, digest: "by:U0ALICE" },
@@ -107,7 +110,7 @@ const { privateMessages, messages } = bot;
 
   it("tells the author in words when the store is away", async () => {
     const bot = fakeBot({ outgoing: { deleteAsUser: async () => {} } });
-const { privateMessages, messages } = bot;
+    const { privateMessages, messages } = bot;
     messages.failPuts = 1;
     await readMessage(bot, reply);
     expect(JSON.stringify(privateMessages[0]?.content)).toContain("Delete message");
@@ -120,7 +123,7 @@ describe("the timeline of the run whose thread it is", () => {
 
   it("gets a note without a word of the message", async () => {
     const bot = fakeBot();
-const { runs, messages } = bot;
+    const { runs, messages } = bot;
     runs.append("R1", started("R1"));
     runs.append("R2", started("R2"));
     runs.answer = ({ runId }) => ({ ok: true, runId });
@@ -132,7 +135,7 @@ const { runs, messages } = bot;
 
   it("is found under its alert's card too", async () => {
     const bot = fakeBot();
-const { runs, messages } = bot;
+    const { runs, messages } = bot;
     runs.append("R1", started("R1", { surface: "alert", alertGroup: "group" }));
     runs.answer = ({ runId }) => ({ ok: true, runId });
     const key = KEYS.alertCard(await alertId("group"));
@@ -144,7 +147,7 @@ const { runs, messages } = bot;
   it("says that the author could not be told, when nothing reached them", async () => {
     const broken = async () => await Promise.reject(new Error("away"));
     const bot = fakeBot({ outgoing: { whisper: broken, direct: broken } });
-const { runs, messages } = bot;
+    const { runs, messages } = bot;
     runs.append("R1", started("R1"));
     runs.answer = ({ runId }) => ({ ok: true, runId });
     await messages.put({ key: KEYS.runCard("R1"), channel: "C0INCIDENTS", ts: THREAD, digest: "live:1" });
@@ -154,7 +157,7 @@ const { runs, messages } = bot;
 
   it("gets nothing from a message outside its thread", async () => {
     const bot = fakeBot({ channelOf });
-const { runs, messages } = bot;
+    const { runs, messages } = bot;
     runs.append("R1", started("R1"));
     await messages.put({ key: KEYS.runCard("R1"), channel: "C0INCIDENTS", ts: THREAD, digest: "live:1" });
     await readMessage(bot, { ...reply, thread_ts: undefined });

@@ -74,7 +74,7 @@ describe("the lane of edits", () => {
           taken.push(now);
         }
         const perMinute = taken.map((from) => taken.filter((at) => at >= from && at < from + 60_000).length);
-expect(Math.max(...perMinute)).toBeLessThanOrEqual(40);
+        expect(Math.max(...perMinute)).toBeLessThanOrEqual(40);
       }),
     );
   });

@@ -234,7 +234,7 @@ describe("without alertmanager.api", () => {
   it("a card has no button, and the command says what to set", async () => {
     expect(buttonsOf(alertCard({ ...CARD, group: alertGroup() }))).not.toContain(ACTIONS.silence);
     const bot = fakeBot();
-const { click } = bot;
+    const { click } = bot;
     for (const text of ["silence", "silence prod"])
       expect((await answerSlash(bot, text, click("")))?.text).toContain("Set `alertmanager.api.urls`");
   });

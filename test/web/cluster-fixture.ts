@@ -1,14 +1,12 @@
 import type { ToldCluster } from "../../src/diagnosis/told-cluster.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
+import { createFakeCluster } from "../actions/fake-cluster.ts";
 import { SEALED, WELL } from "../slack/told.ts";
-import { fakeClusterOf, fakeNode } from "../vault/fake-node.ts";
 
-/** A cluster of which a page takes only the names: it has nothing else. */
+/** A cluster of which a page takes only the names. */
 export function fakeCluster(name: string, nodes: readonly string[]): VaultCluster {
-  return fakeClusterOf(
-    name,
-    nodes.map((node) => fakeNode(node)),
-  );
+  const named = nodes.map((node) => ({ name: node }));
+  return createFakeCluster(named, { name }).cluster;
 }
 
 /** Tells of `prod` that a node is sealed, and of every other cluster that it is well. */
