@@ -46,11 +46,12 @@ describe("Jest with modules loaded by Node", () => {
     expect(exitCode).toBe(1);
   });
 
-  it("fails a test that hangs, or leaves an error to nobody, and only that", () => {
+  it("fails a test that hangs, asserts nothing, or leaves an error to nobody, and only that", () => {
     const { assertionResults = [] } = files.get("wrong.ts") ?? {};
     expect(Object.fromEntries(assertionResults.map(({ title, status }) => [title, status]))).toEqual({
       passes: "passed",
       hangs: "failed",
+      "asserts nothing": "failed",
       "leaves a rejection to nobody": "failed",
       "throws outside of the test": "failed",
       "is not run": "pending",
