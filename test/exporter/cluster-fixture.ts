@@ -135,7 +135,7 @@ function applyOverrides(client: VaultNode, node: FakeNode, options: FakeClusterO
       await usual.read(endpoint, { ...call, isEndpointRead: true } as CallOptions),
     health: override(usual.health, { serverTimeSeconds: NOW / 1000, ...node.health }),
     sealStatus: override(usual.sealStatus, node.seal),
-    leader: override(usual.leader, node.leader),
+    leader: override(usual.leader, { ...KNOWN_LEADER, ...node.leader }),
     raftConfiguration: override(usual.raftConfiguration, options.configuration),
     autopilotState: override(usual.autopilotState, options.autopilot ?? autopilotOf(options.nodes)),
     irrevocableLeases: override(usual.irrevocableLeases, leasesOf(options.irrevocable ?? {})),
@@ -151,6 +151,9 @@ function applyOverrides(client: VaultNode, node: FakeNode, options: FakeClusterO
     },
   });
 }
+
+/** A standby names this leader even if the test has no active node. */
+const KNOWN_LEADER = { leaderAddress: "https://vault-0:8200", leaderClusterAddress: "https://vault-0:8201" };
 
 const DAY_MS = 86_400_000;
 
