@@ -3,6 +3,7 @@ import type { Config } from "../config/schema.ts";
 import type { LeftOut } from "../lib/finding.ts";
 import { builtinRunbooks } from "../lib/package/files.ts";
 import { loadCatalog, type CatalogSource, type LoadedCatalog } from "../runbook/catalog/load.ts";
+import { cachedCatalog, type Configured } from "./catalog-cache.ts";
 
 /** The configuration and its file; most subcommands need no more. */
 export type ConfigSettings = {
@@ -15,14 +16,9 @@ export type ConfigSettings = {
 /** The configuration and the runbooks, with the findings on broken ones. */
 export type Settings = ConfigSettings & LoadedCatalog;
 
-/** The settings needed to find and validate runbooks. */
-export type Configured = Pick<ConfigSettings, "leftOut"> & {
-  readonly config: Pick<Config, "runbooks" | "calls"> & { readonly access: Pick<Config["access"], "groups"> };
-};
-
-/** Never throws. */
+/** Never throws. Cached, because one command may need the runbooks several times. */
 export async function loadRunbooks(settings: Configured): Promise<LoadedCatalog> {
-  return await loadCatalog(catalogSource(settings));
+  return await cachedCatalog(settings, async () => await loadCatalog(catalogSource(settings)));
 }
 
 /** Loads one runbook and what it includes. If it is broken or missing, loads all, so that a name can be suggested. */

@@ -13,7 +13,6 @@ import type { StandInMessage } from "../../src/demo/slack/workspace.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
-import type { LoadedCatalog } from "../../src/runbook/catalog/load.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { startAlertmanager } from "../support/alertmanager.ts";
 import { openBaoForTest, type TestClusterOptions } from "../support/openbao.ts";
@@ -164,19 +163,12 @@ export function holds(message: StandInMessage, ...texts: readonly string[]): boo
   return texts.every((text) => json.includes(text));
 }
 
-/** The shipped runbooks take seconds to check, and are the same for most configurations. */
-const catalogs = new Map<string, Promise<LoadedCatalog>>();
-
 /** Loads settings that must be good. */
 export async function settingsOf(file: string, env: Readonly<Record<string, string>>): Promise<Settings> {
   const loading = await loadConfig({ file, env });
   if (!loading.ok) throw new Error(loading.findings.map(formatFinding).join("\n"));
   const { config } = loading;
-  const key = JSON.stringify([config.calls, config.access.groups]);
-  const isShipped = config.runbooks.directory === undefined && config.runbooks.directories === undefined;
-  const catalog = (isShipped ? catalogs.get(key) : undefined) ?? loadRunbooks({ config });
-  if (isShipped) catalogs.set(key, catalog);
-  return { file, config, ...(await catalog) };
+  return { file, config, ...(await loadRunbooks({ config })) };
 }
 
 /** The inhibitions that we ship: a sealed node is not a lost peer too. */

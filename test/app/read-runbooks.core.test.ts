@@ -1,6 +1,7 @@
 import { cp, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
+import { loadRunbooks } from "../../src/app/load-settings.ts";
 import { readRunbooks } from "../../src/app/read-runbooks.ts";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
@@ -36,6 +37,18 @@ describe("readRunbooks", () => {
     await rm(folder.path, { recursive: true });
 
     expect((await folder.read()).broken).toMatchObject([{ file: folder.path }]);
+  });
+});
+
+describe("loadRunbooks", () => {
+  it("validates once for a command that needs the runbooks twice, and again after an edit", async () => {
+    await using folder = await folderWithOneRunbook();
+    const settings = { config: { runbooks: { directory: folder.path }, calls: [], access: { groups: [] } } };
+
+    expect(await loadRunbooks(settings)).toBe(await loadRunbooks(settings));
+
+    await writeFile(folder.file, "id: [");
+    expect((await loadRunbooks(settings)).broken).toMatchObject([{ file: folder.file }]);
   });
 });
 

@@ -1,4 +1,5 @@
-import { loadRunbook, loadRunbooks, type Configured } from "../../app/load-settings.ts";
+import type { Configured } from "../../app/catalog-cache.ts";
+import { loadRunbook, loadRunbooks } from "../../app/load-settings.ts";
 import { probeStoreFile } from "../../app/open-store.ts";
 import type { ConfigProblem } from "../../config/check-config.ts";
 import { allFindings, loadConfig } from "../../config/load.ts";
