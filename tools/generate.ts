@@ -1,8 +1,8 @@
-import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { policyFor } from "../src/actions/policy.ts";
 import { actions, checks } from "../src/actions/registry.ts";
-import { rulesOf, shippedRuleFiles, withThresholds } from "../src/alerting/rule-files.ts";
+import { rulesOf, shippedRuleFiles, withThresholds, type RuleFile } from "../src/alerting/rule-files.ts";
 import { declarations } from "../src/app/core.ts";
 import { metricsSections } from "../src/app/metric-sections.ts";
 import { policyOfClients } from "../src/app/read-access.ts";
@@ -12,6 +12,7 @@ import type { Cli } from "../src/cli/options.ts";
 import { mintingCommands, mintingFor, operatorPolicy, operatorSetups } from "../src/cli/subcommands/policy.ts";
 import { configJsonSchema } from "../src/config/schema.ts";
 import { DEFAULT_COLLECTORS } from "../src/config/sections/exporter.ts";
+import type { Problem } from "../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../src/exporter/registry.ts";
 import { builtinRunbooks, packageRoot } from "../src/lib/package/files.ts";
@@ -50,19 +51,19 @@ const NO_TERMINAL: Cli = {
 };
 
 /** Gives every generated file, by its path below the repository. */
-export async function generatedFiles(): Promise<ReadonlyMap<string, string>> {
+export async function generatedFiles(problems: readonly Problem[] = PROBLEMS): Promise<ReadonlyMap<string, string>> {
   const collectors = createCollectors({ backups: [] });
   const byDefault = createCollectors({ backups: [], enabled: DEFAULT_COLLECTORS });
   const { runbooks, parts = [] } = await loadCatalog({ directory: builtinRunbooks, declarations });
   const sources = { runbooks: [...runbooks.values()].map(({ runbook }) => runbook), checks, actions };
   const takesNode = (id: string): boolean => runbooks.get(id)?.runbook.inputs["node"]?.type === "node";
-  const alertmanager = withInhibitions(await readAlerts("alertmanager.example.yaml"), PROBLEMS);
-  const rules = (await shippedRuleFiles()).flatMap(rulesOf);
+  const alertmanager = withInhibitions(await readAlerts("alertmanager.example.yaml"), problems);
+  const ruleFiles = await updatedRuleFiles(problems, takesNode);
+  const rules = ruleFiles.flatMap(rulesOf);
   const files: readonly (readonly [string, string])[] = [
     ["docs/reference/metrics.md", metricsPage(collectors, await metricsSections())],
-    ["docs/reference/problems.md", problemsPage(PROBLEMS)],
+    ["docs/reference/problems.md", problemsPage(problems)],
     ["docs/reference/alerts.md", alertsPage(rules)],
-    ["alerts/problems.rules.yaml", problemAlerts(PROBLEMS, takesNode)],
     ["alerts/alertmanager.example.yaml", alertmanager],
     ["docs/reference/actions.md", actionsPage([...checks.values()], [...actions.values()])],
     ["docs/reference/runbook-reference.md", referencePage()],
@@ -85,7 +86,7 @@ export async function generatedFiles(): Promise<ReadonlyMap<string, string>> {
       [...runbooks, ...parts].map(([, { runbook }]) => runbook),
       alertmanager,
     )),
-    ...(await rulesByHand()),
+    ...ruleFiles.map(({ name, text }) => [`alerts/${name}`, text] as const),
   ];
   return new Map(files.map(([path, text]) => [path, path.endsWith(".md") ? wrapProse(text) : text]));
 }
@@ -103,13 +104,16 @@ function mintingFiles(): readonly (readonly [string, string])[] {
   ];
 }
 
-/** The hand-written rules that take their sentences or thresholds from the problems. */
-async function rulesByHand(): Promise<readonly (readonly [string, string])[]> {
-  const names = (await readdir(join(packageRoot, "alerts"))).filter((name) => name.endsWith(".rules.yaml"));
-  const rules = await Promise.all(names.map(async (name) => ({ name, text: await readAlerts(name) })));
-  return rules
-    .filter(({ text }) => text.includes("{{/* helps */}}") || text.includes("# threshold "))
-    .map(({ name, text }) => [`alerts/${name}`, withThresholds(withProblemWords(text, PROBLEMS))]);
+/** Every rule file as this run leaves it. Hand-written rules take sentences and thresholds from the problems. */
+async function updatedRuleFiles(
+  problems: readonly Problem[],
+  takesNode: (id: string) => boolean,
+): Promise<readonly RuleFile[]> {
+  const generated = { name: "problems.rules.yaml", text: problemAlerts(problems, takesNode) };
+  const handWritten = (await shippedRuleFiles())
+    .filter(({ name }) => name !== generated.name)
+    .map(({ name, text }) => ({ name, text: withThresholds(withProblemWords(text, problems)) }));
+  return [...handWritten, generated].sort((left, right) => (left.name < right.name ? -1 : 1));
 }
 
 async function readAlerts(name: string): Promise<string> {

@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
+import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { generatedFiles } from "../../tools/generate.ts";
 
@@ -9,6 +10,15 @@ describe("the generated files", () => {
     for (const [path, text] of await generatedFiles()) {
       expect({ path, text: await readFile(join(packageRoot, path), "utf8") }).toEqual({ path, text });
     }
+  });
+
+  it("include a new alert after one run", async () => {
+    const model = PROBLEMS.find(({ name }) => name === "misplaced-member");
+    const files = await generatedFiles([...PROBLEMS, { ...model, name: "added", alert: "VaultAdded" }]);
+
+    expect([...files].flatMap(([path, text]) => (text.includes("VaultAdded") ? path : []))).toEqual(
+      expect.arrayContaining(["alerts/problems.rules.yaml", "docs/reference/alerts.md", "docs/reference/runbooks.md"]),
+    );
   });
 
   it("write no empty policy, which Vault would refuse, for an action that does not call Vault", async () => {
