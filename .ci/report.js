@@ -102,9 +102,11 @@ function readJest(path) {
 
 /** For each skipped test, the line under which it is counted. */
 function skippedOf({ name, assertionResults }) {
+  const tier = /[.](slow|soak)[.]test[.]ts$/u.exec(name)?.[1];
+  const script = tier === "soak" ? "test:soak" : "test:all";
   return assertionResults
     .filter(({ status }) => status !== "passed" && status !== "failed")
-    .map(() => (name.endsWith(".slow.test.ts") ? "in *.slow.test.ts: npm run test:all runs them" : `in ${name}`));
+    .map(() => (tier === undefined ? `in ${name}` : `in *.${tier}.test.ts: npm run ${script} runs them`));
 }
 
 function failuresOf({ name, status, message, assertionResults }) {

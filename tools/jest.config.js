@@ -17,9 +17,10 @@ const shared = {
 export default {
   rootDir,
   projects: [
-    { ...shared, displayName: "unit", testMatch: ["**/*.test.ts", "!**/*.{core,slow}.test.ts"] },
+    { ...shared, displayName: "unit", testMatch: ["**/*.test.ts", "!**/*.{core,slow,soak}.test.ts"] },
     { ...shared, displayName: "core", testMatch: ["**/*.core.test.ts"] },
     { ...shared, displayName: "slow", testMatch: ["**/*.slow.test.ts"] },
+    { ...shared, displayName: "soak", testMatch: ["**/*.soak.test.ts"] },
   ],
   globalSetup: "<rootDir>/test/support/global-setup.ts",
   reporters: ["default", "<rootDir>/test/support/jest/left-out.js", "<rootDir>/test/results/reporter.js"],

@@ -31,7 +31,7 @@ jobs:
           cache: false
       - run: npm ci
       - run: npm run test:tools
-      - run: npm run test:all -- --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+      - run: npm run test:all -- --both-products --shard ${{ matrix.shard }}/${{ strategy.job-total }}
       - if: always()
         uses: actions/upload-artifact@v4
         with:

@@ -21,6 +21,8 @@ export type Performance = {
   readonly problems: readonly string[];
   /** The refusals that the test expects and that were never tried. */
   readonly unchecked?: readonly string[] | undefined;
+  /** The events, in the batches in which they were stored. */
+  readonly appends: readonly (readonly RunEvent[])[];
   readonly boundaries: Boundaries;
   readonly crashed: boolean;
   /** The type of the last event that was stored before the crash. */
@@ -123,7 +125,8 @@ class Play {
       cluster: cluster.now(),
       problems: this.#problems.length > 0 ? this.#problems : this.#people.leftOver(run),
       unchecked: this.#people.unchecked?.(),
-      boundaries: { appends: this.#stage.appends(), calls: this.#stage.leftCalls() },
+      appends: this.#stage.appends(),
+      boundaries: { appends: this.#stage.appends().length, calls: this.#stage.leftCalls() },
       crashed: this.#stage.crashed(),
       lastEvent: this.#stage.lastEvent(),
       leftToPeople: this.#left,

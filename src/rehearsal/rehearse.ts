@@ -39,7 +39,7 @@ type RehearseOptions = {
   /** Plays each test again for every point at which the program can be killed. */
   readonly crashEverywhere: boolean;
   /** Leaves some of those points out; default: none. */
-  readonly choosePoints?: (all: readonly CrashPoint[]) => readonly CrashPoint[];
+  readonly choosePoints?: (all: readonly CrashPoint[], result: Performance) => readonly CrashPoint[];
   readonly wanted: (name: string) => boolean;
   readonly played?: (result: TestResult) => void;
 };
@@ -76,7 +76,7 @@ async function resultOf(
   const { unchecked = [] } = played;
   const passed = { name, ...(unchecked.length > 0 && { unchecked }) };
   if (!crashEverywhere) return { ...passed, flops: [], crashes: 0, leftToPeople: 0 };
-  return { ...passed, ...(await crashAt(choosePoints(crashPoints(played.boundaries)), rehearsed, played)) };
+  return { ...passed, ...(await crashAt(choosePoints(crashPoints(played.boundaries), played), rehearsed, played)) };
 }
 
 async function crashAt(
@@ -147,7 +147,7 @@ function kindOf(event: RunEvent): string {
   return event.type === "StepSucceeded" && event.unexpected === true ? "NotAsExpected" : event.type;
 }
 
-function stepOf(event: RunEvent): string {
+export function stepOf(event: RunEvent): string {
   if ("step" in event) return event.step;
   return event.type === "GateOpened" ? event.gate.id : "gate" in event ? event.gate : "";
 }

@@ -109,8 +109,10 @@ describe("a command of sealwatch that a Markdown file names", () => {
 
     expect([...named].filter((option) => !ours.has(option)).sort()).toEqual([
       "--all", // journalctl
+      "--both-products", // npm run test:all
       "--cluster.peer", // Alertmanager
       "--force", // kubectl
+      "--fresh", // npm run test:all
       "--install-links", // npm
       "--ipc", // docker
       "--kubelet-certificate-authority", // kube-apiserver
@@ -125,11 +127,11 @@ describe("a command for contributors that a Markdown file names", () => {
   it("selects test files with each of its paths", () => {
     const tests = files.filter((file) => /^test\/.*\.test\.ts$/u.test(file));
     const pathsIn = (line: string) =>
-      (/(?<=npm (?:test|run test:(?:all|core)) -- )[^-].*?(?= -|$)/u.exec(line)?.[0].split(" ") ?? []).filter(
+      (/(?<=npm (?:test|run test:(?:all|core|soak)) -- )[^-].*?(?= -|$)/u.exec(line)?.[0].split(" ") ?? []).filter(
         (path) => !isPlaceholder(path),
       );
     const selectsNothing = (line: string) => {
-      const tier = /test:(?<tier>all|core)/u.exec(line)?.groups?.["tier"] ?? "unit";
+      const tier = /test:(?<tier>all|core|soak)/u.exec(line)?.groups?.["tier"] ?? "unit";
       const inTier = tests.filter((file) => tier === "all" || tierOf(file) === tier);
       return pathsIn(line).filter((path) => !inTier.some((file) => new RegExp(path, "u").test(file)));
     };

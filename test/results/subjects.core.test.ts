@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from "@jest/globals";
 import { rulesOf, shippedRuleFiles } from "../../src/alerting/rule-files.ts";
 import { tierOf } from "../support/tiers.ts";
 import { jestArguments } from "./select.ts";
-import { listProofs, RUNBOOKS, WITHOUT_SCENE, type Proof } from "./subjects.ts";
+import { listProofs, MAIN_RUNBOOKS, RUNBOOKS, WITHOUT_SCENE, type Proof } from "./subjects.ts";
 
 let proofs: readonly Proof[];
 beforeAll(async () => {
@@ -21,7 +21,7 @@ describe("the tests on real servers", () => {
 
   it.each(["vault", "openbao"])("carry out the main runbooks on %s in the CI", (product) => {
     expect(subjects(({ file, server }) => tierOf(file) === "core" && server === product)).toEqual(
-      expect.arrayContaining(["sealed-node", "no-leader", "high-latency", "emergency-seal", "upgrade"]),
+      expect.arrayContaining(MAIN_RUNBOOKS),
     );
   });
 

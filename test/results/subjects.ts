@@ -9,6 +9,8 @@ export const JEST = join(packageRoot, "node_modules/jest/bin/jest.js");
 
 export const RUNBOOKS = readdirSync(builtinRunbooks).flatMap((name) => /^[^.]+(?=[.]yaml$)/u.exec(name)?.[0] ?? []);
 
+export const MAIN_RUNBOOKS = ["sealed-node", "no-leader", "high-latency", "emergency-seal", "upgrade"];
+
 /** The alerts that cannot be provoked on the freely available servers, and why. */
 export const WITHOUT_SCENE: Readonly<Record<string, string>> = {
   VaultKmsKeyExpiresSoon: "only a key in Azure, or one imported into AWS, expires",
@@ -44,7 +46,7 @@ export function proofOf(path: string, { ancestorTitles, title }: Test): Proof | 
 
 const DRILLS = "test/runbooks/drills/";
 
-function runbookOf(file: string): string | undefined {
+export function runbookOf(file: string): string | undefined {
   return RUNBOOKS.toSorted().findLast((id) => file.startsWith(DRILLS + id));
 }
 

@@ -1,30 +1,46 @@
 import { describe, expect, it } from "@jest/globals";
+import type { FileRecord } from "./records.ts";
 import type { Proof } from "./subjects.ts";
-import { resultRows, resultsPage } from "./table.ts";
+import { resultRows } from "./table.ts";
 
 const drill = (id: string, server = "vault") =>
   ({ id, file: id, kind: "runbook", subject: "upgrade", server }) as Proof;
-const ran = (id: string, passed: boolean, at: number) => ({ id, passed, at, version: "1.21.4", commit: `c${at}` });
-const OLD = ["`upgrade`", "Vault", "1.19.0", "passed", "c0"];
+const ran = (id: string, passed: boolean, changes: Partial<FileRecord> = {}) =>
+  ({
+    file: id,
+    commit: "new",
+    status: passed ? "passed" : "failed",
+    proofs: [{ id, passed, version: "1.21.4" }],
+    ...changes,
+  }) as FileRecord;
+const BOTH = [ran("a", true), ran("b", true)];
 
 describe("a row of the results table", () => {
   it.each([
-    ["passes with its oldest commit", [ran("a", true, 2), ran("b", true, 1)], "1.21.4 passed c1"],
-    ["fails with one test", [ran("a", true, 1), ran("b", false, 2)], "1.21.4 **failed** c2"],
-    ["fails before all tests ran", [ran("b", false, 1)], "1.21.4 **failed** c1"],
-    ["takes a test's last result", [ran("a", true, 3), ran("a", false, 1), ran("b", true, 2)], "1.21.4 passed c2"],
-    ["stays while a test has not run", [ran("a", true, 1)], "1.19.0 passed c0"],
-    ["ignores a test that is gone", [ran("c", false, 1)], "1.19.0 passed c0"],
-  ])("%s", (_name, results, row) => {
-    expect(resultRows([drill("a"), drill("b")], results, resultsPage([OLD]))).toEqual([
-      ["`upgrade`", "Vault", ...row.split(" ")],
+    ["passes when all of its tests did", BOTH, "passed", 2],
+    ["fails with one test", [ran("a", true), ran("b", false)], "**failed**", 1],
+    ["fails before all tests ran", [ran("b", false)], "**failed**", 0],
+    [
+      "fails when a file's process died later",
+      [...BOTH, ran("a", true, { status: "error", proofs: [] })],
+      "**failed**",
+      1,
+    ],
+    ["fails when the clean-up failed", [...BOTH, ran("a", true, { status: "error" })], "**failed**", 1],
+    ["takes a test's last result", [ran("a", false), ...BOTH], "passed", 2],
+    ["is not completed by another commit", [ran("a", true), ran("b", true, { commit: "old" })], "partly run", 1],
+    ["ignores a dirty tree", [ran("a", true, { commit: undefined })], "not run", 0],
+    ["ignores a test that is gone", [ran("c", false)], "not run", 0],
+  ])("%s", (_name, records, status, passes) => {
+    expect(resultRows([drill("a"), drill("b")], records, "new").map((row) => row.slice(3))).toEqual([
+      [status, `${passes} of 2`],
     ]);
   });
 
-  it("does not take the result of another server, and goes with its last test", () => {
-    expect(resultRows([drill("a", "vault-2"), drill("b", "openbao")], [], resultsPage([OLD]))).toEqual([
-      ["`upgrade`", "OpenBao", "-", "not run", "-"],
-      ["`upgrade`", "Vault 2", "-", "not run", "-"],
+  it("does not take the result of another product", () => {
+    expect(resultRows([drill("a"), drill("b", "openbao")], [ran("a", true)], "new")).toEqual([
+      ["`upgrade`", "OpenBao", "-", "not run", "0 of 1"],
+      ["`upgrade`", "Vault", "1.21.4", "passed", "1 of 1"],
     ]);
   });
 });

@@ -20,7 +20,7 @@ export function alertsPage(rules: readonly Rule[]): string {
 
 # Alerts
 
-The ${rules.length} alerts of [alerts/](../../alerts/). [Alerting](../alerting.md) says how to load and route them, and [the test results](../development/test-results.md) when each last fired on real servers. The comment above a rule gives the reason for its shape and its threshold.
+The ${rules.length} alerts of [alerts/](../../alerts/). [Alerting](../alerting.md) says how to load and route them, and [the test results](../development/test-results.md) which of them fired on real servers at one commit. The comment above a rule gives the reason for its shape and its threshold.
 
 ${sections.join("\n\n")}
 

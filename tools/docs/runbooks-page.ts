@@ -12,7 +12,7 @@ export function runbooksPage(runbooks: readonly Runbook[], rules: readonly Rule[
 
 # Runbooks
 
-Each runbook's tests take every branch on a simulated cluster. [The test results](../development/test-results.md) say when it last ran on real servers. You can [adapt them](../adapting-runbooks.md), or [write your own](../writing-runbooks.md).
+Each runbook's tests take every branch on a simulated cluster. [The test results](../development/test-results.md) say which runbooks ran on real servers at one commit. You can [adapt them](../adapting-runbooks.md), or [write your own](../writing-runbooks.md).
 
 ${markdownTable(["runbook", "answers"], rows)}
 

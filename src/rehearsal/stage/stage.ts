@@ -52,7 +52,7 @@ export type Stage = {
   readonly lastEvent: () => string | undefined;
   /** The step whose call may have been in progress at the crash, if nothing may be able to tell what it did. */
   readonly diedInCallOf: () => string | undefined;
-  readonly appends: () => number;
+  readonly appends: () => readonly (readonly RunEvent[])[];
   readonly leftCalls: () => number;
   /** How many of a dead program's calls have not reached the cluster yet. */
   readonly underWay: () => number;
@@ -126,7 +126,7 @@ class StageState implements Stage {
   #waiting: readonly ChangeAt[];
   #pending = 0;
   #underWay = 0;
-  #appends = 0;
+  readonly #appends: (readonly RunEvent[])[] = [];
   #left = 0;
   #activity = 0;
   #crashed = false;
@@ -151,7 +151,7 @@ class StageState implements Stage {
   crashed = (): boolean => this.#crashed;
   diedInCallOf = (): string | undefined => this.#diedInCallOf;
   lastEvent = (): string | undefined => this.#lastEvent;
-  appends = (): number => this.#appends;
+  appends = (): readonly (readonly RunEvent[])[] => this.#appends;
   leftCalls = (): number => this.#left;
   underWay = (): number => this.#underWay;
   pendingChanges = (): number => this.#pending;
@@ -159,14 +159,14 @@ class StageState implements Stage {
 
   appended = async (events: readonly RunEvent[]): Promise<boolean> => {
     this.#activity++;
-    this.#appends++;
+    this.#appends.push(events);
     this.events.push(...events);
     for (const event of events) {
       if (event.type === "StepAttempted") this.#attempt = event;
       this.script.follow(event);
       await this.#react(momentsOf(event, this.events));
     }
-    return this.#diesAt("append", this.#appends) !== undefined;
+    return this.#diesAt("append", this.#appends.length) !== undefined;
   };
 
   carry = async (node: string, request: SimulatedRequest): Promise<Reply | undefined> => {

@@ -1,3 +1,3 @@
 import { describeRehearsals, partOf, SHIPPED } from "./describe-part.ts";
 
-describeRehearsals(partOf(SHIPPED, 2), { crashEverywhere: true });
+describeRehearsals(partOf(SHIPPED, 2), { crashEverywhere: true, oncePerStep: true });

@@ -5,6 +5,7 @@ import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { loadTests, type TestSuite } from "../../../src/rehearsal/load-tests.ts";
 import { rehearse, type Flop } from "../../../src/rehearsal/rehearse.ts";
 import { RUNBOOKS } from "../../results/subjects.ts";
+import { createStepFilter } from "./once-per-step.ts";
 
 /** Listed by runbook and not by test file, so that a runbook without tests fails. */
 export const SHIPPED = [
@@ -35,7 +36,10 @@ export function partOf(files: readonly string[], part: 0 | 1 | 2): readonly stri
   return files.filter((_, index) => index % 3 === part);
 }
 
-export function describeRehearsals(files: readonly string[], { crashEverywhere }: { crashEverywhere: boolean }): void {
+export function describeRehearsals(
+  files: readonly string[],
+  { crashEverywhere, oncePerStep = false }: { crashEverywhere: boolean; oncePerStep?: boolean },
+): void {
   describe.each(files.map((file) => ({ id: basename(file, ".yaml"), file })))("the runbook $id", ({ id, file }) => {
     it(
       `comes out as its tests say${crashEverywhere ? ", also when the program is killed on the way" : ""}`,
@@ -43,13 +47,18 @@ export function describeRehearsals(files: readonly string[], { crashEverywhere }
         const { suites, findings } = await loadTests([file]);
         expect(findings).toEqual([]);
 
-        const { tests, coverage } = await rehearse(suites[0] as TestSuite, { crashEverywhere, wanted: () => true });
+        const { tests, coverage } = await rehearse(suites[0] as TestSuite, {
+          crashEverywhere,
+          wanted: () => true,
+          ...(oncePerStep && { choosePoints: createStepFilter() }),
+        });
 
         const flopped = tests.flatMap(({ name, flops }) =>
           flops.filter((flop) => !waitsAtAddedTask(flop)).map((flop) => `${name}: ${inWords(flop)}`),
         );
         expect(flopped).toEqual([]);
-        if (crashEverywhere) expect(tests.filter(({ crashes }) => crashes === 0)).toEqual([]);
+        if (oncePerStep) expect(tests[0]?.crashes).toBeGreaterThan(0);
+        else if (crashEverywhere) expect(tests.filter(({ crashes }) => crashes === 0)).toEqual([]);
         if (id === SAMPLER) return;
         // Every other call has a probe that can tell, so nothing is left to people, and no branch is left to chance.
         if (id !== HALF && id !== UNPROVABLE) expect(tests.filter(({ leftToPeople }) => leftToPeople > 0)).toEqual([]);

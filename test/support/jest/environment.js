@@ -1,5 +1,7 @@
+import { relative } from "node:path";
 import { ModernFakeTimers } from "@jest/fake-timers";
 import { ModuleMocker } from "jest-mock";
+import { productFor, skipOtherProduct } from "../../results/products.ts";
 import { tierOf } from "../tiers.ts";
 
 const TIMEOUT = Symbol.for("TEST_TIMEOUT_SYMBOL");
@@ -13,9 +15,12 @@ export default class ProcessEnvironment {
   // oxlint-disable-next-line typescript/unbound-method -- it is put back, not called
   #before = { env: { ...process.env }, directory: process.cwd(), exit: process.exit, console: globalThis.console };
   #requiresAssertions;
+  #product;
 
   constructor({ projectConfig }, { testPath }) {
     this.#requiresAssertions = tierOf(testPath) === "unit";
+    const { oneProduct, commit = "" } = projectConfig.testEnvironmentOptions;
+    if (oneProduct) this.#product = productFor(relative(projectConfig.rootDir, testPath), commit);
     this.fakeTimersModern = new ModernFakeTimers({ config: projectConfig, global: globalThis });
   }
 
@@ -24,8 +29,9 @@ export default class ProcessEnvironment {
     Reflect.deleteProperty(Error, "prepareStackTrace");
   }
 
-  /** A quick test fails if it asserts nothing: after an early return, or in a loop over an empty list. */
-  handleTestEvent({ name }) {
+  handleTestEvent({ name }, { rootDescribeBlock }) {
+    if (name === "run_start" && this.#product !== undefined) skipOtherProduct(rootDescribeBlock, this.#product);
+    // A quick test fails if it asserts nothing: after an early return, or in a loop over an empty list.
     if (name === "test_fn_start" && this.#requiresAssertions) globalThis.expect.hasAssertions();
   }
 

@@ -1,27 +1,26 @@
 import { statSync } from "node:fs";
-import { tierOf } from "../tiers.ts";
+import { relative } from "node:path";
+import { committedDurations, distribute, expectedSeconds, recordedDurations } from "../../results/durations.ts";
+import { readRecords } from "../../results/records.ts";
 
-/** These files are small and take the longest. Begun last, one of them would keep every other worker waiting. */
-const LONG = /\/test\/(?:troubles|runbooks|acceptance|alerts)\//u;
-
-/** Sorts the test files the same way on every machine: by tier, the long ones first, then large before small. */
+/** Starts the longest files first: begun last, one of them would keep every other worker waiting. */
 // oxlint-disable-next-line no-default-export -- Jest takes the default export
 export default class Sequencer {
-  sort(tests) {
-    const ranked = tests.map((test) => ({ test, path: test.path, size: statSync(test.path).size }));
-    ranked.sort(
-      (left, right) =>
-        tierOf(left.path).localeCompare(tierOf(right.path)) ||
-        LONG.test(right.path) - LONG.test(left.path) ||
-        right.size - left.size ||
-        (left.path < right.path ? -1 : 1),
-    );
-    return ranked.map(({ test }) => test);
+  #root;
+
+  constructor({ globalConfig }) {
+    this.#root = globalConfig.rootDir;
   }
 
-  /** Takes every n-th of the sorted files, so that each part has its share of the slow ones. */
+  sort(tests) {
+    const durations = { ...committedDurations(this.#root), ...recordedDurations(readRecords(this.#root), true) };
+    return this.#rank(tests, durations).map(({ test }) => test);
+  }
+
+  /** Uses no local record: shards that disagree about a duration would miss files. */
   shard(tests, { shardIndex, shardCount }) {
-    return this.sort(tests).filter((_, index) => index % shardCount === shardIndex - 1);
+    const shards = distribute(this.#rank(tests, committedDurations(this.#root)), shardCount, ({ seconds }) => seconds);
+    return shards[shardIndex - 1].items.map(({ test }) => test);
   }
 
   allFailedTests(tests) {
@@ -29,6 +28,19 @@ export default class Sequencer {
   }
 
   cacheResults() {
-    // Every run begins as on a new machine.
+    // test/results/reporter.js records each file when it finishes.
+  }
+
+  #rank(tests, durations) {
+    return tests
+      .map((test) => ({
+        test,
+        seconds: expectedSeconds(durations, relative(this.#root, test.path)),
+        size: statSync(test.path).size,
+      }))
+      .sort(
+        (left, right) =>
+          right.seconds - left.seconds || right.size - left.size || (left.test.path < right.test.path ? -1 : 1),
+      );
   }
 }

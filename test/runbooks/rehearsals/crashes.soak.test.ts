@@ -1,0 +1,3 @@
+import { describeRehearsals, SHIPPED } from "./describe-part.ts";
+
+describeRehearsals(SHIPPED, { crashEverywhere: true });
