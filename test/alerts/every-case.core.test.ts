@@ -37,7 +37,7 @@ function named<T extends { readonly alert: string }>(all: readonly T[], name: st
   return found;
 }
 
-/** The rules of `problems.rules.yaml` have one form, so `npm test` plays only the first. */
+/** The rules of `problems.rules.yaml` have one form, so `npm run test:core` plays only the first. */
 const alike = new Set(FULL_RUN ? [] : generated.slice(1).map(({ alert }) => alert));
 const alerts = [...new Set([...rules, ...examples].map(({ alert }) => alert))].filter((alert) => !alike.has(alert));
 

@@ -23,7 +23,7 @@ afterEach(async () => {
   servers = new AsyncDisposableStack();
 });
 
-/** Every request goes to loopback, and the login is a fixed token; logins.test.ts has the real one, and TLS. */
+/** Every request goes to loopback, and the login is a fixed token; logins.core.test.ts has the real one, and TLS. */
 async function keyAt(vault: KeyVault | "closed", more: object = {}) {
   const endpoint =
     vault === "closed"

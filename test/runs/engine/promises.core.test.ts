@@ -10,7 +10,7 @@ import { viewRun } from "../../../src/runs/engine/view.ts";
 import { FULL_RUN } from "../../support/tiers.ts";
 import { life, live, PEOPLE, type Decide, type Life, type Moment } from "./random-life.ts";
 
-/* P1 and P2 on the pure engine: 10 000 random lives each (random-life.ts), a fifth of them in `npm test`. The runner's own are in test/runs/runner/promises.core.test.ts. */
+/* P1 and P2 on the pure engine: 10 000 random lives each (random-life.ts), a fifth of them outside a full run. The runner's own are in test/runs/runner/promises.core.test.ts. */
 const LIVES = FULL_RUN ? 10_000 : 2000;
 /** The rarest fault needs some thousand lives; the search stops at the first. */
 const LIVES_TO_FIND_A_FAULT = 100_000;
