@@ -164,7 +164,7 @@ function diagnosing(diagnosis: Diagnosis): ActionServices {
   const services = diagnosisServices(diagnosis, systemClock);
   return {
     ...services,
-    diagnose: twiceIf(({ unknown }) => unknown.some((each) => each.needsSecondLook), services.diagnose),
+    diagnose: twiceIf(({ unknown }) => unknown.some(({ reason }) => reason === "needs-second-poll"), services.diagnose),
   };
 }
 

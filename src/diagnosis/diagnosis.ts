@@ -149,7 +149,7 @@ async function readFact(name: FactName, reads: FactReads, { before, denials }: R
   const isOptional = (): boolean => (FACTS[name] as Fact<unknown>).isOptional?.(before?.last[name]?.value) === true;
   const denied = (untold: Failure): Told<unknown> =>
     recentValue(name, reads.look, before) ??
-    (isOptional() ? { untold: { ...untold, message: "not permitted" }, isNever: true } : { untold });
+    (isOptional() ? { untold: { ...untold, message: "not permitted" }, reason: "not-reported" } : { untold });
   const denial = denials.get(key);
   if (denial !== undefined && at >= denial.at && at - denial.at < RETRY_DENIED_MS) return denied(denial.untold);
   const fact = FACTS[name] as Fact<unknown>;
@@ -176,7 +176,7 @@ async function tell(fact: Fact<unknown>, reads: FactReads, last: Dated<unknown> 
     fact.comparesCounters && reads.nativeReusedFrom().catch(() => undefined),
   ]);
   const never = fact.whyNever?.(value);
-  if (never !== undefined) return { untold: notRead(never), isNever: true };
+  if (never !== undefined) return { untold: notRead(never), reason: "not-reported" };
   if (fact.ages === true && last !== undefined && last.value === value) return last;
   const told = last !== undefined && last.at >= reusedFrom ? last : { value, at: reads.look.at };
   return fact.isFirst?.(told.value) === true ? { untold: ONE_LOOK, first: told } : told;
@@ -184,9 +184,9 @@ async function tell(fact: Fact<unknown>, reads: FactReads, last: Dated<unknown> 
 
 function whyNotRead({ only, collector }: Fact<unknown>, { look, collectors }: FactReads): Told<never> | undefined {
   if (only !== undefined && isOther(only, look))
-    return { untold: notRead(`${only === "vault" ? "OpenBao" : "Vault"} does not report it`), isNever: true };
+    return { untold: notRead(`${only === "vault" ? "OpenBao" : "Vault"} does not report it`), reason: "not-reported" };
   if (collector === undefined || collectors?.has(collector) === true) return undefined;
-  return { untold: notRead(`collector ${collector} is off`), isOff: true };
+  return { untold: notRead(`collector ${collector} is off`), reason: "collector-off" };
 }
 
 function ifTooOld({ since = "" }: Fact<unknown>, { nodes }: Look, { reason }: Failure): Told<never> | undefined {
@@ -194,7 +194,7 @@ function ifTooOld({ since = "" }: Fact<unknown>, { nodes }: Look, { reason }: Fa
   const [first, runs] = [parseVersion(since), parseVersion(word?.health?.version ?? "")];
   if (reason !== "not-found" || first === undefined || runs === undefined || compareVersions(runs, first) >= 0)
     return undefined;
-  return { untold: notRead("this version does not report it"), isNever: true };
+  return { untold: notRead("this version does not report it"), reason: "not-reported" };
 }
 
 function needsToken({ policy, collector }: Fact<unknown>): boolean {

@@ -9,6 +9,18 @@ import type { Reads } from "./reads.ts";
 
 export type Dated<T> = { readonly value: T; readonly at: Timestamp };
 
+/** Why a fact or a problem is unknown. Code branches on this, never on the sentence that explains it. */
+export type UnknownReason =
+  | NonNullable<Failure["subreason"]>
+  | "read-failed"
+  /** The facts were read, but do not rule the problem out. */
+  | "inconclusive"
+  /** Another poll a few seconds later can decide it. */
+  | "needs-second-poll"
+  /** This product or setup never reports it, so there is nothing to fix. */
+  | "not-reported"
+  | "collector-off";
+
 /** A fact's value at this look, or why there is none. A missing value means unknown, NEVER healthy. */
 export type Told<T> =
   | Dated<T>
@@ -16,10 +28,7 @@ export type Told<T> =
       readonly untold: Failure;
       /** The baseline for the next look, if one look is not enough. */
       readonly first?: Dated<T>;
-      /** This product never reports the fact, so there is nothing to fix. */
-      readonly isNever?: true;
-      /** Its collector is off. */
-      readonly isOff?: true;
+      readonly reason?: Extract<UnknownReason, "not-reported" | "collector-off">;
     };
 
 /**

@@ -1,4 +1,5 @@
 import type { Timestamp } from "../lib/clock.ts";
+import type { Failure } from "../lib/failure.ts";
 import { clientSideOf } from "./clients/expiring.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import { explainMissing } from "./facts/missing-metrics.ts";
@@ -58,8 +59,8 @@ export function judge(
         problems: found.filter((each) => !isConsequence(each)),
         consequences: found.filter(isConsequence),
       }),
-      unknown: unknown.filter(({ isOff }) => isOff !== true),
-      unchecked: unknown.filter(({ isOff }) => isOff === true),
+      unknown: unknown.filter(({ reason }) => reason !== "collector-off"),
+      unchecked: unknown.filter(({ reason }) => reason === "collector-off"),
       clients: clientSideOf(seen),
       auditing: seen.facts.auditing,
       namespaces: seen.facts.namespaces,
@@ -86,17 +87,22 @@ function examine(problem: Problem, seen: Seen): Verdict {
   for (const name of problem.needs) {
     const fact = seen.facts[name];
     if ("untold" in fact) {
-      const { untold, first, isNever, isOff } = fact;
-      const never = { ...(isNever && { isNeverTold: isNever }), ...(isOff && { isOff }) };
-      return { findings: [], untold: { why: untold.message, needsSecondLook: first !== undefined, ...never } };
+      const reason = fact.first === undefined ? fact.reason : "needs-second-poll";
+      return { findings: [], untold: { ...explainUnknown(fact.untold), ...(reason && { reason }) } };
     }
     told[name] = fact.value;
   }
   const findings = problem.find({ ...seen, ...(told as Facts) });
   if (findings.length > 0) return { findings };
   const why = problem.doubt?.(seen);
-  const doubt = why === undefined ? undefined : { why, needsSecondLook: false };
+  const doubt = why === undefined ? undefined : explainUnknown(why);
   return { findings, untold: explainMissing(seen.last.missingMetrics?.value, problem.metrics) ?? doubt };
+}
+
+function explainUnknown(cause: Failure | string): Omit<UnknownProblem, "name"> {
+  return typeof cause === "string"
+    ? { why: cause, reason: "inconclusive" }
+    : { why: cause.message, reason: cause.subreason ?? "read-failed" };
 }
 
 function toFound(

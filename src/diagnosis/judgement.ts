@@ -1,5 +1,6 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { ClientSide } from "./clients/expiring.ts";
+import type { UnknownReason } from "./fact.ts";
 import type { Facts } from "./facts/index.ts";
 import type { FiringAlerts } from "./firing.ts";
 import type { Lead } from "./lead.ts";
@@ -64,9 +65,5 @@ export type Judgement = {
 export type UnknownProblem = {
   readonly name: string;
   readonly why: string;
-  /** A second look a few seconds later can decide it. */
-  readonly needsSecondLook: boolean;
-  /** This product never reports it, so there is nothing to fix. */
-  readonly isNeverTold?: true;
-  readonly isOff?: true;
+  readonly reason: UnknownReason;
 };

@@ -32,7 +32,7 @@ export async function lookUntilDecided(
 function needsSecondLook({ problems, unknown, nodes }: Judgement): boolean {
   const isQuick = nodes.every(({ contact }) => contact !== "silent" && contact !== "unreached");
   const isSudden = problems.some(({ severity, isSettled }) => severity === "critical" && !isSettled);
-  return unknown.some((each) => each.needsSecondLook) || (isQuick && isSudden);
+  return unknown.some(({ reason }) => reason === "needs-second-poll") || (isQuick && isSudden);
 }
 
 /** The read that tells slow from blocked is still under way. Only what is blocked justifies SIGKILL. */

@@ -1,5 +1,6 @@
 import { ALERT_THRESHOLDS, type AlertThresholds } from "../lib/alert-thresholds.ts";
 import type { Timestamp } from "../lib/clock.ts";
+import type { Failure } from "../lib/failure.ts";
 import { REMEDIES, type Remedy } from "../lib/remedy.ts";
 import type { Dated, Told } from "./fact.ts";
 import type { FactName, Facts } from "./facts/index.ts";
@@ -94,7 +95,7 @@ export type Problem = {
    */
   readonly hasOwnRule?: true;
   /** Why finding nothing proves nothing at this look; undefined if it does. */
-  readonly doubt?: (seen: Seen) => string | undefined;
+  readonly doubt?: (seen: Seen) => Failure | string | undefined;
   /** If a telemetry filter hides one of these, finding nothing proves nothing. */
   readonly metrics?: readonly ExpectedMetric[];
   /** How long a healthy cluster can look like this, for example during an election. */

@@ -12,7 +12,15 @@ import type { Seat } from "./topology.ts";
 type Given = Order & { readonly problem: Problem; readonly found: FoundProblem };
 
 /** `ofAll` is the sentence for an order that concerns several nodes and is withheld from all. */
-type Refusal = { readonly node: string | undefined; readonly text: string; readonly ofAll?: string };
+type Refusal = {
+  readonly node: string | undefined;
+  readonly why: string;
+  readonly text: string;
+  readonly ofAll?: string;
+};
+
+/** `instead` is undefined if the order stands as it is. `why` is set if it is withheld from all its nodes. */
+type Decision = { readonly allowed: readonly string[]; readonly instead?: string; readonly why?: string };
 
 /** The prohibitions that stand against each order. */
 const BANS: Readonly<Record<Order["orders"], readonly Remedy[]>> = {
@@ -41,7 +49,7 @@ export function withSafeAdvice(definitions: readonly Problem[], judgement: Judge
     const changes = verdicts.filter(({ order, instead }) => order.found === found && instead !== undefined);
     const names = { cluster: judgement.cluster, node: found.node };
     const reword = (helps: string): string =>
-      changes.reduce((text, { order, instead = "" }) => swap(text, fill(order.text, names), instead), helps);
+      changes.reduce((text, change) => swap(text, fill(change.order.text, names), change), helps);
     // "Do not restart any node except …" would invite the restart of a node with old data.
     const exempt = shown
       .flatMap(({ order, allowed }) => exemptions(order, allowed, found))
@@ -63,23 +71,24 @@ function present({ problems, consequences }: Judgement): readonly FoundProblem[]
 }
 
 /** Two orders that are withheld for one reason give it once. */
-function swap(text: string, order: string, instead: string): string {
-  const reason = instead.slice(instead.indexOf(": "));
-  const isSaid = !instead.includes(order) && text.includes(reason);
+function swap(text: string, order: string, { instead = "", why }: Decision): string {
+  const isSaid = why !== undefined && text.includes(why);
   return text
     .replace(order, () => (isSaid ? "" : instead))
     .replace("  ", " ")
     .trim();
 }
 
-/** `instead` is undefined if the order stands as it is. */
-function weigh(judgement: Judgement, order: Given): { readonly allowed: readonly string[]; readonly instead?: string } {
+function weigh(judgement: Judgement, order: Given): Decision {
   const targets = targetsOf(judgement, order);
   const objections = (targets.length === 0 ? [undefined] : targets).flatMap((node): Refusal[] => {
     const stale = node !== undefined && keepsData(order) ? objectToOldData(judgement, node) : undefined;
-    if (stale !== undefined) return [{ node, text: `Do not start or unseal ${node} with old data: ${stale}` }];
+    if (stale !== undefined)
+      return [{ node, why: stale, text: `Do not start or unseal ${node} with old data: ${stale}` }];
     const why = objectTo(judgement, order, node);
-    return why === undefined ? [] : [{ node, text: refusal(order, node, why), ofAll: refusal(order, undefined, why) }];
+    return why === undefined
+      ? []
+      : [{ node, why, text: refusal(order, node, why), ofAll: refusal(order, undefined, why) }];
   });
   const [first] = objections;
   if (first === undefined) return { allowed: targets };
@@ -88,7 +97,7 @@ function weigh(judgement: Judgement, order: Given): { readonly allowed: readonly
     const limited = `Only ${allowed.join(", ")}: ${fill(order.text, { cluster: judgement.cluster })}`;
     return { allowed, instead: [limited, ...objections.map(({ text }) => text)].join(" ") };
   }
-  return { allowed: [], instead: order.at === undefined ? first.text : (first.ofAll ?? first.text) };
+  return { allowed: [], why: first.why, instead: order.at === undefined ? first.text : (first.ofAll ?? first.text) };
 }
 
 function keepsData({ orders }: Order): boolean {

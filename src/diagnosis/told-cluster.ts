@@ -1,9 +1,9 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { shortList } from "../lib/short-list.ts";
-import { beyondEntry, isBeyondEntry } from "./beyond-entry.ts";
 import { conditionOf, MAINTENANCE, type Condition } from "./condition.ts";
 import { alertsBeyond, isBehind, type Firing } from "./firing.ts";
+import { formatGap, groupByCause, singleAddressGaps, type Gap } from "./gaps.ts";
 import type { FoundProblem, Judgement, UnknownProblem } from "./judge.ts";
 import { isLed } from "./lead.ts";
 import { objectToOldData } from "./old-data.ts";
@@ -79,8 +79,8 @@ export function tellCluster(judgement: Judgement): ToldCluster {
   const { cluster, at, problems, consequences } = judgement;
   const nodes = judgement.nodes.map((view) => withRole(tellNode(view), judgement));
   const notKnown = [
-    ...beyondEntry(judgement),
-    ...unknownLines([...unknownWorthSaying(judgement), ...unreadAlerts(judgement)]),
+    ...singleAddressGaps(judgement),
+    ...groupByCause([...unknownWorthSaying(judgement), ...unreadAlerts(judgement)]),
   ];
   const firing = alertsBeyond(judgement.alerts?.firing ?? [], [...problems, ...consequences]).map((alert) =>
     tellAlert(alert, judgement),
@@ -106,7 +106,7 @@ export function tellCluster(judgement: Judgement): ToldCluster {
     prohibitions: listProhibitions(present),
     hasOldData: nodes.some(({ name }) => objectToOldData(judgement, name) !== undefined),
     gaps: gapsLine(judgement, notKnown),
-    unknown: notKnown,
+    unknown: notKnown.map(formatGap),
     notChecked: notCheckedLine(judgement),
     firing,
     firingNames: [...new Set(firing.filter(({ isOver }) => !isOver).map(({ name }) => name))],
@@ -120,7 +120,7 @@ export function tellCluster(judgement: Judgement): ToldCluster {
 export function unknownWorthSaying({ problems, unknown, lead }: Judgement): readonly UnknownProblem[] {
   return lead.by !== "itself" && problems.some(({ name }) => name === ON_PURPOSE)
     ? []
-    : unknown.filter((each) => !isBeyondEntry(each));
+    : unknown.filter(({ reason }) => reason !== "needs-node-address");
 }
 
 function withRole(node: ToldNode, { topology: { entry, seats, nonMembers }, raftHistory }: Judgement): ToldNode {
@@ -136,11 +136,14 @@ function withRole(node: ToldNode, { topology: { entry, seats, nonMembers }, raft
 }
 
 function unreadAlerts({ alerts }: Judgement): readonly UnknownProblem[] {
-  return alerts?.unread === undefined ? [] : [{ name: "firing alerts", why: alerts.unread, needsSecondLook: false }];
+  return alerts?.unread === undefined ? [] : [{ name: "firing alerts", why: alerts.unread, reason: "read-failed" }];
 }
 
 function notCheckedLine({ unknown, unchecked = [], alerts, lead }: Judgement): string {
-  const byCause = Map.groupBy([...unknown.filter(({ isNeverTold }) => isNeverTold), ...unchecked], ({ why }) => why);
+  const byCause = Map.groupBy(
+    [...unknown.filter(({ reason }) => reason === "not-reported"), ...unchecked],
+    ({ why }) => why,
+  );
   const parts = [...byCause].map(([why, of]) => `${of.map(({ name }) => name).join(", ")} (${why})`);
   if (alerts?.isOff === true) parts.push("trends (no Alertmanager or Prometheus configured)");
   return parts.length === 0 || lead.by !== "itself" ? "" : `not checked: ${parts.join("; ")}`;
@@ -170,16 +173,17 @@ function servingWords(condition: Condition, warnings: number): string {
 }
 
 /** Gives the first reason that people can do something about. What is never checked here is only named. */
-function gapsLine(judgement: Judgement, notKnown: readonly string[]): string | undefined {
+function gapsLine(judgement: Judgement, notKnown: readonly Gap[]): string | undefined {
   const { unknown, unchecked = [], alerts, lead } = judgement;
   // Before anything else, people must hear that the seal may be deliberate.
-  const urgent = unknownLines(unknown.filter(({ name }) => name === ON_PURPOSE));
-  const [first, ...others] = [...new Set([...urgent, ...notKnown])].map((line) => line.replace(/^not known: /u, ""));
+  const [first = notKnown[0]] = groupByCause(unknown.filter(({ name }) => name === ON_PURPOSE));
   if (first !== undefined) {
-    const short = first.replace(/^.*?(?=, because )/u, (names) => fewOf(names.split(", ")));
-    return `Not checked: ${short}.${others.length === 0 ? "" : " `sealwatch doctor` lists more."}`;
+    const hasMore = notKnown.some(
+      ({ cause, subjects }) => cause !== first.cause || subjects.length > first.subjects.length,
+    );
+    return `Not checked: ${fewOf(first.subjects)}, because ${first.cause}.${hasMore ? " `sealwatch doctor` lists more." : ""}`;
   }
-  const never = [...unknown.filter(({ isNeverTold }) => isNeverTold), ...unchecked].map(({ name }) => name);
+  const never = [...unknown.filter(({ reason }) => reason === "not-reported"), ...unchecked].map(({ name }) => name);
   const names = [...(alerts?.isOff === true ? ["trends"] : []), ...never];
   return names.length === 0 || lead.by !== "itself" ? undefined : `Not checked in this setup: ${fewOf(names)}.`;
 }
@@ -261,20 +265,7 @@ export function forbiddenWords(problems: readonly FoundProblem[]): string {
   return [...new Set(each)].join("; ");
 }
 
-const NO_LEADER = "no node says it is active; first fix the problem above";
-
-/** One line per reason. Leaves out problems that this product never reports. */
+/** One line per cause. */
 export function unknownLines(unknown: readonly UnknownProblem[]): readonly string[] {
-  const tellable = unknown.filter(({ isNeverTold }) => isNeverTold !== true);
-  const byCause = Map.groupBy(tellable, ({ why }) => (why.includes(" says it is active") ? NO_LEADER : causeOf(why)));
-  return [...byCause].map(
-    ([why, of]) =>
-      `not known: ${why === NO_LEADER ? "all that only the leader reports" : of.map(({ name }) => name).join(", ")}, because ${why}`,
-  );
-}
-
-/** Our errors read `cannot <do> <what> on <where>: <why>; <what to do>`. Several reads often fail with the same why. */
-function causeOf(message: string): string {
-  const at = message.indexOf(": ");
-  return message.startsWith("cannot ") && at !== -1 ? message.slice(at + 2) : message;
+  return groupByCause(unknown).map(formatGap);
 }

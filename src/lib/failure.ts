@@ -34,6 +34,8 @@ export type Failure = {
    * `root-only` and the token belongs to another namespace.
    */
   readonly namespace?: "sealed" | "locked" | "root-only" | undefined;
+  /** Narrows `reason`: no node claims to be active, or the call cannot go through the only configured address. */
+  readonly subreason?: "no-active-node" | "needs-node-address" | undefined;
 };
 
 /**
@@ -57,6 +59,7 @@ export class FailureError extends Error implements Failure {
   /** Set when the reason is `unreachable` but the server may be running. */
   readonly obstacle: Obstacle | undefined;
   readonly namespace?: Failure["namespace"];
+  readonly subreason?: Failure["subreason"];
   /** The server's own words in an answer with code 500, redacted. */
   readonly internalError?: string | undefined;
 
@@ -68,6 +71,7 @@ export class FailureError extends Error implements Failure {
     this.obstacle = failure.obstacle;
     this.internalError = failure.internalError;
     this.namespace = failure.namespace;
+    this.subreason = failure.subreason;
   }
 }
 
@@ -82,8 +86,8 @@ export function refusal(message: string): FailureError {
  */
 export function toFailure(error: unknown): Failure {
   if (error instanceof FailureError) {
-    const { reason, message, retryable, namespace } = error;
-    return { reason, message, retryable, ...(namespace === undefined ? {} : { namespace }) };
+    const { reason, message, retryable, namespace, subreason } = error;
+    return { reason, message, retryable, ...(namespace && { namespace }), ...(subreason && { subreason }) };
   }
   const message = redact(error instanceof Error ? error.message : String(error));
   return { reason: "server-error", message, retryable: false };
@@ -106,6 +110,12 @@ export function statusCodeOf(error: unknown): number | undefined {
   const cause: unknown = error instanceof Error ? error.cause : undefined;
   if (typeof cause !== "object" || cause === null || !("statusCode" in cause)) return undefined;
   return typeof cause.statusCode === "number" ? cause.statusCode : undefined;
+}
+
+/** The server's own message in the response that caused this error, redacted; undefined if it sent none. */
+export function serverMessageOf(error: unknown): string | undefined {
+  const { serverMessage } = Object(error instanceof Error ? error.cause : undefined) as { serverMessage?: string };
+  return serverMessage;
 }
 
 /** The caller stopped waiting. That shows neither what the response would have been, nor why it was late. */

@@ -8,6 +8,7 @@ export function outOfReach(node: string, path: string): FailureError {
   const why = "it takes a node's own address, and the token goes only to the configured one";
   return new FailureError({
     reason: "standby",
+    subreason: "needs-node-address",
     retryable: false,
     message: `cannot call ${path} on ${node}: ${why}; ${LIST_NODES}`,
   });

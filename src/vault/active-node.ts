@@ -50,6 +50,7 @@ export async function findActiveNode(
     throw new FailureError(foreignNodeFailure(cluster, stranger.node, { claim: stranger.health.clusterId, ours }));
   throw new FailureError({
     reason: "no-leader",
+    subreason: "no-active-node",
     retryable: true,
     message:
       `cannot find the active node of ${cluster}: none says it is active (${reports.map(describe).join(", ")}); ` +

@@ -43,7 +43,11 @@ function readable(text: string): string {
 /** Explains a failed answer by its status code and, where a code has several meanings, by Vault's message. */
 export function answerFailure(call: Call, response: VaultResponse): FailureError {
   const { statusCode, headers } = response;
-  return callFailure(call, explain(call, response), { statusCode, retryAfter: headers["retry-after"] });
+  return callFailure(call, explain(call, response), {
+    statusCode,
+    retryAfter: headers["retry-after"],
+    serverMessage: messageOf(response),
+  });
 }
 
 function explain(call: Call, response: VaultResponse): Explanation {

@@ -12,7 +12,7 @@ const Id = z.string().max(500);
 const Text = z
   .string()
   .transform((text) => plain(text.replaceAll("\r\n", "\n")).trim())
-  .pipe(z.string().max(LONGEST_TEXT, `is longer than ${LONGEST_TEXT} characters`));
+  .refine((text) => text.length <= LONGEST_TEXT, `is longer than ${LONGEST_TEXT} characters`);
 
 const TARGET = { step: Id, prompt: Id.exactOptional() };
 
@@ -62,7 +62,7 @@ export async function readRequest(body: unknown, { runId, by, findResponder }: A
   const { data: asked, error } = Asked.safeParse(body);
   if (asked === undefined) {
     const [issue] = error.issues;
-    const isOurs = issue?.message.startsWith("is ") === true;
+    const isOurs = issue?.code === "custom";
     return `the ${issue?.path.join(".") || "request"} ${isOurs ? issue.message : "is missing or has the wrong form"}`;
   }
   if (asked.type === "attach") return { ...asked, text: asked.text, runId, by };

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FailureError, statusCodeOf } from "../../lib/failure.ts";
+import { FailureError, serverMessageOf, statusCodeOf } from "../../lib/failure.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { leaseRevocation, type IrrevocableLease } from "../../vault/endpoints/leases.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -98,13 +98,13 @@ async function revokeEach(context: ActionContext, active: VaultNode, leases: rea
   return { revoked, refusals };
 }
 
-/** Gives the backend's refusal, which the failure's message quotes, or undefined if the lease is gone. */
+/** Gives the backend's refusal, or undefined if the lease is gone. */
 async function revoke(context: ActionContext, active: VaultNode, id: string): Promise<string | undefined> {
   try {
     await active.change(leaseRevocation(id), changeCall(context));
     return undefined;
   } catch (error) {
     if (!(error instanceof FailureError) || statusCodeOf(error) !== 400) throw error;
-    return /"(?<said>.*)" \(400\)/u.exec(error.message)?.groups?.["said"] ?? error.message;
+    return serverMessageOf(error) ?? error.message;
   }
 }

@@ -58,7 +58,7 @@ export const clusterClientProblems = defineCheck({
         ...told,
       };
     }
-    const doubt = judgement.unknown.find(({ name, isNeverTold }) => OF_CLIENTS.includes(name) && isNeverTold !== true);
+    const doubt = judgement.unknown.find(({ name, reason }) => OF_CLIENTS.includes(name) && reason !== "not-reported");
     const says =
       doubt === undefined
         ? `sealwatch sees no failing clients${wanted && ` at ${wanted}`}.`

@@ -2,7 +2,7 @@
  * A server writes a counter only once it has counted, so one that `telemetry.prefix_filter` hides looks like an idle
  * cluster. No endpoint shows the filter. A metric counts as missing if others show that its event has happened.
  */
-import { defineFact } from "../fact.ts";
+import { defineFact, type UnknownReason } from "../fact.ts";
 import { viewOf } from "../lead.ts";
 import type { NativeSample } from "../reads.ts";
 
@@ -103,11 +103,11 @@ function isLogin({ name, labels }: NativeSample): boolean {
 export function explainMissing(
   found: MissingMetrics | undefined,
   needed: readonly ExpectedMetric[] = [],
-): { readonly why: string; readonly needsSecondLook: boolean } | undefined {
+): { readonly why: string; readonly reason: UnknownReason } | undefined {
   if (found === undefined || !needed.some((each) => found.missing.includes(each))) return undefined;
   const names = found.missing.filter((each) => !found.missing.some((parent) => each.startsWith(`${parent}.`)));
   return {
     why: `the active node's metrics lack ${names.map((name) => `vault.${name}`).join(", ")}; check prefix_filter and filter_default in its telemetry stanza`,
-    needsSecondLook: found.isFirst,
+    reason: found.isFirst ? "needs-second-poll" : "inconclusive",
   };
 }

@@ -13,7 +13,7 @@ export const diskFull = defineProblem({
   settlesMs: 0,
   needs: ["machines"],
   explains: ["disk-low"],
-  doubt: ({ last }) => last.machines?.value.failure?.message,
+  doubt: ({ last }) => last.machines?.value.failure,
   find: (seen) => {
     const { diskFullPercent, diskFullFreeGibibytes } = thresholdsOf(seen);
     return fullDisks(seen.machines, diskFullPercent, diskFullFreeGibibytes * 2 ** 30);

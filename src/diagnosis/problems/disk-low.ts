@@ -12,6 +12,6 @@ export const diskLow = defineProblem({
   hasOwnRule: true,
   settlesMs: 0,
   needs: ["machines"],
-  doubt: ({ last }) => last.machines?.value.failure?.message,
+  doubt: ({ last }) => last.machines?.value.failure,
   find: (seen) => fullDisks(seen.machines, thresholdsOf(seen).diskLowPercent),
 });

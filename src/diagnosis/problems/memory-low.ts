@@ -10,7 +10,7 @@ export const memoryLow = defineProblem({
   hasOwnRule: true,
   settlesMs: 900_000,
   needs: ["machines"],
-  doubt: ({ last }) => last.machines?.value.failure?.message,
+  doubt: ({ last }) => last.machines?.value.failure,
   find: (seen) =>
     seen.machines.machines.flatMap(({ node, memory }) => {
       if (memory === undefined) return [];

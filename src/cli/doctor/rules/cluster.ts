@@ -1,4 +1,4 @@
-import { beyondEntry } from "../../../diagnosis/beyond-entry.ts";
+import { formatGap, singleAddressGaps } from "../../../diagnosis/gaps.ts";
 import { viewOf } from "../../../diagnosis/lead.ts";
 import { MAX_CLOCK_SKEW_SECONDS } from "../../../diagnosis/limits.ts";
 import { claimOf, type NodeView } from "../../../diagnosis/picture.ts";
@@ -123,7 +123,7 @@ export const members: Rule = {
 
 function judgeList(exam: ClusterExam): readonly Verdict[] {
   const { entry, seats } = exam.judgement.topology;
-  const [unseen] = beyondEntry(exam.judgement);
+  const [unseen] = singleAddressGaps(exam.judgement).map(formatGap);
   if (unseen !== undefined) return [warning(...splitAdvice(unseen, ""))];
   if (entry !== undefined)
     return [ok(`${seats.length} nodes were found through ${entry.name}, which alone gets the token`)];

@@ -1,0 +1,33 @@
+import { expect, it } from "@jest/globals";
+import { groupByCause, singleAddressGaps } from "../../src/diagnosis/gaps.ts";
+import { judge, type Judgement } from "../../src/diagnosis/judge.ts";
+import { nonMember } from "../../src/diagnosis/problems/non-member.ts";
+import { voteWithoutNode } from "../../src/diagnosis/problems/vote-without-node.ts";
+import { toFailure, type Failure } from "../../src/lib/failure.ts";
+import { outOfReach } from "../../src/lib/out-of-reach.ts";
+import { findActiveNode } from "../../src/vault/active-node.ts";
+import { seen } from "./seen.ts";
+
+const noLeader = await findActiveNode("prod", [], {}).then(toFailure, toFailure);
+const oneAddress = toFailure(outOfReach("vault-0", "sys/metrics"));
+
+/** One of the two problems needs the members, and the other is in doubt without them. */
+function withoutMembers(untold: Failure): Judgement {
+  const base = seen();
+  const facts = { ...base.facts, members: { untold } };
+  return judge([nonMember, { ...voteWithoutNode, needs: ["members"] }], { ...base, facts }, undefined).judgement;
+}
+
+it.each([
+  ["no-active-node", noLeader],
+  ["needs-node-address", oneAddress],
+])("gives the reason %s whatever the message says", (reason, failure) => {
+  expect(withoutMembers({ ...failure, message: "reworded" }).unknown).toMatchObject([{ reason }, { reason }]);
+});
+
+it.each([noLeader, oneAddress])("is not misled by an error that quotes the message of $subreason", ({ message }) => {
+  const judgement = withoutMembers({ reason: "server-error", retryable: false, message });
+
+  expect(singleAddressGaps(judgement)).toEqual([]);
+  expect(groupByCause(judgement.unknown)).toMatchObject([{ subjects: [nonMember.name, voteWithoutNode.name] }]);
+});
