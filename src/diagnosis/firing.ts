@@ -1,5 +1,6 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { ALERTS_OF_A_SEAL, ON_PURPOSE } from "./on-purpose.ts";
+import type { ProblemTraits } from "./problem-traits.ts";
 
 /** An alert that fires for a cluster, or for sealwatch itself. Its texts are untrusted. */
 export type Firing = {
@@ -21,19 +22,15 @@ export type FiringAlerts = {
   readonly isOff?: true;
 };
 
-/** Alerts that single out a case of another alert, with the problems whose words they use. */
-export const NARROWER_ALERTS: Readonly<Record<string, readonly string[]>> = {
-  VaultCertificateEndsInDays: ["certificate-ends-soon"],
-  VaultCertificateEndsInHours: ["certificate-ends-soon"],
-  VaultClusterSealed: ["majority-sealed"],
-  VaultClusterUnreachable: ["majority-lost", "unseen-leader"],
+type Named = {
+  readonly name: string;
+  readonly alert?: string;
+  readonly traits?: ProblemTraits;
+  readonly node?: string | undefined;
 };
 
-type Named = { readonly name: string; readonly alert?: string; readonly node?: string | undefined };
-
 export function isBehind(alert: string, problem: Named): boolean {
-  const narrower = Object.hasOwn(NARROWER_ALERTS, alert) ? NARROWER_ALERTS[alert] : undefined;
-  return problem.alert === alert || narrower?.includes(problem.name) === true;
+  return problem.alert === alert || problem.traits?.narrowerAlerts?.includes(alert) === true;
 }
 
 /** The alerts that none of these problems stands for, pages first. */

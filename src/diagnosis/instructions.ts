@@ -3,7 +3,7 @@ import { ALL_PROBLEMS, type Instruction } from "../lib/manual-remedy.ts";
 import { NON_MEMBER } from "../lib/raft.ts";
 import type { FoundProblem, Judgement } from "./judgement.ts";
 import { isLed, viewOf } from "./lead.ts";
-import { ABOUT_QUORUM, objectionsTo, type Objection } from "./objections.ts";
+import { objectionsTo, type Objection } from "./objections.ts";
 import { mayBeJoining, objectToOldData } from "./old-data.ts";
 import { ON_PURPOSE } from "./on-purpose.ts";
 import type { NodeView } from "./picture.ts";
@@ -49,15 +49,18 @@ function objectToKind(judgement: Judgement, asked: Asked): string | undefined {
     case "wipe":
       return objectToWipe(judgement, asked);
     case "unseal":
-      // A rebuild initialises an empty node, and then unseals it.
-      return inWords(
-        forbidding(judgement, "unseal", asked.nodes).filter(({ name }) => !asked.outage || name !== "empty-cluster"),
-      );
+      return objectToUnseal(judgement, asked);
     case "peers.json":
       return objectToRecovery(judgement, asked);
     default:
       return exhaustive(asked.kind);
   }
+}
+
+/** A rebuild initialises an empty node, and then unseals it. */
+function objectToUnseal(judgement: Judgement, { nodes, outage }: Asked): string | undefined {
+  const relevant = without(judgement, ({ traits }) => outage && traits?.expectedDuring === "rebuild");
+  return inWords(forbidding(relevant, "unseal", nodes));
 }
 
 function forbidding(judgement: Judgement, remedy: Remedy, nodes: readonly string[]): readonly Objection[] {
@@ -84,7 +87,8 @@ function objectToStop(judgement: Judgement, { nodes, outage }: Asked): string | 
 
 /** An accepted outage waives none of these. */
 function againstRestart(judgement: Judgement, nodes: readonly string[]): readonly Objection[] {
-  return forbidding(judgement, "restart", nodes).filter(({ name }) => !ABOUT_QUORUM.has(name));
+  const relevant = without(judgement, ({ traits }) => traits?.protectsQuorum === true);
+  return forbidding(relevant, "restart", nodes);
 }
 
 /** A node that sealwatch cannot reach may still vote, unless the leader has lost it too or there is no leader. */
@@ -185,8 +189,11 @@ function objectToRecovery(judgement: Judgement, { nodes: survivors, begun }: Ask
   const others = topology.seats.filter(({ name, voter }) => voter && !survivors.includes(name));
   const back = others.find(({ part }) => part === "sealed" || part === "unsealed");
   if (back !== undefined) return `${back.name} is running and has its data. Start and unseal the other nodes instead.`;
-  const problems = forbidding(begun ? apartFrom(judgement, survivors) : judgement, "peers.json", []);
-  if (begun) return inWords(problems.filter(({ name }) => name !== "majority-sealed" && name !== "waiting-pods"));
+  const relevant = begun
+    ? without(apartFrom(judgement, survivors), ({ traits }) => traits?.isQuorumSealed === true)
+    : judgement;
+  const problems = forbidding(relevant, "peers.json", []);
+  if (begun) return inWords(problems);
   if (isLed(lead)) return `${lead.node} is active, so the quorum is there.`;
   const needless = objectToPeersJson(topology) ?? (topology.recovery === "none" ? "a quorum is unsealed" : undefined);
   return needless === undefined ? inWords(problems) : `${needless}.`;

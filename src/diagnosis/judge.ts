@@ -110,7 +110,7 @@ function toFound(
   finding: Finding,
   { seen, since: known }: { readonly seen: Seen; readonly since: Memory["since"] },
 ): FoundProblem {
-  const { name, severity, alert, forbidsAt, settlesMs } = problem;
+  const { name, severity, traits, alert, forbidsAt, settlesMs } = problem;
   const { says, helps, forbids = {} } = { ...problem, ...finding };
   const { node, mount, detail, runbook = problem.runbook } = finding;
   const isReworded = says !== problem.says || helps !== problem.helps;
@@ -119,6 +119,7 @@ function toFound(
   return {
     name,
     severity,
+    ...(traits && { traits }),
     ...(alert === undefined ? {} : { alert }),
     ...(runbook === undefined ? {} : { runbook }),
     node,

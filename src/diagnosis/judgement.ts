@@ -10,7 +10,7 @@ import type { RaftHistory } from "./raft-history.ts";
 import type { Topology } from "./topology.ts";
 
 /** A problem that is present, with the sentences that every interface shows. */
-export type FoundProblem = Pick<Problem, "name" | "severity" | "alert" | "runbook"> & {
+export type FoundProblem = Pick<Problem, "name" | "severity" | "traits" | "alert" | "runbook"> & {
   /** Undefined if it concerns the whole cluster. */
   readonly node: string | undefined;
   readonly mount?: string;

@@ -3,9 +3,6 @@ import type { Remedy } from "./problem.ts";
 
 export type Objection = Pick<FoundProblem, "name" | "says"> & { readonly why: string };
 
-/** These forbid a restart for the quorum's sake, also when the node that is away is the one being restarted. */
-export const ABOUT_QUORUM: ReadonlySet<string> = new Set(["quorum-at-risk", "too-few-voters", "no-standby"]);
-
 /** The problems that forbid a remedy on this node; without a node, on any. */
 export function objectionsTo(
   { problems, consequences }: Pick<Judgement, "problems" | "consequences">,

@@ -7,6 +7,7 @@ import type { FactName, Facts } from "./facts/index.ts";
 import type { ExpectedMetric } from "./facts/missing-metrics.ts";
 import type { Lead } from "./lead.ts";
 import type { Look } from "./picture.ts";
+import type { ProblemTraits } from "./problem-traits.ts";
 import type { RaftHistory } from "./raft-history.ts";
 
 export { REMEDIES, type Remedy };
@@ -71,6 +72,7 @@ export type Problem = {
   readonly name: string;
   /** `critical` wakes the person on call. */
   readonly severity: "critical" | "warning";
+  readonly traits?: ProblemTraits;
   /**
    * One sentence for a tired person. Alerts use it too, so its only variables are `{node}`, `{mount}` and `{cluster}`.
    */

@@ -2,7 +2,7 @@ import { isOpen } from "./facts/operations.ts";
 import { objectToLoss } from "./instructions.ts";
 import type { FoundProblem, Judgement } from "./judgement.ts";
 import { isLed } from "./lead.ts";
-import { ABOUT_QUORUM, objectionsTo } from "./objections.ts";
+import { objectionsTo } from "./objections.ts";
 import { objectToOldData } from "./old-data.ts";
 import { fill, followsFrom, type Order, type Problem, type Remedy } from "./problem.ts";
 import { actOf } from "./prohibitions.ts";
@@ -125,7 +125,7 @@ function objectTo(judgement: Judgement, order: Given, node: string | undefined):
   const problems = present(judgement).filter(
     (other) =>
       !isOwn(judgement, order, other) &&
-      (costsVote || !ABOUT_QUORUM.has(other.name)) &&
+      (costsVote || other.traits?.protectsQuorum !== true) &&
       (node !== undefined || other.node === undefined),
   );
   // Which of several clusters or leaders goes is for a person to say, so "it has its data" is no reason there.

@@ -1,7 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { shortList } from "../lib/short-list.ts";
-import { conditionOf, MAINTENANCE, type Condition } from "./condition.ts";
+import { conditionOf, type Condition } from "./condition.ts";
 import { alertsBeyond, isBehind, type Firing } from "./firing.ts";
 import { formatGap, groupByCause, singleAddressGaps, type Gap } from "./gaps.ts";
 import type { FoundProblem, Judgement, UnknownProblem } from "./judge.ts";
@@ -195,9 +195,10 @@ function fewOf(names: readonly string[]): string {
 function tellProblem(problem: FoundProblem, at: Timestamp): ToldProblem {
   const { severity, node, says, detail, helps, runbook } = problem;
   const told = { severity, node, says, detail, helps, ...(runbook === undefined ? {} : { runbook }) };
+  const { impact } = problem.traits ?? {};
   const marked = {
     ...(problem.general && { general: problem.general }),
-    ...(MAINTENANCE.has(problem.name) && { isMaintenance: true as const }),
+    ...((impact === "maintenance" || impact === "advisory") && { isMaintenance: true as const }),
   };
   return { ...told, ...marked, age: problemAge(problem, at), advice: problemAdvice(problem) };
 }

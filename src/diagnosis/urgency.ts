@@ -21,16 +21,11 @@ const AUTOPILOT_MS = 30_000;
 /** A forgotten upgrade must not hide a node for ever. */
 const UPGRADE_MS = 30 * 60_000;
 
-const QUORUM = "quorum-at-risk";
-
-/** An upgrade that replaces nodes removes a voter minutes before the next one joins. */
-const TOO_FEW_VOTERS = "too-few-voters";
-
 /** The problems that only an audited read shows. The quorum is dated by its nodes instead. */
 const AUDITED: ReadonlySet<string> = new Set(
   PROBLEMS.filter(({ needs }) => needs.some((fact) => FACTS[fact].policy.length > 0))
-    .map(({ name }) => name)
-    .filter((name) => name !== QUORUM && name !== TOO_FEW_VOTERS),
+    .filter(({ traits }) => traits?.urgency === undefined)
+    .map(({ name }) => name),
 );
 
 /** The ways of having no leader. One outage may pass through several. */
@@ -78,25 +73,28 @@ export function urgentProblems(judgement: Judgement, onsets: Onsets): readonly F
     .filter((found) => !isPartOfUpgrade(found, judgement));
 }
 
-function isConfirmed({ name, since }: FoundProblem, { roles }: Onsets, at: Timestamp): boolean {
-  if (name === TOO_FEW_VOTERS) return false;
+function isConfirmed({ name, since, traits }: FoundProblem, { roles }: Onsets, at: Timestamp): boolean {
+  if (traits?.urgency === "when-settled") return false;
   if (at - since >= CONFIRMED_MS) return true;
   // No election or restart explains it while the roles have lasted that long.
   return AUDITED.has(name) && at - since >= CONFIRMED_AFRESH_MS && at - roles.since >= CONFIRMED_MS;
 }
 
-function onsetOf({ name }: FoundProblem, { outage, away }: Onsets): Timestamp | undefined {
+function onsetOf({ name, traits }: FoundProblem, { outage, away }: Onsets): Timestamp | undefined {
   if (OUTAGES.has(name)) return outage;
   // The node that went last put the quorum at risk.
-  return name === QUORUM && away.size > 0 ? Math.max(...away.values()) : undefined;
+  return traits?.urgency === "by-nodes" && away.size > 0 ? Math.max(...away.values()) : undefined;
 }
 
 /** An upgrade takes one node away at a time, which stops only a cluster with none to spare. A rollback stops all. */
-function isPartOfUpgrade({ name, since }: FoundProblem, { at, operations, nodes, topology }: Judgement): boolean {
+function isPartOfUpgrade(
+  { name, since, traits }: FoundProblem,
+  { at, operations, nodes, topology }: Judgement,
+): boolean {
   if (operations?.upgrade === undefined || at - since >= UPGRADE_MS) return false;
   if (name === ON_PURPOSE) return operations.seals.every(({ run }) => run === operations.upgrade?.run);
   if (nodes.filter((view) => !isOpen(view)).length > 1) return false;
-  return name === "sealed-node" || name === QUORUM || (OUTAGES.has(name) && topology.voters === topology.needed);
+  return traits?.expectedDuring === "upgrade" || (OUTAGES.has(name) && topology.voters === topology.needed);
 }
 
 /** True only if this look shows that a problem has ended. A sealed node that stops answering has not recovered. */
@@ -113,12 +111,13 @@ export function isOver(
   if (view === undefined) return isLed(lead);
   // A member that matches no configured node could be this one.
   const hasLeft = topology.seats.every((seat) => seat.name !== node && viewOf(nodes, seat.name) !== undefined);
-  return isOpen(view) || (isLed(lead) && (hasLeft || (name === QUORUM && topology.tolerance > 0)));
+  const { traits } = PROBLEMS.find((each) => each.name === name) ?? {};
+  return isOpen(view) || (isLed(lead) && (hasLeft || (traits?.urgency === "by-nodes" && topology.tolerance > 0)));
 }
 
 /** The alert that Alertmanager sends for a problem, with the shipped rules and inhibitions. */
-export function alertOf({ name, alert = name }: FoundProblem, { nodes }: Judgement): string {
+export function alertOf({ name, alert = name, traits }: FoundProblem, { nodes }: Judgement): string {
   if (alert !== "VaultNoActiveNode") return alert;
   if (nodes.every(({ contact }) => contact !== "answers")) return "VaultClusterUnreachable";
-  return name === "majority-sealed" || name === "waiting-pods" ? "VaultClusterSealed" : alert;
+  return traits?.isQuorumSealed === true ? "VaultClusterSealed" : alert;
 }

@@ -1,8 +1,8 @@
 import { expect, it } from "@jest/globals";
-import { ADVISORIES, conditionOf, OUTAGES } from "../../src/diagnosis/condition.ts";
+import { conditionOf } from "../../src/diagnosis/condition.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
-import { judged } from "./seen.ts";
+import { judged, newProblem } from "./seen.ts";
 
 const sealed = { state: "sealed" } as const;
 
@@ -28,15 +28,24 @@ it.each([
   expect(judgement && tellCluster(judgement).state).toContain(state);
 });
 
+it.each([
+  ["Down", { impact: "outage" }],
+  ["Degraded", {}],
+  ["Degraded", { impact: "maintenance" }],
+  ["Healthy", { impact: "advisory" }],
+] as const)("is %s with a new problem that declares %j", (condition, traits) => {
+  expect(tellCluster(judged({}, { problem: newProblem(traits) })).condition).toBe(condition);
+});
+
 it("is never Healthy while a check is missing", () => {
   const signs = { serves: true, isAlerting: false, hasGaps: true };
   expect([...judgements.values()].map((each) => conditionOf(each, signs))).not.toContain("Healthy");
 });
 
 it("takes only critical problems for outages, and only warnings for advisories", () => {
-  const severities = (names: ReadonlySet<string>) =>
-    new Set([...names].map((name) => PROBLEMS.find((each) => each.name === name)?.severity));
-  expect([severities(OUTAGES), severities(ADVISORIES)]).toEqual([new Set(["critical"]), new Set(["warning"])]);
+  const severities = (impact: string) =>
+    new Set(PROBLEMS.filter(({ traits }) => traits?.impact === impact).map(({ severity }) => severity));
+  expect([severities("outage"), severities("advisory")]).toEqual([new Set(["critical"]), new Set(["warning"])]);
 });
 
 it("says where a remedy is forbidden, and each reason once", () => {

@@ -52,7 +52,7 @@ describe("one look", () => {
     const { problems, unknown } = await look(metricsOf(5, signs));
     expect({ problems, unknown }).toMatchObject({
       problems: [],
-      unknown: isKnown ? [] : [{ name: "waits", needsSecondLook: true }],
+      unknown: isKnown ? [] : [{ name: "waits", reason: "needs-second-poll" }],
     });
     expect((await look(metricsOf(6, signs), 2)).problems).toMatchObject([{ name: "waits", node: "vault-0" }]);
   });

@@ -6,7 +6,8 @@ import { followShares } from "../../src/diagnosis/facts/seal.ts";
 import { judge, type FoundProblem, type Judgement, type Memory } from "../../src/diagnosis/judge.ts";
 import { findLead, type Lead } from "../../src/diagnosis/lead.ts";
 import type { NodeView, Silence, Word } from "../../src/diagnosis/picture.ts";
-import type { Problem, Seen } from "../../src/diagnosis/problem.ts";
+import type { ProblemTraits } from "../../src/diagnosis/problem-traits.ts";
+import { defineProblem, type Problem, type Seen } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import type { ListenerCertificate } from "../../src/vault/call.ts";
 import type { SysHealth, SysLeader } from "../../src/vault/endpoints/health.ts";
@@ -99,6 +100,19 @@ export function found(problem: Problem, sketch: Sketch = {}): readonly (readonly
   return [...problems, ...consequences].map(({ node = "", detail }: FoundProblem) =>
     detail === undefined ? [node] : [node, detail],
   );
+}
+
+/** A warning that is always present, and whose name no code knows. */
+export function newProblem(traits: ProblemTraits): Problem {
+  return defineProblem({
+    name: "new",
+    severity: "warning",
+    traits,
+    says: "-",
+    helps: "-",
+    settlesMs: 0,
+    find: () => [{}],
+  });
 }
 
 /** A healthy voter as the leader lists it, and what differs. */

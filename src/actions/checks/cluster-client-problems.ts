@@ -1,24 +1,18 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import type { FoundProblem, Judgement } from "../../diagnosis/judge.ts";
+import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { problemSentence } from "../../diagnosis/told-cluster.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
 import { asPrefix, OptionalMount } from "../shared/clients/find-mount.ts";
 
 /** Failures that clients meet while the nodes may be healthy. Of several, the first is worked on. */
-const OF_CLIENTS: readonly string[] = [
-  "mount-failing",
-  "mount-slow",
-  "mount-unavailable",
-  "pki-expiry-imminent",
-  "token-expiry-imminent",
-  "canary-failing",
-  "mount-degraded",
-  "clients-refused",
-  "client-errors",
-  "requests-fail",
-];
+const OF_CLIENTS: readonly string[] = PROBLEMS.flatMap(({ name, traits }) =>
+  traits?.clientRank === undefined ? [] : [{ name, rank: traits.clientRank }],
+)
+  .toSorted((left, right) => left.rank - right.rank)
+  .map(({ name }) => name);
 
 export const clusterClientProblems = defineCheck({
   name: "cluster.client-problems",

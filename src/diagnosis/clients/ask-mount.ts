@@ -1,4 +1,4 @@
-import { FailureError, serverMessageOf, statusCodeOf } from "../../lib/failure.ts";
+import { FailureError, statusCodeOf, toFailure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { mountHelp, type Mount } from "../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -29,7 +29,7 @@ export async function askMount(
     await node.read(mountHelp(mount), call);
     return undefined;
   } catch (error) {
-    const message = serverMessageOf(error) ?? "";
+    const { message } = toFailure(error);
     if (message.includes(" is tainted")) return { kind: "half-disabled", says: "it is being disabled or moved" };
     if (message.includes("no handler for route") && !message.includes("route entry not found"))
       return { kind: "plugin", says: "its plugin is not loaded" };

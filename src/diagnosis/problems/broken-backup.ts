@@ -8,6 +8,7 @@ import { defineProblem } from "../problem.ts";
 export const brokenBackup = defineProblem({
   name: "broken-backup",
   severity: "warning",
+  traits: { impact: "maintenance", hasDoctorCheck: true },
   says: "The newest backup of {cluster} is corrupt or truncated: it cannot be restored.",
   helps:
     "Check the backup job. An empty file comes from a standby, which only redirects to the leader; a text file from a rejected token; a truncated snapshot from an unavailable KMS or a full disk. `vault operator raft snapshot save` then fails; `curl` does not. A wrong checksum comes from the disk or the transfer. `sealwatch doctor` names the file and what is wrong with it.",

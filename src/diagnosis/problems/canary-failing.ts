@@ -3,6 +3,7 @@ import { defineProblem } from "../problem.ts";
 export const canaryFailing = defineProblem({
   name: "canary-failing",
   severity: "critical",
+  traits: { clientRank: 6 },
   says: "The canary {node} of {cluster} cannot log in or read, so clients like it probably fail too.",
   helps: "`sealwatch status {cluster}` has Vault's answer. Check the canary's own credentials first.",
   runbook: "clients-failing",

@@ -6,6 +6,11 @@ import { defineProblem } from "../problem.ts";
 export const certificateEndsSoon = defineProblem({
   name: "certificate-ends-soon",
   severity: "warning",
+  traits: {
+    impact: "advisory",
+    doctorRule: "certificate",
+    narrowerAlerts: ["VaultCertificateEndsInDays", "VaultCertificateEndsInHours"],
+  },
   says: "The certificate of {node} ({cluster}) expires soon.",
   helps: [
     "Renew it, unless a new one is on its disk.",

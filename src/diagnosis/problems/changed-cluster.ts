@@ -4,6 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const changedCluster = defineProblem({
   name: "changed-cluster",
   severity: "critical",
+  traits: { doctorRule: "identity", failsDoctor: true },
   says: "The cluster id of {cluster} has changed: it now holds different secrets and tokens.",
   helps: [
     "Find out whether a snapshot of another cluster was restored, or {cluster} was initialised again. If that was on purpose, set clusters[].clusterId to the new id: until then sealwatch changes nothing there.",

@@ -4,6 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const clientCertificateRefused = defineProblem({
   name: "client-certificate-refused",
   severity: "warning",
+  traits: { doctorRule: "certificate" },
   says: "{node} closes each connection from sealwatch at once: it seems to reject the client certificate.",
   helps:
     "Set `tls.certFile` and `tls.keyFile` of {cluster} to a certificate of the CA in `tls_client_ca_file` of {node}. If that file was changed, note that {node} reads it only at startup.",

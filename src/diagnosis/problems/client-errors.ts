@@ -10,6 +10,7 @@ import { defineProblem } from "../problem.ts";
 export const clientErrors = defineProblem({
   name: "client-errors",
   severity: "warning",
+  traits: { clientRank: 9 },
   says: "{cluster} answers far more requests than usual with 400 or 404.",
   helps:
     "Find their path in the leader's audit log, and what was changed there: a secret, a key, or the version of a KV store.",

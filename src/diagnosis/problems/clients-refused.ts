@@ -16,6 +16,7 @@ const BY_QUOTA = {
 export const clientsRefused = defineProblem({
   name: "clients-refused",
   severity: "warning",
+  traits: { clientRank: 8 },
   says: "{cluster} refuses far more requests than usual, before they reach a mount.",
   helps:
     "Look for `error` in the leader's audit log: it has the path and the client's address. Check for an expired token, a changed policy, a locked-out user, a rate limit quota, or a mount that was disabled or moved.",

@@ -5,6 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const clocksApart = defineProblem({
   name: "clocks-apart",
   severity: "warning",
+  traits: { doctorRule: "clock" },
   says: "The nodes of {cluster} have clock skew: tokens and certificates may expire too early or too late.",
   helps: "Check that every node is synchronised by NTP: `chronyc tracking`, or `timedatectl`.",
   alert: "VaultClocksApart",

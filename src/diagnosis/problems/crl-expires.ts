@@ -5,6 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const crlExpires = defineProblem({
   name: "crl-expires",
   severity: "warning",
+  traits: { impact: "advisory" },
   says: "A CRL of {mount} ({cluster}) expires soon or has expired. Clients that check it then reject every certificate.",
   helps: EXPIRY_HELP.crl,
   alert: "VaultCrlExpiresSoon",

@@ -3,6 +3,7 @@ import { defineProblem } from "../problem.ts";
 export const emptyCluster = defineProblem({
   name: "empty-cluster",
   severity: "critical",
+  traits: { impact: "outage", doctorRule: "sealed", failsDoctor: true, expectedDuring: "rebuild" },
   says: "No node of {cluster} has any data.",
   helps:
     "Do not initialise any node if {cluster} was in use: the nodes started without their volumes, or a backup must be restored. If {cluster} is new, initialise one node, and let the others join it.",

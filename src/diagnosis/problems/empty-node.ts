@@ -3,6 +3,7 @@ import { defineProblem } from "../problem.ts";
 export const emptyNode = defineProblem({
   name: "empty-node",
   severity: "warning",
+  traits: { doctorRule: "sealed", failsDoctor: true },
   says: "{node} of {cluster} has no data: it has not joined the cluster.",
   helps: [
     "Do not initialise it: that would make a second cluster.",

@@ -5,6 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const foreignNode = defineProblem({
   name: "foreign-node",
   severity: "critical",
+  traits: { doctorRule: "identity", failsDoctor: true },
   says: "{node} belongs to another cluster than {cluster}: clients that reach it are refused, or get other secrets.",
   helps: [
     "Take {node} out of the load balancer.",

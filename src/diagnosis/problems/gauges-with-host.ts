@@ -4,6 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const gaugesWithHost = defineProblem({
   name: "gauges-with-host",
   severity: "warning",
+  traits: { doctorRule: "telemetry" },
   says: "{node} writes its host's name into the names of its metrics: rules and dashboards that look for `vault_core_active` find nothing.",
   helps: "Set `disable_hostname = true` in the `telemetry` stanza of every node. It takes effect at the next start.",
   settlesMs: 0,

@@ -6,6 +6,7 @@ import { defineProblem } from "../problem.ts";
 export const issuerExpires = defineProblem({
   name: "issuer-expires",
   severity: "warning",
+  traits: { impact: "advisory" },
   says: "An issuer of the PKI mount {mount} ({cluster}) is too close to its expiry for the certificates that it signs.",
   helps: EXPIRY_HELP.issuer,
   alert: "VaultIssuerExpiresSoon",

@@ -4,6 +4,7 @@ import { defineProblem, thresholdsOf } from "../problem.ts";
 export const keyringOld = defineProblem({
   name: "keyring-old",
   severity: "warning",
+  traits: { impact: "advisory" },
   says: "The encryption key of {cluster} is due for rotation.",
   helps: "Rotate it. That needs no key shares and no restart.",
   runbook: "rotate-keyring",

@@ -6,6 +6,7 @@ import { defineProblem, thresholdsOf } from "../problem.ts";
 export const kmsKeyExpires = defineProblem({
   name: "kms-key-expires",
   severity: "warning",
+  traits: { doctorRule: "kms-keys", hasDoctorCheck: true },
   says: "The KMS key of {cluster} expires soon: auto-unseal depends on it.",
   helps:
     "Have the key's owner extend it. On AWS, import the same key material with a later expiry; on Azure, run `az keyvault key set-attributes --expires`.",

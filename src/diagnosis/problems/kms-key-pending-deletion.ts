@@ -4,6 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const kmsKeyPendingDeletion = defineProblem({
   name: "kms-key-pending-deletion",
   severity: "critical",
+  traits: { doctorRule: "kms-keys", hasDoctorCheck: true },
   says: "The KMS key of {cluster} is scheduled for deletion: no node can unseal, and data and snapshots are lost with it.",
   helps: "Do not restart any node. Have the key's owner cancel the deletion and enable the key.",
   runbook: "kms-unavailable",

@@ -5,6 +5,7 @@ import { defineProblem, thresholdsOf } from "../problem.ts";
 export const licenseExpires = defineProblem({
   name: "license-expires",
   severity: "warning",
+  traits: { impact: "advisory" },
   says: "The licence of {cluster} expires soon or has expired.",
   helps: "Install a new licence on every node, and run `vault write -f sys/config/reload/license` at each.",
   runbook: "diagnose",

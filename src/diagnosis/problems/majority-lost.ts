@@ -6,6 +6,7 @@ import { topologyOf, votersThatAre, canElect } from "../topology.ts";
 export const majorityLost = defineProblem({
   name: "majority-lost",
   severity: "critical",
+  traits: { impact: "outage", doctorRule: "members", narrowerAlerts: ["VaultClusterUnreachable"] },
   says: "Too few nodes of {cluster} are running with their data: there is no leader, and all requests fail.",
   helps: [
     {

@@ -5,6 +5,13 @@ import { topologyOf, votersThatAre, canElect } from "../topology.ts";
 export const majoritySealed = defineProblem({
   name: "majority-sealed",
   severity: "critical",
+  traits: {
+    impact: "outage",
+    doctorRule: "sealed",
+    failsDoctor: true,
+    isQuorumSealed: true,
+    narrowerAlerts: ["VaultClusterSealed"],
+  },
   says: "Too many nodes of {cluster} are sealed: there is no leader, and all requests fail.",
   helps: [
     {

@@ -7,6 +7,7 @@ import { defineProblem, type Seen } from "../problem.ts";
 export const misplacedMember = defineProblem({
   name: "misplaced-member",
   severity: "warning",
+  traits: { doctorRule: "members" },
   says: "Raft of {cluster} looks for {node} at another address than its own: after the next change of leader, if not before, it gets no data.",
   helps: [
     {

@@ -3,6 +3,7 @@ import { defineProblem } from "../problem.ts";
 export const mixedVersions = defineProblem({
   name: "mixed-versions",
   severity: "warning",
+  traits: { doctorRule: "version" },
   says: "The nodes of {cluster} run different versions: that is right during an upgrade, and not for days.",
   helps: [
     {

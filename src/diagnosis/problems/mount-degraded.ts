@@ -8,6 +8,7 @@ import { defineProblem } from "../problem.ts";
 export const mountDegraded = defineProblem({
   name: "mount-degraded",
   severity: "warning",
+  traits: { clientRank: 7 },
   says: "Far more requests than usual fail at {mount} of {cluster}.",
   helps: "Look for `error` at {mount} in the leader's audit log: it shows which role or client fails.",
   runbook: "clients-failing",

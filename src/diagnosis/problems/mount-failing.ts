@@ -16,6 +16,7 @@ const ATTEMPTS: Readonly<Record<Product, string>> = {
 export const mountFailing = defineProblem({
   name: "mount-failing",
   severity: "critical",
+  traits: { clientRank: 1 },
   says: "Clients of {cluster} fail at {mount}: they keep trying, and nearly none succeeds.",
   helps:
     "Read the error that a client of {mount} gets. Then check what the mount depends on: its credentials, its backend, or its issuer. Do not restart a node for this.",

@@ -16,6 +16,7 @@ const NO_NAMESPACE = "the server does not report their namespace";
 export const mountSlow = defineProblem({
   name: "mount-slow",
   severity: "warning",
+  traits: { clientRank: 2 },
   says: "Requests to {mount} of {cluster} hang, or take far longer than usual.",
   helps:
     "Check that the leader reaches the backend of {mount}, such as its database or directory, and that it answers.",

@@ -5,6 +5,7 @@ import { findSilentLeader } from "../silent-leader.ts";
 export const noLeader = defineProblem({
   name: "no-leader",
   severity: "critical",
+  traits: { impact: "outage", doctorRule: "leader", failsDoctor: true },
   says: "{cluster} has no leader: all requests fail.",
   helps:
     "Start the runbook: it checks for sealed nodes, lost quorum and a node that is still taking over. Do not restart an unsealed node.",

@@ -8,6 +8,7 @@ const BY_STORAGE = { helps: "The standbys wait for the slow storage: fix that fi
 export const noStandby = defineProblem({
   name: "no-standby",
   severity: "warning",
+  traits: { protectsQuorum: true },
   says: "{cluster} has no healthy standby to take over from {node}.",
   helps: [{ orders: "unseal", at: "closed-nodes", text: "Start and unseal a standby." }],
   forbids: { restart: "no other node can take over" },

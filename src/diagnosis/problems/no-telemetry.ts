@@ -5,6 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const noTelemetry = defineProblem({
   name: "no-telemetry",
   severity: "warning",
+  traits: { doctorRule: "telemetry" },
   says: "Telemetry is off on {node}, so sealwatch cannot check the writes, leases, quotas and audit devices of {cluster}.",
   helps: [
     "Add a `telemetry` stanza with `prometheus_retention_time` (24 hours) and `disable_hostname` to every node's configuration file.",

@@ -5,6 +5,7 @@ import { topologyOf } from "../topology.ts";
 export const quorumAtRisk = defineProblem({
   name: "quorum-at-risk",
   severity: "critical",
+  traits: { doctorRule: "members", protectsQuorum: true, urgency: "by-nodes", expectedDuring: "upgrade" },
   says: "{cluster} is up, but one more failure takes it down.",
   helps: [
     "Stop every planned restart and upgrade of it.",

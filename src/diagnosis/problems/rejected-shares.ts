@@ -4,6 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const rejectedShares = defineProblem({
   name: "rejected-shares",
   severity: "warning",
+  traits: { doctorRule: "sealed", failsDoctor: true },
   says: "Enough key shares were entered at {node} of {cluster}, and it is still sealed: they seem not to fit.",
   helps: [
     {

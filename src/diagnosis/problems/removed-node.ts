@@ -5,6 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const removedNode = defineProblem({
   name: "removed-node",
   severity: "warning",
+  traits: { doctorRule: "members" },
   says: "{node} was removed from {cluster}: no key share unseals it.",
   helps: [
     {

@@ -7,6 +7,7 @@ const LEAST_SHARE = 0.02;
 export const requestsFail = defineProblem({
   name: "requests-fail",
   severity: "warning",
+  traits: { clientRank: 10 },
   says: "{node}, the leader of {cluster}, answers many requests with a server error.",
   helps: "Look for `error` in the audit log of {node}: it names the path and the cause of each.",
   alert: "VaultRequestsFail",

@@ -9,6 +9,7 @@ const TO_LIFT = "When the incident is over, lift the seal with reopen-after-seal
 export const sealedOnPurpose = defineProblem({
   name: ON_PURPOSE,
   severity: "critical",
+  traits: { doctorRule: "sealed", failsDoctor: true },
   says: "Sealed on purpose. Do not unseal.",
   helps: `${NO_START} ${TO_LIFT}`,
   forbids: { unseal: "{node} was sealed on purpose", "peers.json": "the sealed nodes have their data" },

@@ -10,6 +10,7 @@ const MISSED = 2;
 export const staleBackup = defineProblem({
   name: "stale-backup",
   severity: "warning",
+  traits: { impact: "maintenance", hasDoctorCheck: true },
   says: "{cluster} has no recent backup: what was written since the last one is lost when its storage is.",
   helps: "Check the backup job and its last output, then whether sealwatch can list the backup destination.",
   runbook: "stale-backup",

@@ -5,6 +5,7 @@ import { defineProblem } from "../problem.ts";
 export const staleNode = defineProblem({
   name: "stale-node",
   severity: "critical",
+  traits: { doctorRule: "members" },
   says: "{node} was removed from {cluster} and still answers reads, with the secrets that it had then.",
   helps: [
     "Take {node} out of the load balancer at once.",

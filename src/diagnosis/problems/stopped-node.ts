@@ -3,6 +3,7 @@ import { defineProblem } from "../problem.ts";
 export const stoppedNode = defineProblem({
   name: "stopped-node",
   severity: "warning",
+  traits: { doctorRule: "reachable", failsDoctor: true },
   says: "{node} of {cluster} is not running: its host answers, but nothing listens on its port.",
   helps: [
     "Read the end of its log.",

@@ -6,6 +6,7 @@ import { defineProblem } from "../problem.ts";
 export const tokenExpires = defineProblem({
   name: "token-expires",
   severity: "warning",
+  traits: { impact: "advisory" },
   says: "The token {node} ({cluster}) expires soon or is no longer valid.",
   helps: EXPIRY_HELP.token,
   alert: "VaultTokenExpiresSoon",

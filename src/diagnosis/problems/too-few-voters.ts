@@ -7,6 +7,8 @@ const FEWEST = 3;
 export const tooFewVoters = defineProblem({
   name: "too-few-voters",
   severity: "critical",
+  // An upgrade that replaces nodes removes a voter minutes before the next one joins.
+  traits: { doctorRule: "members", protectsQuorum: true, urgency: "when-settled" },
   says: "{cluster} has fewer voters than it should: one failure takes it down.",
   helps: [
     "Stop every planned restart and upgrade of it.",

@@ -15,6 +15,7 @@ const FIXES = {
 export const unfixedVersion = defineProblem({
   name: "unfixed-version",
   severity: "warning",
+  traits: { impact: "advisory", doctorRule: "version" },
   says: "{cluster} runs a version that gets no security fixes any more.",
   helps: "Plan an upgrade to the newest version; the runbook carries it out node by node.",
   runbook: "upgrade",

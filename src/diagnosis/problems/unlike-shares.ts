@@ -4,6 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const unlikeShares = defineProblem({
   name: "unlike-shares",
   severity: "warning",
+  traits: { doctorRule: "sealed", failsDoctor: true },
   says: "Nodes of {cluster} ask for different numbers of key shares: they do not have the same data.",
   helps: [
     {

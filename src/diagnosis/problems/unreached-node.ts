@@ -4,6 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const unreachedNode = defineProblem({
   name: "unreached-node",
   severity: "warning",
+  traits: { doctorRule: "reachable", failsDoctor: true },
   says: "sealwatch cannot connect to {node} of {cluster}: its machine or the network to it is down.",
   helps:
     "Check whether its machine is running. If it is, check the network, firewall and DNS between sealwatch and {node}.",

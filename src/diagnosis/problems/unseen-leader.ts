@@ -9,6 +9,7 @@ const LATELY_MS = 30_000;
 export const unseenLeader = defineProblem({
   name: "unseen-leader",
   severity: "critical",
+  traits: { doctorRule: "leader", failsDoctor: true, narrowerAlerts: ["VaultClusterUnreachable"] },
   says: "It is not known whether {cluster} has a leader: too few of its nodes answer sealwatch.",
   helps: [
     "Ask each node from another machine: `vault status -address=…`. If one says that it is active, fix the network between sealwatch and the nodes.",

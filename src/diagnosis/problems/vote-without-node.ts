@@ -4,6 +4,7 @@ import { defineProblem } from "../problem.ts";
 export const voteWithoutNode = defineProblem({
   name: "vote-without-node",
   severity: "warning",
+  traits: { doctorRule: "members" },
   says: "Raft of {cluster} counts the vote of a member that does not answer and is not a configured node.",
   helps: [
     { orders: "remove", text: "If its machine is gone for good, the runbook lost-member removes it from raft." },

@@ -6,6 +6,7 @@ import { topologyOf, votersThatAre, canElect } from "../topology.ts";
 export const votelessNodes = defineProblem({
   name: "voteless-nodes",
   severity: "critical",
+  traits: { impact: "outage", doctorRule: "members" },
   says: "The unsealed nodes of {cluster} are non-voters and cannot elect a leader: all requests fail.",
   helps: [
     {

@@ -5,6 +5,7 @@ import { findWaitingPods } from "../waiting-pods.ts";
 export const waitingPods = defineProblem({
   name: "waiting-pods",
   severity: "critical",
+  traits: { impact: "outage", isQuorumSealed: true },
   says: "A pod of {cluster} is sealed, and the pods after it are missing.",
   helps: [
     {

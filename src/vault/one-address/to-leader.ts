@@ -1,4 +1,4 @@
-import { FailureError, serverMessageOf, statusCodeOf } from "../../lib/failure.ts";
+import { FailureError, statusCodeOf } from "../../lib/failure.ts";
 import { outOfReach } from "../../lib/out-of-reach.ts";
 import type { CallOptions, VaultRequest, VaultStream, VaultTransport } from "../call.ts";
 import { readSysHealth } from "../endpoints/health.ts";
@@ -70,7 +70,7 @@ function withDeadline({ signal, timeoutMs }: CallOptions): CallOptions {
 /** A node that seals during a change also answers "sealed", so that answer does not prove that nothing happened. */
 function mayRepeat({ path, method = "GET", asks }: Streamed & Partial<VaultRequest>, error: unknown): boolean {
   if (!(error instanceof FailureError)) return false;
-  if (serverMessageOf(error)?.includes("cannot seal when in standby mode") === true) return true;
+  if (error.message.includes("cannot seal when in standby mode")) return true;
   if (error.reason !== "sealed") return NOT_FORWARDED.has(path) && statusCodeOf(error) === 307;
   return error.namespace === undefined && (method === "GET" || asks === true || path === "sys/seal");
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { ClusterExam, OperatorTrial } from "../../../src/cli/doctor/examine.ts";
-import { BY_RULE, type Rule } from "../../../src/cli/doctor/rule.ts";
+import { tellProblems, type Rule } from "../../../src/cli/doctor/rule.ts";
 import * as backupRules from "../../../src/cli/doctor/rules/backups.ts";
 import * as clientRules from "../../../src/cli/doctor/rules/clients.ts";
 import * as clusterRules from "../../../src/cli/doctor/rules/cluster.ts";
@@ -11,6 +11,7 @@ import { defineProblem, type Problem } from "../../../src/diagnosis/problem.ts";
 import { hangingLeader } from "../../../src/diagnosis/problems/hanging-leader.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { silentNode } from "../../../src/diagnosis/problems/silent-node.ts";
+import { judged, newProblem } from "../../diagnosis/seen.ts";
 import { leader } from "../../vault/fake-node.ts";
 import { activeNode, DAY, exam, failed, judgement, node, NOW, sample, tokenExam } from "./exam.ts";
 
@@ -39,11 +40,16 @@ describe("rules", () => {
     expect(rules.map(({ name }) => name).sort()).toEqual([...new Set(defined.map(({ name }) => name))].sort());
   });
 
-  it("on the cluster tell problems that there are, each by one of them", () => {
-    const told = Object.values(BY_RULE).flat();
-    const known = PROBLEMS.map(({ name }) => name);
-    expect(told.filter((name) => !known.includes(name))).toEqual([]);
-    expect(new Set(told).size).toBe(told.length);
+  it.each([
+    [{}, "problems", "warning"],
+    [{ doctorRule: "clock" }, "clock", "warning"],
+    [{ doctorRule: "clock", failsDoctor: true }, "clock", "problem"],
+  ] as const)("report a new warning with the traits %j under %s as a %s", (traits, rule, level) => {
+    const judgement = judged({}, { problem: newProblem(traits) });
+    const reported = (["problems", "clock"] as const).flatMap((each) =>
+      tellProblems({ judgement }, each).map((verdict) => [each, verdict.level]),
+    );
+    expect(reported).toEqual([[rule, level]]);
   });
 
   it.each(rules)("$name finds no fault in a cluster that is well, and says so", ({ judge }) => {
@@ -93,6 +99,7 @@ const problemCalled = (name: string, severity: Problem["severity"] = "critical")
   defineProblem({
     name,
     severity,
+    traits: PROBLEMS.find((each) => each.name === name)?.traits ?? {},
     says: "{node} of {cluster} limps.",
     helps: "Help it.",
     forbids: { restart: "it would fall" },

@@ -2,13 +2,14 @@ import { formatGap, singleAddressGaps } from "../../../diagnosis/gaps.ts";
 import { viewOf } from "../../../diagnosis/lead.ts";
 import { MAX_CLOCK_SKEW_SECONDS } from "../../../diagnosis/limits.ts";
 import { claimOf, type NodeView } from "../../../diagnosis/picture.ts";
+import { PROBLEMS } from "../../../diagnosis/problems/index.ts";
 import { tellCluster, unknownLines, unknownWorthSaying } from "../../../diagnosis/told-cluster.ts";
 import { sameServer } from "../../../lib/address.ts";
 import { isTimeout } from "../../../lib/failure.ts";
 import { matchRaftMembers } from "../../../lib/raft.ts";
 import { notChecked, ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { failureOf, valueOf, type ClusterExam, type NodeExam } from "../examine.ts";
-import { BY_RULE, tellOtherProblems, tellProblems, type Rule } from "../rule.ts";
+import { tellProblems, type Rule } from "../rule.ts";
 
 /** Every configured node answers. */
 export const reachable: Rule = {
@@ -186,7 +187,9 @@ export const version: Rule = {
 };
 
 /** The rules `backups` and `kms-keys` say why these are unknown. */
-const COVERED: ReadonlySet<string> = new Set(["stale-backup", "broken-backup", ...BY_RULE["kms-keys"]]);
+const COVERED: ReadonlySet<string> = new Set(
+  PROBLEMS.filter(({ traits }) => traits?.hasDoctorCheck).map(({ name }) => name),
+);
 
 /** All problems that no other rule reports, and those that could not be checked. */
 export const problems: Rule = {
@@ -202,7 +205,7 @@ export const problems: Rule = {
       ),
     );
     const upgrading = upgrade === undefined ? [] : [warning(upgrade, "finish or abort that run")];
-    const found = [...upgrading, ...tellOtherProblems(exam), ...alerts, ...doubts];
+    const found = [...upgrading, ...tellProblems(exam, "problems"), ...alerts, ...doubts];
     return found.length > 0 ? found : [ok(skipped === "" ? "no other problems" : `no other problems; ${skipped}`)];
   },
 };
