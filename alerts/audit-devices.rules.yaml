@@ -22,7 +22,7 @@ groups:
             {{- else }}fewer audit devices than it should have.{{ end }}
           description: >-
             Audit devices: {{ $value }}. A second one keeps {{ $labels.vault_cluster }} serving when the first fails.
-            One that blocks still holds up every request, so use no named pipe and no network disk.
+            One that blocks still holds up every request, so do not use a named pipe or a network disk.
             Next: add a file device on a local disk of its own, whose path exists on every node. On HashiCorp's Vault:
             `vault audit enable -path=NAME file file_path=PATH`. On OpenBao: the same `audit` block in the configuration
             of every node.

@@ -18,7 +18,7 @@ tests:
                 prod has one audit device only: when that cannot write, every request is refused.
               description: >-
                 Audit devices: 1. A second one keeps prod serving when the first fails. One that blocks still holds up
-                every request, so use no named pipe and no network disk. Next: add a file device on a local disk of its
+                every request, so do not use a named pipe or a network disk. Next: add a file device on a local disk of its
                 own, whose path exists on every node. On HashiCorp's Vault: `vault audit enable -path=NAME file
                 file_path=PATH`. On OpenBao: the same `audit` block in the configuration of every node.
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod&alert=VaultAuditDevicesTooFew"
@@ -38,7 +38,7 @@ tests:
                 prod has no audit device: nothing records who reads its secrets.
               description: >-
                 Audit devices: 0. A second one keeps prod serving when the first fails. One that blocks still holds up
-                every request, so use no named pipe and no network disk. Next: add a file device on a local disk of its
+                every request, so do not use a named pipe or a network disk. Next: add a file device on a local disk of its
                 own, whose path exists on every node. On HashiCorp's Vault: `vault audit enable -path=NAME file
                 file_path=PATH`. On OpenBao: the same `audit` block in the configuration of every node.
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod&alert=VaultAuditDevicesTooFew"

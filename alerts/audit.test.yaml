@@ -15,11 +15,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, runbook: audit-device-failure, vault_cluster: prod }
             exp_annotations:
-              summary: "prod does not answer what it must audit"
+              summary: "prod fails or delays audited requests"
               description: >-
                 The active node of prod says that it is healthy, but a small audited read keeps hanging, failing or taking a second. So does every login, secret and renewal there.
                 The last read took 4s.
-                Next: look at the disk of the audit log and at the receiver of every audit socket or pipe. The runbook tells one device that blocks from a disk that is full. Restart nothing: with a Shamir seal the node comes back sealed.
+                Next: look at the disk of the audit log and at the receiver of every audit socket or pipe. The runbook distinguishes a blocked device from a full disk. Do not restart any node: with a Shamir seal the node comes back sealed.
               runbook_url: "https://sealwatch.example.org/runbooks/audit-device-failure?cluster=prod"
 
   - name: "fires: two replicas see the same, and it is one alert"

@@ -62,7 +62,7 @@ groups:
             {{- with printf "max(sealwatch_backup_partial_objects%s) > 0" $here | query }}
             Files there that are unfinished or no snapshot: {{ . | first | value | printf "%.0f" }}.{{ end }}
             {{- with printf "sum(max by (reason) (sealwatch_backup_ignored_objects%s)) > 0" $here | query }}
-            Entries there with another ending, folders and links: {{ . | first | value | printf "%.0f" }}.{{ end }}
+            Entries there with another file extension, folders and links: {{ . | first | value | printf "%.0f" }}.{{ end }}
             Next: save a snapshot by hand today, then repair the job. `sealwatch doctor` says why files do not count.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/stale-backup?cluster={{ $labels.vault_cluster | urlquery }}&destination={{ $labels.destination | urlquery }}"
 
@@ -86,7 +86,7 @@ groups:
             {{ $here := printf "{vault_cluster=%q,destination=%q}" $labels.vault_cluster $labels.destination }}
             {{- with printf "max(sealwatch_backup_last_object_size_bytes%s)" $here | query -}}
             It has {{ . | first | value | humanize1024 }}B. {{ end -}}
-            Either much was deleted or revoked, or the file is incomplete or of another cluster. The alert ends with
+            Either much was deleted or revoked, or the file is incomplete or of another cluster. The alert resolves with
             the next backup, even if that is as small.
             Next: copy the backup before it to where retention cannot delete it. Then see what the newest holds with
             `sealwatch snapshot inspect --from {{ $labels.destination }}`, or restore it with the runbook.
@@ -227,6 +227,6 @@ groups:
             {{- with printf "max(sealwatch_restore_drill_last_success_timestamp_seconds{vault_cluster=%q})" $labels.vault_cluster | query }}
             {{- if eq (. | first | value) 0.0 }} None has ever passed.
             {{- else }} The last one that passed was {{ printf "time() - %f" (. | first | value) | query | first | value | humanizeDuration }} ago.{{ end }}{{ end }}
-            Next: start the runbook. `sealwatch snapshot inspect --from {{ $labels.destination }}` tells beforehand
+            Next: start the runbook. `sealwatch snapshot inspect --from {{ $labels.destination }}` shows beforehand
             which key the drill needs.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/restore-drill?cluster={{ $labels.vault_cluster | urlquery }}&destination={{ $labels.destination | urlquery }}"

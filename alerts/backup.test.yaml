@@ -253,7 +253,7 @@ tests:
                 prod has no backup at nfs, nor anywhere else that sealwatch looks.
               description: >-
                 If prod loses its storage now, there is nothing to restore. Files there that are unfinished or no
-                snapshot: 3. Entries there with another ending, folders and links: 2. Next: save a snapshot by hand
+                snapshot: 3. Entries there with another file extension, folders and links: 2. Next: save a snapshot by hand
                 today, then repair the job. `sealwatch doctor` says why files do not count.
               runbook_url: "https://sealwatch.example.org/runbooks/stale-backup?cluster=prod&destination=nfs"
 
@@ -432,7 +432,7 @@ tests:
                 The newest backup of prod at nfs is 51% smaller than the one before it.
               description: >-
                 It has 48kiB. Either much was deleted or revoked, or the file is incomplete or of another cluster. The
-                alert ends with the next backup, even if that is as small. Next: copy the backup before it to where
+                alert resolves with the next backup, even if that is as small. Next: copy the backup before it to where
                 retention cannot delete it. Then see what the newest holds with `sealwatch snapshot inspect --from nfs`,
                 or restore it with the runbook.
               runbook_url: "https://sealwatch.example.org/runbooks/restore-drill?cluster=prod&destination=nfs"
@@ -737,7 +737,7 @@ tests:
               summary: "A restore drill of prod is overdue."
               description: >-
                 Only a restore proves a backup, and a drill should pass every 2h 0m 0s. The last one that passed was 3h
-                5m 0s ago. Next: start the runbook. `sealwatch snapshot inspect --from nfs` tells beforehand which key
+                5m 0s ago. Next: start the runbook. `sealwatch snapshot inspect --from nfs` shows beforehand which key
                 the drill needs.
               runbook_url: "/runbooks/restore-drill?cluster=prod&destination=nfs"
 
@@ -757,7 +757,7 @@ tests:
               summary: "A restore drill of prod is overdue."
               description: >-
                 Only a restore proves a backup, and a drill should pass every 2h 0m 0s. None has ever passed. Next:
-                start the runbook. `sealwatch snapshot inspect --from nfs` tells beforehand which key the drill needs.
+                start the runbook. `sealwatch snapshot inspect --from nfs` shows beforehand which key the drill needs.
               runbook_url: "/runbooks/restore-drill?cluster=prod&destination=nfs"
 
   - name: "absent series: an overdue drill stays overdue while the store cannot be read"
@@ -776,7 +776,7 @@ tests:
               summary: "A restore drill of prod is overdue."
               description: >-
                 Only a restore proves a backup, and a drill should pass every 2h 0m 0s. Next: start the runbook.
-                `sealwatch snapshot inspect --from nfs` tells beforehand which key the drill needs.
+                `sealwatch snapshot inspect --from nfs` shows beforehand which key the drill needs.
               runbook_url: "/runbooks/restore-drill?cluster=prod&destination=nfs"
 
   - name: "does not fire: drills pass in time, from another destination"

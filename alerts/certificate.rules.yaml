@@ -25,10 +25,10 @@ groups:
         annotations:
           summary: >-
             The certificate that {{ $labels.vault_node }} of {{ $labels.vault_cluster }} shows
-            {{ if gt $value 0.0 }}ends in {{ $value | humanizeDuration }}{{ else }}has ended{{ end }}.
+            {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
           description: >-
-            From its end on, every client that checks it fails at {{ $labels.vault_node }}. What ends may be the
-            certificate of a CA in its chain.
+            Once it expires, every client that verifies it fails at {{ $labels.vault_node }}. The expiring certificate
+            may be that of a CA in its chain.
             Next: {{/* helps */}}{{ with printf "sealwatch_problem{vault_cluster=%q,vault_node=%q,problem=~'certificate-ends-soon'}" $labels.vault_cluster $labels.vault_node | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "certificate-ends-soon" }}{{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='certificate-ends-soon'}` $found.Labels.vault_cluster $found.Labels.vault_node | query }}Renew it, unless a new one is on its disk. No restart is needed. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Renew it, unless a new one is on its disk. Then send SIGHUP to the process of {{ $found.Labels.vault_node }}: it serves the new one. No restart is needed.{{ end }}{{ end }}{{ else -}}
             renew it, and send SIGHUP to the process of {{ $labels.vault_node }}. No restart is needed.{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/certificate-expiry?cluster={{ $labels.vault_cluster | urlquery }}"
@@ -53,10 +53,10 @@ groups:
         annotations:
           summary: >-
             The certificate that {{ $labels.vault_node }} of {{ $labels.vault_cluster }} shows
-            {{ if gt $value 0.0 }}ends in {{ $value | humanizeDuration }}{{ else }}has ended{{ end }}.
+            {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
           description: >-
-            From its end on, every client that checks it fails at {{ $labels.vault_node }}. What ends may be the
-            certificate of a CA in its chain.
+            Once it expires, every client that verifies it fails at {{ $labels.vault_node }}. The expiring certificate
+            may be that of a CA in its chain.
             Next: {{/* helps */}}{{ with printf "sealwatch_problem{vault_cluster=%q,vault_node=%q,problem=~'certificate-ends-soon'}" $labels.vault_cluster $labels.vault_node | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "certificate-ends-soon" }}{{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='certificate-ends-soon'}` $found.Labels.vault_cluster $found.Labels.vault_node | query }}Renew it, unless a new one is on its disk. No restart is needed. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Renew it, unless a new one is on its disk. Then send SIGHUP to the process of {{ $found.Labels.vault_node }}: it serves the new one. No restart is needed.{{ end }}{{ end }}{{ else -}}
             renew it, and send SIGHUP to the process of {{ $labels.vault_node }}. No restart is needed.{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/certificate-expiry?cluster={{ $labels.vault_cluster | urlquery }}"

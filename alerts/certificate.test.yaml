@@ -23,10 +23,10 @@ tests:
           - exp_labels: { severity: warning, vault_cluster: prod, vault_node: vault-0, runbook: certificate-expiry }
             exp_annotations:
               summary: >-
-                The certificate that vault-0 of prod shows ends in 2d 0h 0m 0s.
+                The certificate that vault-0 of prod shows expires in 2d 0h 0m 0s.
               description: >-
-                From its end on, every client that checks it fails at vault-0. What ends may be the certificate of a
-                CA in its chain. Next: Renew it, unless a new one is on its disk. Then send SIGHUP to the process
+                Once it expires, every client that verifies it fails at vault-0. The expiring certificate may be that
+                of a CA in its chain. Next: Renew it, unless a new one is on its disk. Then send SIGHUP to the process
                 of vault-0: it serves the new one. No restart is needed.
               runbook_url: "https://sealwatch.example.org/runbooks/certificate-expiry?cluster=prod"
 
@@ -47,10 +47,10 @@ tests:
           - exp_labels: { severity: critical, vault_cluster: prod, vault_node: vault-0, runbook: certificate-expiry }
             exp_annotations:
               summary: >-
-                The certificate that vault-0 of prod shows has ended.
+                The certificate that vault-0 of prod shows has expired.
               description: >-
-                From its end on, every client that checks it fails at vault-0. What ends may be the certificate of a
-                CA in its chain. Next: renew it, and send SIGHUP to the process of vault-0. No restart is needed.
+                Once it expires, every client that verifies it fails at vault-0. The expiring certificate may be that
+                of a CA in its chain. Next: renew it, and send SIGHUP to the process of vault-0. No restart is needed.
               runbook_url: "https://sealwatch.example.org/runbooks/certificate-expiry?cluster=prod"
 
   - name: "fires: a certificate of 90 days from seven days and from one day before its end"

@@ -38,7 +38,7 @@ tests:
                 The collector kms-key cannot read all of its subject in prod. Next: read the cause in sealwatch's log
                 ("collector could not read all"). A key of clusters[].kmsKeys cannot be read, or its round trip fails;
                 `sealwatch doctor` says what to do. This is sealwatch's own identity and network, and the nodes' may
-                differ: restart no node until you know that they can use the key.
+                differ: do not restart any node until you know that they can use the key.
               runbook_url: "https://sealwatch.example.org/runbooks/exporter-token?cluster=prod"
 
   - name: "fires: for a collector of Vault and for one that needs no token, and once for two replicas of sealwatch"

@@ -32,7 +32,7 @@ groups:
             Prometheus gets nothing from sealwatch about {{ or $labels.vault_cluster "any cluster" }}: an outage of
             Vault would raise no alert now.
           description: >-
-            This says nothing about Vault itself, and alerts that ended just now may still be true.
+            This says nothing about Vault itself, and alerts that just resolved may still be true.
             Next: Prometheus' page of targets says why the scrape{{ with $labels.job }} of the job {{ . }}{{ end }}
             fails, or lacks the target. Start sealwatch, or read its log; `sealwatch config check` finds what keeps it
             from starting. Meanwhile `sealwatch status` in a terminal shows the clusters.

@@ -20,7 +20,7 @@ tests:
               summary: >-
                 Prometheus gets nothing from sealwatch about prod: an outage of Vault would raise no alert now.
               description: >-
-                This says nothing about Vault itself, and alerts that ended just now may still be true. Next:
+                This says nothing about Vault itself, and alerts that just resolved may still be true. Next:
                 Prometheus' page of targets says why the scrape of the job watch fails, or lacks the target. Start
                 sealwatch, or read its log; `sealwatch config check` finds what keeps it from starting. Meanwhile
                 `sealwatch status` in a terminal shows the clusters.
@@ -142,7 +142,7 @@ tests:
               summary: >-
                 Prometheus gets nothing from sealwatch about any cluster: an outage of Vault would raise no alert now.
               description: >-
-                This says nothing about Vault itself, and alerts that ended just now may still be true. Next:
+                This says nothing about Vault itself, and alerts that just resolved may still be true. Next:
                 Prometheus' page of targets says why the scrape fails, or lacks the target. Start sealwatch, or read its
                 log; `sealwatch config check` finds what keeps it from starting. Meanwhile `sealwatch status` in a
                 terminal shows the clusters.

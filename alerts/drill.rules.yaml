@@ -24,6 +24,6 @@ groups:
             The runbook {{ $labels.runbook_id }} is due for a drill.
           description: >-
             Its last drill was {{ $value | humanizeDuration }} ago.
-            Next: cause its trouble on a test cluster, and run `sealwatch run {{ $labels.runbook_id }} cluster=NAME
+            Next: reproduce its incident on a test cluster, and run `sealwatch run {{ $labels.runbook_id }} cluster=NAME
             --drill`. A drill makes real calls, and counts when it ends as resolved.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"

@@ -19,7 +19,7 @@ tests:
               summary: >-
                 The runbook sealed-node is due for a drill.
               description: >-
-                Its last drill was 90d 1h 0m 30s ago. Next: cause its trouble on a test cluster, and run `sealwatch run
+                Its last drill was 90d 1h 0m 30s ago. Next: reproduce its incident on a test cluster, and run `sealwatch run
                 sealed-node cluster=NAME --drill`. A drill makes real calls, and counts when it ends as resolved.
               runbook_url: "https://sealwatch.example.org/"
 

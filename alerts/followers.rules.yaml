@@ -25,7 +25,7 @@ groups:
           description: >-
             It is {{ $value | printf "%.0f" }} entries of raft's log behind.
             Next: look at the disk and the processor of {{ $labels.vault_node }}, and at the network between it and the
-            leader. Restart no other node until it has caught up, and do not remove it.
+            leader. Do not restart another node until it has caught up, and do not remove it.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}&node={{ $labels.vault_node | urlquery }}"
 
       - alert: VaultNonVoterStuck

@@ -23,7 +23,7 @@ tests:
                 vault-2 of prod does not keep up with the leader's writes, so it cannot take over at once.
               description: >-
                 It is 1200000 entries of raft's log behind. Next: look at the disk and the processor of vault-2, and at
-                the network between it and the leader. Restart no other node until it has caught up, and do not remove
+                the network between it and the leader. Do not restart another node until it has caught up, and do not remove
                 it.
               runbook_url: "https://sealwatch.example.org/runbooks/lost-peer?cluster=prod&node=vault-2"
 

@@ -40,7 +40,7 @@ groups:
             {{ $labels.mountpoint }} on {{ $labels.vault_node }} of {{ $labels.vault_cluster }} is filling up.
           description: >-
             {{ $value | printf "%.0f" }} % of {{ $labels.mountpoint }} is used. Next: see what grows there. Rotate audit
-            logs, move old snapshots away or enlarge the volume. Delete nothing in raft's directory.
+            logs, move old snapshots away or enlarge the volume. Do not delete anything in raft's directory.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/disk-full?cluster={{ $labels.vault_cluster | urlquery }}&node={{ $labels.vault_node | urlquery }}&mountpoint={{ $labels.mountpoint | urlquery }}"
 
       - alert: VaultDiskFull
@@ -73,7 +73,7 @@ groups:
           summary: >-
             {{ $labels.mountpoint }} on {{ $labels.vault_node }} of {{ $labels.vault_cluster }} is almost full.
           description: >-
-            {{ $value | printf "%.0f" }} % of {{ $labels.mountpoint }} was used when {{ $labels.vault_node }} last told.
+            {{ $value | printf "%.0f" }} % of {{ $labels.mountpoint }} was used when {{ $labels.vault_node }} last reported it.
             If it holds raft's data or the only audit log, the node fails once it is full. Next: make room now. Move
-            rotated audit logs and old snapshots away, or enlarge the volume. Delete nothing in raft's directory.
+            rotated audit logs and old snapshots away, or enlarge the volume. Do not delete anything in raft's directory.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/disk-full?cluster={{ $labels.vault_cluster | urlquery }}&node={{ $labels.vault_node | urlquery }}&mountpoint={{ $labels.mountpoint | urlquery }}"

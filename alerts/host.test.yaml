@@ -41,7 +41,7 @@ tests:
               summary: "/data on vault-0 of prod is filling up."
               description: >-
                 86 % of /data is used. Next: see what grows there. Rotate audit logs, move old snapshots away or
-                enlarge the volume. Delete nothing in raft's directory.
+                enlarge the volume. Do not delete anything in raft's directory.
               runbook_url: "https://sealwatch.example.org/runbooks/disk-full?cluster=prod&node=vault-0&mountpoint=%2Fdata"
 
   - name: "fires: a disk is 96 % full, beside an empty one"
@@ -66,9 +66,9 @@ tests:
             exp_annotations:
               summary: "/data on vault-0 of prod is almost full."
               description: >-
-                96 % of /data was used when vault-0 last told. If it holds raft's data or the only audit log, the
+                96 % of /data was used when vault-0 last reported it. If it holds raft's data or the only audit log, the
                 node fails once it is full. Next: make room now. Move rotated audit logs and old snapshots away, or
-                enlarge the volume. Delete nothing in raft's directory.
+                enlarge the volume. Do not delete anything in raft's directory.
               runbook_url: "https://sealwatch.example.org/runbooks/disk-full?cluster=prod&node=vault-0&mountpoint=%2Fdata"
 
   - name: "does not fire: at the thresholds of memory and of a ticket"

@@ -27,10 +27,10 @@ groups:
             {{/* says */}}{{ with printf "sealwatch_problem{vault_cluster=%q,problem=~'key-service-away'}" $labels.vault_cluster | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "key-service-away" }}{{ $labels.vault_cluster }} cannot use its auto-unseal KMS: running nodes keep working, but one that restarts stays down.{{ end }}{{ else -}}
             {{ $labels.vault_cluster }} cannot use its auto-unseal KMS{{ end }}
           description: >-
-            The active node of {{ $labels.vault_cluster }} cannot use its KMS or HSM. Unsealed nodes go on; one that restarts now stays sealed or does not start.
+            The active node of {{ $labels.vault_cluster }} cannot use its KMS or HSM. Unsealed nodes keep running; one that restarts now stays sealed or does not start.
             Unsealed: {{ with printf "sealwatch_cluster_unsealed_nodes{vault_cluster=%q}" $labels.vault_cluster | query }}{{ . | first | value }}{{ else }}unknown{{ end }} of {{ with printf "sealwatch_cluster_expected_nodes{vault_cluster=%q}" $labels.vault_cluster | query }}{{ . | first | value }}{{ else }}unknown{{ end }}.
             Next: {{/* helps */}}{{ with printf "sealwatch_problem{vault_cluster=%q,problem=~'key-service-away'}" $labels.vault_cluster | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "key-service-away" }}{{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='key-service-away'}` $found.Labels.vault_cluster $found.Labels.vault_node | query }}Restore access to the KMS: {{ $labels.vault_cluster }} notices within a minute. If the KMS is healthy, the seal's token or permission has expired: try a new one, and write it into every node's configuration file. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Restore access to the KMS: {{ $labels.vault_cluster }} notices within a minute. If the KMS is healthy, the seal's token or permission has expired: try a new one, and write it into every node's configuration file. Only then restart one standby after the other, the leader last.{{ end }} No restart now: a node that restarts now stays sealed, or does not start at all.{{ end }}{{ else -}}
-            restart, drain and upgrade nothing. Open the runbook, and wake the owner of the key.{{ end }}
+            do not restart, drain or upgrade any node. Open the runbook, and wake the owner of the key.{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/kms-unavailable?cluster={{ $labels.vault_cluster | urlquery }}"
 
       - alert: VaultSealBackendFailing
@@ -51,7 +51,7 @@ groups:
             $labels.vault_cluster | query }}Seals that work: {{ . | first | value }}. {{ end -}}
             What is seal-wrapped meanwhile can only be read with those.
             Next: read the cause in the active node's log ("seal wrapper health check failed") and repair that
-            KMS. Remove no seal until sys/seal-backend-status says fully_wrapped.
+            KMS. Do not remove a seal until sys/seal-backend-status says fully_wrapped.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/kms-unavailable?cluster={{ $labels.vault_cluster | urlquery }}"
 
       - alert: VaultKmsKeyPendingDeletion
@@ -78,7 +78,7 @@ groups:
             sealwatch can no longer read its state ({{ . | first | label "reason" }}).{{ end }}
             {{- $provider := "" }}
             {{- with printf "sealwatch_kms_key_info%s" $key | query }}{{ $provider = . | first | label "provider" }}{{ end }}
-            Next: restart no node. Have the key's owner
+            Next: do not restart any node. Have the key's owner
             {{- if eq $provider "aws" }} run `aws kms cancel-key-deletion` and then `aws kms enable-key`, and look up in
             CloudTrail who scheduled it.
             {{- else if eq $provider "gcp" }} run `gcloud kms keys versions restore` and then `gcloud kms keys versions
@@ -110,7 +110,7 @@ groups:
           summary: >-
             The KMS key {{ $labels.key }} is not enabled, so no node of {{ $labels.vault_cluster }} can unseal with it.
           description: >-
-            Unsealed nodes go on.
+            Unsealed nodes keep running.
             {{- $key := printf "{vault_cluster=%q,key=%q}" $labels.vault_cluster $labels.key }}
             {{- with printf "sealwatch_kms_key_state%s == 1" $key | query }}
             The key is {{ . | first | label "state" }}.{{ end }}
@@ -118,7 +118,7 @@ groups:
             sealwatch can no longer read its state ({{ . | first | label "reason" }}).{{ end }}
             {{- $provider := "" }}
             {{- with printf "sealwatch_kms_key_info%s" $key | query }}{{ $provider = . | first | label "provider" }}{{ end }}
-            Next: restart no node. Ask the key's owner whether this is meant to keep the cluster sealed. If not,
+            Next: do not restart any node. Ask the key's owner whether this is meant to keep the cluster sealed. If not,
             {{- if printf "sealwatch_kms_key_failure_info{vault_cluster=%q,key=%q,reason='not-found'}" $labels.vault_cluster $labels.key | query }}
             have them bring back the very same key: a new one of its name decrypts nothing.
             {{- else if eq $provider "aws" }} `aws kms enable-key` enables a disabled key, and `aws kms describe-key` says

@@ -18,9 +18,9 @@ tests:
             exp_annotations:
               summary: "prod cannot use its auto-unseal KMS"
               description: >-
-                The active node of prod cannot use its KMS or HSM. Unsealed nodes go on; one that restarts now stays sealed or does not start.
+                The active node of prod cannot use its KMS or HSM. Unsealed nodes keep running; one that restarts now stays sealed or does not start.
                 Unsealed: 3 of 3.
-                Next: restart, drain and upgrade nothing. Open the runbook, and wake the owner of the key.
+                Next: do not restart, drain or upgrade any node. Open the runbook, and wake the owner of the key.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 
   - name: "fires: once, when two replicas of sealwatch both see it"
@@ -162,7 +162,7 @@ tests:
                 prod cannot use its seal hsm, and depends on the others to unseal.
               description: >-
                 Seals that work: 1. What is seal-wrapped meanwhile can only be read with those. Next: read the cause in
-                the active node's log ("seal wrapper health check failed") and repair that KMS. Remove no seal
+                the active node's log ("seal wrapper health check failed") and repair that KMS. Do not remove a seal
                 until sys/seal-backend-status says fully_wrapped.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 
@@ -198,7 +198,7 @@ tests:
                 The KMS key unseal that unseals prod is scheduled for deletion.
               description: >-
                 No node can unseal with it now. Once it is deleted, storage and snapshots that no other key seals are
-                lost for good. Time left: 6d 23h 59m 0s. Next: restart no node. Have the key's owner run `aws kms
+                lost for good. Time left: 6d 23h 59m 0s. Next: do not restart any node. Have the key's owner run `aws kms
                 cancel-key-deletion` and then `aws kms enable-key`, and look up in CloudTrail who scheduled it.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 
@@ -226,7 +226,7 @@ tests:
                 The KMS key unseal that unseals prod is scheduled for deletion.
               description: >-
                 No node can unseal with it now. Once it is deleted, storage and snapshots that no other key seals are
-                lost for good. sealwatch can no longer read its state (not-found). Next: restart no node. Have the key's
+                lost for good. sealwatch can no longer read its state (not-found). Next: do not restart any node. Have the key's
                 owner run `aws kms cancel-key-deletion` and then `aws kms enable-key`, and look up in CloudTrail who
                 scheduled it.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
@@ -253,7 +253,7 @@ tests:
               summary: >-
                 The KMS key unseal is not enabled, so no node of prod can unseal with it.
               description: >-
-                Unsealed nodes go on. The key is disabled. Next: restart no node. Ask the key's owner whether this is
+                Unsealed nodes keep running. The key is disabled. Next: do not restart any node. Ask the key's owner whether this is
                 meant to keep the cluster sealed. If not, `aws kms enable-key` enables a disabled key, and `aws kms
                 describe-key` says what an unavailable one lacks.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
@@ -288,7 +288,7 @@ tests:
               summary: The KMS key unseal that unseals prod is scheduled for deletion.
               description: >-
                 No node can unseal with it now. Once it is deleted, storage and snapshots that no other key seals are
-                lost for good. Next: restart no node. Have the key's owner run `gcloud kms keys versions restore` and
+                lost for good. Next: do not restart any node. Have the key's owner run `gcloud kms keys versions restore` and
                 then `gcloud kms keys versions enable`, and look up in Cloud Audit Logs who scheduled it.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 
@@ -309,7 +309,7 @@ tests:
               summary: The KMS key unseal that unseals prod is scheduled for deletion.
               description: >-
                 No node can unseal with it now. Once it is deleted, storage and snapshots that no other key seals are
-                lost for good. Next: restart no node. Have the key's owner run `az keyvault key recover` at once:
+                lost for good. Next: do not restart any node. Have the key's owner run `az keyvault key recover` at once:
                 without purge protection it can be purged earlier. The vault's audit log says who deleted it.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 
@@ -329,7 +329,7 @@ tests:
             exp_annotations:
               summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
               description: >-
-                Unsealed nodes go on. The key is disabled. Next: restart no node. Ask the key's owner whether this is
+                Unsealed nodes keep running. The key is disabled. Next: do not restart any node. Ask the key's owner whether this is
                 meant to keep the cluster sealed. If not, `gcloud kms keys versions enable` enables a disabled version,
                 and `gcloud kms keys versions list` says what became of an unavailable one.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
@@ -350,7 +350,7 @@ tests:
             exp_annotations:
               summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
               description: >-
-                Unsealed nodes go on. The key is unavailable. Next: restart no node. Ask the key's owner whether this is
+                Unsealed nodes keep running. The key is unavailable. Next: do not restart any node. Ask the key's owner whether this is
                 meant to keep the cluster sealed. If not, `az keyvault key set-attributes` enables a disabled key, and
                 moves the dates of an unavailable one, which still unwraps but wraps nothing.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
@@ -371,7 +371,7 @@ tests:
             exp_annotations:
               summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
               description: >-
-                Unsealed nodes go on. The key is disabled. Next: restart no node. Ask the key's owner whether this is
+                Unsealed nodes keep running. The key is disabled. Next: do not restart any node. Ask the key's owner whether this is
                 meant to keep the cluster sealed. If not, lower the key's min_decryption_version, or undo OpenBao's soft
                 delete.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
@@ -392,7 +392,7 @@ tests:
             exp_annotations:
               summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
               description: >-
-                Unsealed nodes go on. The key is unavailable. Next: restart no node. Ask the key's owner whether this is
+                Unsealed nodes keep running. The key is unavailable. Next: do not restart any node. Ask the key's owner whether this is
                 meant to keep the cluster sealed. If not, the HSM's security officer must unlock the user PIN.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 
@@ -416,7 +416,7 @@ tests:
             exp_annotations:
               summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
               description: >-
-                Unsealed nodes go on. sealwatch can no longer read its state (not-found). Next: restart no node. Ask the
+                Unsealed nodes keep running. sealwatch can no longer read its state (not-found). Next: do not restart any node. Ask the
                 key's owner whether this is meant to keep the cluster sealed. If not, have them bring back the very same
                 key: a new one of its name decrypts nothing.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"

@@ -25,7 +25,7 @@ groups:
           description: >-
             A request to the active node of {{ $labels.vault_cluster }} takes {{ $value | humanizeDuration }} on
             average; a healthy one takes a few milliseconds. Next: start the runbook, which measures whether the time
-            goes to audit, disk, network, leases or one client. Restart nothing: that only moves the load.
+            goes to audit, disk, network, leases or one client. Do not restart any node: that only moves the load.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/high-latency?cluster={{ $labels.vault_cluster | urlquery }}"
 
       - alert: VaultRaftCommitsSlow
@@ -46,7 +46,7 @@ groups:
             {{ $labels.vault_cluster }} stores its writes slowly.
           description: >-
             A raft commit of {{ $labels.vault_cluster }} takes {{ $value | humanizeDuration }} on average, and every
-            write and login waits for at least one. Next: start the runbook, which tells the leader's disk from the
+            write and login waits for at least one. Next: start the runbook, which compares the leader's disk, the
             followers' disks and the network. On cloud disks, look for used-up IOPS or burst credits.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/high-latency?cluster={{ $labels.vault_cluster | urlquery }}"
 

@@ -19,7 +19,7 @@ tests:
               description: >-
                 A request to the active node of prod takes 210ms on average; a healthy one takes a few milliseconds.
                 Next: start the runbook, which measures whether the time goes to audit, disk, network, leases or one
-                client. Restart nothing: that only moves the load.
+                client. Do not restart any node: that only moves the load.
               runbook_url: "https://sealwatch.example.org/runbooks/high-latency?cluster=prod"
 
   - name: "fires: commits take 110 ms"
@@ -38,7 +38,7 @@ tests:
               summary: "prod stores its writes slowly."
               description: >-
                 A raft commit of prod takes 110ms on average, and every write and login waits for at least one. Next:
-                start the runbook, which tells the leader's disk from the followers' disks and the network. On cloud
+                start the runbook, which compares the leader's disk, the followers' disks and the network. On cloud
                 disks, look for used-up IOPS or burst credits.
               runbook_url: "https://sealwatch.example.org/runbooks/high-latency?cluster=prod"
 

@@ -19,10 +19,10 @@ tests:
             exp_annotations:
               summary: "prod has no active node"
               description: >-
-                None of the 3 nodes of prod tells sealwatch that it is active.
+                None of the 3 nodes of prod reports that it is active.
                 Answering: 3.
                 Unsealed: 0.
-                Next: open the runbook, which finds the cause. Restart nothing that is unsealed.
+                Next: open the runbook, which finds the cause. Do not restart unsealed nodes.
               runbook_url: "https://sealwatch.example.org/runbooks/no-leader?cluster=prod"
 
   - name: "fires: no node answers any more"
@@ -146,7 +146,7 @@ tests:
             exp_annotations:
               summary: "The unsealed nodes of prod are non-voters and cannot elect a leader: all requests fail."
               description: >-
-                None of the 3 nodes of prod tells sealwatch that it is active.
+                None of the 3 nodes of prod reports that it is active.
                 Answering: unknown.
                 Unsealed: unknown.
                 Next: Start and unseal the nodes that have a vote, with the data that they have.
@@ -397,8 +397,8 @@ tests:
                 The leader of prod keeps changing, and requests fail at each change.
               description: >-
                 sealwatch saw 6 changes within the last hour. Next: if no restarts or step-downs explain them, open the
-                runbook, which compares the nodes' clocks, cluster ports, disks and processors. Restart nothing that is
-                unsealed.
+                runbook, which compares the nodes' clocks, cluster ports, disks and processors. Do not restart unsealed
+                nodes.
               runbook_url: "https://sealwatch.example.org/runbooks/no-leader?cluster=prod"
     promql_expr_test:
       - expr: count(ALERTS{alertname="VaultLeaderFlapping",alertstate="firing"})

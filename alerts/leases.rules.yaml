@@ -43,7 +43,7 @@ groups:
           runbook: lease-explosion
         annotations:
           summary: >-
-            {{ $labels.vault_cluster }} makes leases much faster than they end.
+            {{ $labels.vault_cluster }} creates leases much faster than they expire.
           description: >-
             {{ $labels.vault_cluster }} has gained {{ $value | printf "%.0f" }} leases within an hour. Usually one
             client logs in or asks for credentials again instead of using what it has. Next: start the runbook, which

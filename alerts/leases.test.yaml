@@ -44,7 +44,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: lease-explosion, vault_cluster: prod }
             exp_annotations:
-              summary: "prod makes leases much faster than they end."
+              summary: "prod creates leases much faster than they expire."
               description: >-
                 prod has gained 12000 leases within an hour. Usually one client logs in or asks for credentials again
                 instead of using what it has. Next: start the runbook, which finds the mount and role, and can limit

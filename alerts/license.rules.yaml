@@ -18,7 +18,7 @@ groups:
             The licence of {{ $labels.vault_cluster }}
             {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
           description: >-
-            With an expired licence the nodes go on, but a version that was released after the expiry does not start.
+            With an expired licence the nodes keep running, but a version that was released after the expiry does not start.
             When the licence terminates, which may be a day later, no version does.
             Next: get a new licence from the vendor, put it where `license_path` or VAULT_LICENSE_PATH points on every
             node, and run `vault write -f sys/config/reload/license` at each. `vault license get` shows the one in use.
@@ -41,7 +41,7 @@ groups:
             {{ if gt $value 0.0 }}terminates in {{ $value | humanizeDuration }}{{ else }}has terminated{{ end }}:
             from then on, a node that restarts does not come back.
           description: >-
-            With a terminated licence, unsealed nodes go on, but none starts or unseals. Restart and drain no node of
+            With a terminated licence, unsealed nodes keep running, but none starts or unseals. Do not restart or drain any node of
             {{ $labels.vault_cluster }} before it has the new one.
             Next: get a new licence from the vendor, put it where `license_path` or VAULT_LICENSE_PATH points on every
             node, and run `vault write -f sys/config/reload/license` at each. `vault license get` shows the one in use.

@@ -18,7 +18,7 @@ tests:
               summary: >-
                 The licence of prod expires in 29d 22h 59m 30s.
               description: >-
-                With an expired licence the nodes go on, but a version that was released after the expiry does not
+                With an expired licence the nodes keep running, but a version that was released after the expiry does not
                 start. When the licence terminates, which may be a day later, no version does. Next: get a new licence
                 from the vendor, put it where `license_path` or VAULT_LICENSE_PATH points on every node, and run `vault
                 write -f sys/config/reload/license` at each. `vault license get` shows the one in use.
@@ -40,7 +40,7 @@ tests:
               summary: >-
                 The licence of prod terminates in 2d 23h 54m 30s: from then on, a node that restarts does not come back.
               description: >-
-                With a terminated licence, unsealed nodes go on, but none starts or unseals. Restart and drain no node
+                With a terminated licence, unsealed nodes keep running, but none starts or unseals. Do not restart or drain any node
                 of prod before it has the new one. Next: get a new licence from the vendor, put it where `license_path`
                 or VAULT_LICENSE_PATH points on every node, and run `vault write -f sys/config/reload/license` at each.
                 `vault license get` shows the one in use.
@@ -60,7 +60,7 @@ tests:
               summary: >-
                 The licence of prod has terminated: from then on, a node that restarts does not come back.
               description: >-
-                With a terminated licence, unsealed nodes go on, but none starts or unseals. Restart and drain no node
+                With a terminated licence, unsealed nodes keep running, but none starts or unseals. Do not restart or drain any node
                 of prod before it has the new one. Next: get a new licence from the vendor, put it where `license_path`
                 or VAULT_LICENSE_PATH points on every node, and run `vault write -f sys/config/reload/license` at each.
                 `vault license get` shows the one in use.

@@ -26,10 +26,10 @@ groups:
           runbook: exporter-token
         annotations:
           summary: >-
-            The token with which sealwatch reads {{ $labels.vault_cluster }} runs out, and nothing renews it.
+            The token with which sealwatch reads {{ $labels.vault_cluster }} expires soon, and nothing renews it.
           description: >-
             Left when it was last looked up: {{ $value | humanizeDuration }}. Without it sealwatch still sees sealed
             nodes and a missing leader, but not raft, leases or audit, and their alerts cannot fire.
             Next: renew the token, or put a new one where clusters[].token points; a file is read again at each call. To
-            end this for good, let sealwatch log in by itself (clusters[].auth).
+            fix this for good, let sealwatch log in by itself (clusters[].auth).
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/exporter-token?cluster={{ $labels.vault_cluster | urlquery }}"

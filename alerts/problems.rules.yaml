@@ -29,7 +29,7 @@ groups:
           runbook: audit-device-failure
         annotations:
           summary: "{{ $labels.vault_node }} writes nothing to one of its audit devices, although `vault audit list` shows it."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='audit-device-left-out'}` $labels.vault_cluster $labels.vault_node | query }}Make its path writable on every node. Then disable the device and enable it again with the same options (`vault audit list -detailed`), so that Vault opens it. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Make its path writable on every node. Then disable the device and enable it again with the same options (`vault audit list -detailed`), so that Vault opens it. Or let another node lead, which opens it too.{{ end }}"
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='audit-device-left-out'}` $labels.vault_cluster $labels.vault_node | query }}Make its path writable on every node. Then disable the device and enable it again with the same options (`vault audit list -detailed`), so that Vault opens it. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Make its path writable on every node. Then disable the device and enable it again with the same options (`vault audit list -detailed`), so that Vault opens it. Or fail over to another node, which opens it too.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/audit-device-failure?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultBalancerDown
         expr: |
@@ -396,8 +396,8 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "Whichever node leads {{ $labels.vault_cluster }} keeps restarting, and requests fail each time."
-          description: "Next: Find out why its process ends: `kubectl describe pod` or `journalctl -k` shows `OOMKilled` or `Out of memory`, and its log a panic. If it is memory, raise the limit, then look for large responses or many leases."
+          summary: "Each active node of {{ $labels.vault_cluster }} keeps restarting, and requests fail each time."
+          description: "Next: Find out why its process exits: `kubectl describe pod` or `journalctl -k` shows `OOMKilled` or `Out of memory`, and its log a panic. If it is memory, raise the limit, then look for large responses or many leases."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultLeaderWritesNothing
         expr: |
@@ -467,7 +467,7 @@ groups:
           severity: warning
           runbook: upgrade
         annotations:
-          summary: "The nodes of {{ $labels.vault_cluster }} run different versions: that is right during an upgrade, and not for days."
+          summary: "The nodes of {{ $labels.vault_cluster }} run different versions: that is expected only during an upgrade."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='mixed-versions'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Finish the upgrade: the standbys first, one at a time, and the leader last.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/upgrade?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultMountDegraded
@@ -623,7 +623,7 @@ groups:
           severity: warning
           runbook: sealed-node
         annotations:
-          summary: "Enough key shares were entered at {{ $labels.vault_node }} of {{ $labels.vault_cluster }}, and it is still sealed: they seem not to fit."
+          summary: "Enough key shares were entered at {{ $labels.vault_node }} of {{ $labels.vault_cluster }}, and it is still sealed: they seem to be the wrong ones."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='rejected-shares'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}If the unseal was reset or the node restarted at that moment, continue unsealing. Otherwise, entering the same shares again changes nothing. If a snapshot was restored, restart {{ $labels.vault_node }}, which is sealed anyway, and use the key shares of the cluster that the snapshot is from.{{ end }}"
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/sealed-node?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
       - alert: VaultNodeRemoved
@@ -694,7 +694,7 @@ groups:
           severity: critical
           runbook: diagnose
         annotations:
-          summary: "The nodes of {{ $labels.vault_cluster }} are several clusters instead of one, and nothing tells which of them is {{ $labels.vault_cluster }}."
+          summary: "The nodes of {{ $labels.vault_cluster }} are several clusters instead of one, and it is unknown which of them is {{ $labels.vault_cluster }}."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='several-clusters'}` $labels.vault_cluster $labels.vault_node | query }}Nodes were probably initialised one by one instead of joined. To have sealwatch know the right one at once, set clusters[].clusterId to its id. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Nodes were probably initialised one by one instead of joined. Keep the one that has your data; stop the others, empty their data directories and let them join it. To have sealwatch know the right one at once, set clusters[].clusterId to its id.{{ end }} No step-down now: it is not known which node is the leader of {{ $labels.vault_cluster }}. No removal from raft now: it is not known which node has the data. No `peers.json` now: the nodes do not have the same data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultStorageSlow
@@ -853,7 +853,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_node }}, the leader of {{ $labels.vault_cluster }}, serves requests through its standbys, but new connections to it time out."
-          description: "Next: Look for `too many open files` in its log. If it is there, raise the limit with `prlimit --pid PID --nofile=65536`, and find the client that leaves connections open. Otherwise check the proxy or firewall in front of {{ $labels.vault_node }}. No restart now: {{ $labels.vault_node }} still serves, and a restart does not stop a client that leaks connections. No removal from raft now: {{ $labels.vault_node }} leads and serves. No `peers.json` now: {{ $labels.vault_node }} leads and serves."
+          description: "Next: Look for `too many open files` in its log. If it is there, raise the limit with `prlimit --pid PID --nofile=65536`, and find the client that leaves connections open. Otherwise check the proxy or firewall in front of {{ $labels.vault_node }}. No restart now: {{ $labels.vault_node }} still handles requests, and a restart does not stop a client that leaks connections. No removal from raft now: {{ $labels.vault_node }} is active and handles requests. No `peers.json` now: {{ $labels.vault_node }} is active and handles requests."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultVoteWithoutNode
         expr: |

@@ -40,7 +40,7 @@ tests:
               description: >-
                 Voter n2 (vault-2) is lost or unhealthy.
                 Healthy voters: 2 of 3; quorum: 2.
-                prod still serves, but no voter may be lost any more. Next: stop every planned restart and upgrade of it, then bring the same node back with its data; remove it from raft only when its machine is gone for good.
+                prod is up, but its failure tolerance is 0. Next: stop every planned restart and upgrade of it, then bring the same node back with its data; remove it from raft only when its machine is gone for good.
               runbook_url: "https://sealwatch.example.org/runbooks/lost-peer?cluster=prod&node=vault-2"
 
   - name: "fires: once for each of two lost voters of five"
@@ -91,7 +91,7 @@ tests:
               description: >-
                 Voter n9 is lost or unhealthy.
                 Healthy voters: unknown of unknown; quorum: unknown.
-                prod still serves, but no voter may be lost any more. Next: stop every planned restart and upgrade of it, then bring the same node back with its data; remove it from raft only when its machine is gone for good.
+                prod is up, but its failure tolerance is 0. Next: stop every planned restart and upgrade of it, then bring the same node back with its data; remove it from raft only when its machine is gone for good.
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod"
 
   - name: "does not fire: healthy clusters of three and of four"

@@ -30,8 +30,8 @@ groups:
             {{ if gt $value 0.0 }}A secondary that was given an activation token counts until it is revoked, even if it
             never joined.{{ else }}This secondary is not connected, or has stopped replicating.{{ end }}
             Next: run `vault read sys/replication/{{ $labels.replication }}/status` on both sides. See that the other
-            side has an active node, and that its cluster port (8201) can be reached without a proxy that ends TLS.
-            Revoke a secondary that is gone for good. Promote no secondary while its primary serves.
+            side has an active node, and that its cluster port (8201) can be reached without a proxy that terminates TLS.
+            Revoke a secondary that is gone for good. Do not promote a secondary while its primary is up.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/replication-dr?cluster={{ $labels.vault_cluster | urlquery }}&replication={{ $labels.replication | urlquery }}"
 
       - alert: VaultReplicationLagging

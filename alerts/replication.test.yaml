@@ -21,8 +21,8 @@ tests:
               description: >-
                 This secondary is not connected, or has stopped replicating. Next: run `vault read
                 sys/replication/dr/status` on both sides. See that the other side has an active node, and that its
-                cluster port (8201) can be reached without a proxy that ends TLS. Revoke a secondary that is gone for
-                good. Promote no secondary while its primary serves.
+                cluster port (8201) can be reached without a proxy that terminates TLS. Revoke a secondary that is gone for
+                good. Do not promote a secondary while its primary is up.
               runbook_url: "https://sealwatch.example.org/runbooks/replication-dr?cluster=prod&replication=dr"
 
   - name: "fires: a primary misses one of two secondaries"
@@ -43,8 +43,8 @@ tests:
               description: >-
                 A secondary that was given an activation token counts until it is revoked, even if it never joined.
                 Next: run `vault read sys/replication/dr/status` on both sides. See that the other side has an active
-                node, and that its cluster port (8201) can be reached without a proxy that ends TLS. Revoke a secondary
-                that is gone for good. Promote no secondary while its primary serves.
+                node, and that its cluster port (8201) can be reached without a proxy that terminates TLS. Revoke a secondary
+                that is gone for good. Do not promote a secondary while its primary is up.
               runbook_url: "https://sealwatch.example.org/runbooks/replication-dr?cluster=prod&replication=dr"
 
   - name: "fires: a secondary that is connected and idle"

@@ -16,7 +16,7 @@ tests:
             exp_annotations:
               summary: "sealwatch skipped a start of schedule weekly"
               description: >-
-                Schedule weekly did not start a run that was due: its last run is still open, or sealwatch was down or could not start it in time. This ends with its next start, or after a day.
+                Schedule weekly did not start a run that was due: its last run is still open, or sealwatch was down or could not start it in time. This resolves at its next start, or after a day.
                 Next: the web UI lists the open runs; finish or abort that of the schedule. If there is none, sealwatch's log says which start was missed. Start the runbook by hand if it is still needed.
               runbook_url: "https://sealwatch.example.org/"
 

@@ -22,7 +22,7 @@ groups:
             {{ $labels.vault_cluster }} had the critical problem {{ $labels.problem }}, and sealwatch can no longer tell
             whether it is over.
           description: >-
-            The end of its page does not mean that it was repaired.
-            Next: run `sealwatch doctor`, which says what sealwatch cannot read and why. Usually its token has ended, or
+            Its alert has resolved, but that does not mean that it was fixed.
+            Next: run `sealwatch doctor`, which says what sealwatch cannot read and why. Usually its token has expired, or
             the cluster has no leader.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultProblemUnconfirmed"

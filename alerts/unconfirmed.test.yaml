@@ -19,8 +19,8 @@ tests:
               summary: >-
                 prod had the critical problem too-few-voters, and sealwatch can no longer tell whether it is over.
               description: >-
-                The end of its page does not mean that it was repaired. Next: run `sealwatch doctor`, which says what
-                sealwatch cannot read and why. Usually its token has ended, or the cluster has no leader.
+                Its alert has resolved, but that does not mean that it was fixed. Next: run `sealwatch doctor`, which says what
+                sealwatch cannot read and why. Usually its token has expired, or the cluster has no leader.
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod&alert=VaultProblemUnconfirmed"
     promql_expr_test:
       - expr: count(ALERTS{alertname="VaultProblemUnconfirmed",alertstate="firing"})

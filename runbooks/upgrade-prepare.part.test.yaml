@@ -103,7 +103,7 @@ tests:
     expect:
       neverReaches: [rehearsed]
       outcome: stopped
-      says: ["Do not upgrade now: no raft here: vault-0 serves alone, so its restart is an outage"]
+      says: ["Do not upgrade now: no raft here: vault-0 is the only node, so its restart is an outage"]
 
   - name: an audit file with an executable mode would leave HashiCorp's new version without a leader, so nothing is touched
     inputs: { version: 1.21.4 }

@@ -68,13 +68,13 @@ const LONGEST_LOOK_MS = 60_000;
 const ONE_LOOK: Failure = {
   reason: "not-found",
   retryable: true,
-  message: "cannot tell it by one look: counters must be seen to move; look again in some seconds",
+  message: "cannot check it yet: it takes two readings of the counters; try again in a few seconds",
 };
 
 const NO_TIME_LEFT: Failure = {
   reason: "timeout",
   retryable: true,
-  message: "cannot read it: there was no time left; look again in some seconds",
+  message: "cannot read it: the check ran out of time; try again in a few seconds",
 };
 
 const TAKES_NO_TOKEN: Failure = {

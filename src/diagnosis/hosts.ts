@@ -40,7 +40,7 @@ async function readHost({ node, state, health }: Target, call: CallOptions): Pro
   if (!isUnsealed(state)) return { ...target, why: `its state is ${state}` };
   if (!target.isActive && health === undefined) return { ...target, why: "it did not answer sys/health" };
   if (!target.isActive && health?.performanceStandby === false)
-    return { ...target, why: "a standby of Vault does not tell" };
+    return { ...target, why: "a Vault standby does not report it" };
   try {
     return { ...target, info: await node.read(sysHostInfo, call) };
   } catch (error) {

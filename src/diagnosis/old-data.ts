@@ -17,7 +17,7 @@ export function objectToOldData(
   const running = votersThatAre(topology, "unsealed", "unseen");
   const isUnexplained = lead.by === "itself" && members?.at !== at && !canElect(topology, running);
   if (!isUnexplained || !votersThatAre(topology, "stopped", "sealed").includes(node)) return undefined;
-  return `${lead.node} leads without a majority of the nodes, as after a recovery. Unless \`vault operator raft list-peers\` lists ${node}, it can only rejoin empty.`;
+  return `${lead.node} is active without a majority of the nodes, as after a recovery. Unless \`vault operator raft list-peers\` lists ${node}, it can only rejoin empty.`;
 }
 
 /**

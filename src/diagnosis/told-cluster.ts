@@ -222,7 +222,7 @@ function tellNode({ name, address, kin, ...view }: NodeView): ToldNode {
 function detailOf({ state, seal }: Word): string {
   if (state === "empty") return "has no data: empty or wrong volume?";
   if (state === "removed") return "was removed from the cluster: key shares do not help";
-  if (state === "unsealed") return "does not say whether it leads";
+  if (state === "unsealed") return "does not report whether it is active";
   if (seal === undefined) return "";
   if (state !== "sealed") return `seal ${seal.type}`;
   if (seal.migration) return `seal ${seal.type}: a seal migration is pending`;
@@ -238,7 +238,7 @@ export function problemSentence({ says, detail }: Pick<FoundProblem, "says" | "d
 /** Such as "for 1m 22s". */
 function problemAge({ since, isSettled }: Pick<FoundProblem, "since" | "isSettled">, at: Timestamp): string {
   const age = at - since < 1000 ? "first seen now" : `for ${formatDuration(at - since)}`;
-  return isSettled ? age : `${age}, so it may still change`;
+  return isSettled ? age : `${age} (may be transient)`;
 }
 
 /** What helps, with the runbook's name if there is one. */

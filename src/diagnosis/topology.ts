@@ -182,7 +182,7 @@ export function objectToPeersJson(topology: Topology): string | undefined {
   const { ha, storage, entry, recovery } = topology;
   const sealed = votersThatAre(topology, "sealed");
   if (ha !== "raft")
-    return `its data is in ${storage ?? "other"} storage and not in raft, so any one unsealed node can lead`;
+    return `its data is in ${storage ?? "other"} storage and not in raft, so any one unsealed node can become active`;
   if (recovery === "unseal")
     return canElect(topology, votersThatAre(topology, "unsealed", "sealed", "unseen"))
       ? `unsealing ${sealed.join(", ")} restores the quorum`

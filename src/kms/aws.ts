@@ -147,7 +147,7 @@ const BY_NAME: Readonly<Record<string, Verdict>> = {
   NotFoundException: [
     "not-found",
     "there is no such key or alias",
-    "check aws.keyId, aws.region and the account; if they are right, the key or its alias was deleted: restart no node",
+    "check aws.keyId, aws.region and the account; if they are right, the key or its alias was deleted: do not restart any node",
   ],
   InvalidArnException: ["not-found", "no key can have this ARN", "correct aws.keyId"],
   DisabledException: UNUSABLE,

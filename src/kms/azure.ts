@@ -115,7 +115,7 @@ async function describeKey(client: KeyClient, options: AzureKeyOptions, id: stri
   const { properties } = await client.getDeletedKey(keyName).catch((error: unknown) => {
     if (findCause(error, Refusal)?.status === 404) throw error;
     const why = "there is no such key or version; it may be soft-deleted, but the deleted keys cannot be read";
-    throw new Judged("not-found", why, "look with `az keyvault key show-deleted`, and restart no node");
+    throw new Judged("not-found", why, "look with `az keyvault key show-deleted`, and do not restart any node");
   });
   const deleted = new URL(`/deletedkeys/${keyName}`, id).href;
   return {
@@ -178,7 +178,7 @@ function explain({ status, word }: Refusal, { rights }: Task): Verdict | undefin
     return [
       "not-found",
       "there is no such key or version, and no deleted key of this name",
-      "check azure.keyName, and restart no node until it is found",
+      "check azure.keyName, and do not restart any node until it is found",
     ];
   if (status === 429) return ["rate-limited", "the vault asks for fewer requests", "look at who else uses this vault"];
   return status >= 500 ? ["server-error", `the vault said ${status}`, "look at the health of Key Vault"] : undefined;

@@ -130,7 +130,11 @@ function explain({ status, word }: Refusal, task: Task): Verdict | undefined {
       `give it ${task.role} on the key, and check gcp.keyName and VPC Service Controls`,
     ];
   if (status === 404)
-    return ["not-found", "there is no such key or version", "check gcp.keyName, and restart no node until it is found"];
+    return [
+      "not-found",
+      "there is no such key or version",
+      "check gcp.keyName, and do not restart any node until it is found",
+    ];
   if (status === 429) return ["rate-limited", "a quota is used up", "look at the project's quotas for Cloud KMS"];
   if (status === 400 && task === ROUND_TRIP)
     return [

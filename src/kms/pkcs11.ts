@@ -47,7 +47,8 @@ async function describeKey(options: Pkcs11KeyOptions, signal: AbortSignal): Prom
   const objects = entriesOf(await run(options, ["--slot", slot, "--list-objects"], signal));
   const key = objects.find((entry) => /^\w+ Key Object/u.test(entry) && fieldOf(entry, "label") === keyLabel);
   if (key === undefined) {
-    const advice = "if the key is only shown after a login, leave pkcs11.keyLabel out, and else restart no node";
+    const advice =
+      "if the key is only shown after a login, leave pkcs11.keyLabel out, and else do not restart any node";
     throw cannotRead(options, "not-found", `it shows no key ${keyLabel}; ${advice}`);
   }
   const seen = key.startsWith("Public") ? ["only its public half was seen"] : [];
@@ -56,7 +57,10 @@ async function describeKey(options: Pkcs11KeyOptions, signal: AbortSignal): Prom
 
 const PIN_REMARKS = [
   ["user PIN locked", "the token's user PIN is locked, so no node can log in"],
-  ["final user PIN try", "one more wrong PIN locks the token: restart no node until its PIN is known to be right"],
+  [
+    "final user PIN try",
+    "one more wrong PIN locks the token: do not restart any node until its PIN is known to be right",
+  ],
   ["user PIN count low", "a wrong PIN was given since the last login"],
 ] as const;
 

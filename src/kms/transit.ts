@@ -81,7 +81,7 @@ export function createTransitKey(options: TransitKeyOptions): Key {
 
 function notFound(what: string, why: string): FailureError {
   const advice =
-    "check the settings under `transit`, and if they are right, restart no node and restore the key from a backup: a new key of this name decrypts nothing";
+    "check the settings under `transit`, and if they are right, do not restart any node and restore the key from a backup: a new key of this name decrypts nothing";
   return new FailureError({ reason: "not-found", retryable: false, message: `cannot read ${what}: ${why}; ${advice}` });
 }
 

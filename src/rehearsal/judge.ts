@@ -3,7 +3,7 @@ import { definitionPath } from "../runbook/steps.ts";
 import { briefingOf } from "../runs/engine/briefing.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import type { Performance } from "./play.ts";
-import { withoutBinaryCheck, inTodaysWords } from "./released-quotes.ts";
+import { inReleasedWords, inTodaysWords, withoutBinaryCheck } from "./released-quotes.ts";
 import type { CrashPoint } from "./stage/stage.ts";
 import type { Expectation } from "./test-file.ts";
 
@@ -276,7 +276,8 @@ function said({ says, saysNot }: Expectation, { said: texts }: Facts): readonly 
 /** Not for `saysNot`: a runbook's own text may have had today's phrase all along, and its test must keep passing. */
 function isQuoteOf(texts: readonly string[], quote: string): boolean {
   const wordings = [oneLine(quote), oneLine(inTodaysWords(oneLine(quote)))];
-  return texts.some((text) => wordings.some((wording) => text.includes(wording)));
+  const hasQuote = (text: string): boolean => wordings.some((wording) => text.includes(wording));
+  return texts.some(hasQuote) || texts.map(inReleasedWords).some(hasQuote);
 }
 
 /** The text that shares the most words with the wanted one; empty if no text shares any. */

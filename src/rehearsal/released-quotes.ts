@@ -49,6 +49,48 @@ export function inTodaysWords(quote: string): string {
   return REWORDED.reduce((text, [released, today]) => text.replaceAll(released, today), quote);
 }
 
+/** Built-in phrases that have changed since 1.1.0. */
+const SINCE_1_1: readonly (readonly [today: string | RegExp, released: string])[] = [
+  [
+    "cannot check it yet: it takes two readings of the counters; try again in a few seconds",
+    "cannot tell it by one look: counters must be seen to move; look again in some seconds",
+  ],
+  ["the check ran out of time; try again in a few seconds", "there was no time left; look again in some seconds"],
+  ["sys/seal-status; try again", "sys/seal-status; look again"],
+  ["after it becomes active", "after it begins to lead"],
+  ["a Vault standby does not report it", "a standby of Vault does not tell"],
+  ["is active without a majority of the nodes", "leads without a majority of the nodes"],
+  ["it takes a minute to rule out a brief spike", "it takes a minute of watching to tell that from chance"],
+  ["Or fail over to another node", "Or let another node lead"],
+  ["Each active node of", "Whichever node leads"],
+  ["why its process exits", "why its process ends"],
+  [", none has completed for", ", none has ended for"],
+  ["are up for a quorum: there is no leader", "are running with their data: there is no leader"],
+  ["tokens were revoked with it", "tokens ended with it"],
+  ["it is unknown which of them", "nothing tells which of them"],
+  [/even a small audited request to (\S+)[.]/gu, "the smallest request to $1 that it must audit."],
+  ["takes a second or more for even a small request", "takes a second or more for the smallest request"],
+  ["still handles requests, and a restart", "still serves, and a restart"],
+  ["is active and handles requests", "leads and serves"],
+  ["any one unsealed node can become active", "any one unsealed node can lead"],
+  ["they seem to be the wrong ones", "they seem not to fit"],
+  ["that is expected only during an upgrade", "that is right during an upgrade, and not for days"],
+  ["would report success without a login", "would answer well without a login"],
+  ["or was elected less than 10 s ago", "or leads for less than that"],
+  ["is active in another cluster (", "leads another cluster ("],
+  ["does not report a leader (sealed or unreachable)", "does not say (sealed, or silent)"],
+  ["a running leader, so there is a quorum", "a living leader, so a majority serves"],
+  ["is the only node, so its restart", "serves alone, so its restart"],
+  ["let them finish or cancel it first", "let them end or cancel it first"],
+  ["do not restart any node", "restart no node"],
+  ["last exited with", "last ended with"],
+];
+
+/** A text as 1.1.0 worded it, so that a quote of any part of it still matches. */
+export function inReleasedWords(text: string): string {
+  return SINCE_1_1.reduce((result, [today, released]) => result.replaceAll(today, released), text);
+}
+
 const BINARY_CHECK = /^\.\/\w+ version \| grep '[^']*' && /u;
 
 /** Up to 1.1.0, the commands that are now chained to a check of the binary stood alone. A test may expect either form. */

@@ -17,7 +17,7 @@ const ORDERS = {
   unseal:
     /\bbring (?:it back|them back|back the node)|reattach|continue unsealing|(?:^|[.?:;,] |\b(?:then|and|or) )(?:unseal|start (?!the runbook))|holders enter/iu,
   remove: /\bremoves? (?:it|them|\{node\}|vault-\d)/iu,
-  "step-down": /step.down|let another node lead/iu,
+  "step-down": /step.down|fail over to/iu,
   sighup: /SIGHUP/u,
 };
 

@@ -85,7 +85,7 @@ describe("insight into a cluster", () => {
     for (const { name } of world.server.nodes.slice(1)) world.server.seal(name);
     const told = await insightOf(world.cluster).cluster("prod");
     expect(told).toMatchObject({ cluster: "prod", at: NOW, state: "Down" });
-    expect(told?.problems[0]).toMatchObject({ severity: "critical", age: "first seen now, so it may still change" });
+    expect(told?.problems[0]).toMatchObject({ severity: "critical", age: "first seen now (may be transient)" });
     expect(told?.nodes.map(({ word }) => word)).toEqual(["standby", "sealed", "sealed"]);
     expect(told?.nodes[1]?.detail).toMatch(/^seal shamir: 0 of \d key shares entered$/u);
   });

@@ -85,7 +85,7 @@ const SCENES: readonly Scene[] = [
 
 const RESTARTS: Scene = {
   alert: "VaultLeaderRestarts",
-  how: "Whichever node leads is killed, as at a memory limit, and started again",
+  how: "Each active node of is killed, as at a memory limit, and started again",
   // The problem lasts for ten minutes after the last restart.
   patienceMs: 900_000,
   provoke: async (stage) => {

@@ -52,7 +52,7 @@ function verifiesFact({ mount, connection }: ConnectionName, found: DatabaseConn
   if (found === undefined) return { ...fact, text: `there is no ${mount}/config/${connection}` };
   const text = found.verifies
     ? `Vault logs in whenever it opens ${connection}`
-    : `${connection} has verify_connection=false, so Vault would answer well without a login`;
+    : `${connection} has verify_connection=false, so Vault would report success without a login`;
   return { ...fact, text };
 }
 

@@ -233,7 +233,7 @@ function unhealthyFact({ node, member }: RemovalFacts): Precondition {
 function unheardFact({ node, member }: RemovalFacts): Precondition {
   const heard = member?.heardLately ?? false;
   const text = heard
-    ? `the leader heard of ${node} in the last 10 s, or leads for less than that`
+    ? `the leader heard of ${node} in the last 10 s, or was elected less than 10 s ago`
     : `the leader has not heard of ${node} for 10 s`;
   return { name: "unheard", ok: !heard, value: heard, text };
 }

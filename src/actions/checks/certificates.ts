@@ -24,7 +24,7 @@ const Shown = z.object({
   chain_ends_first: z.boolean().describe("The certificate of a CA expires before the node's own."),
   names: Names.describe("The host names and IP addresses that the certificate is for."),
   issuer: z.string().describe("The name of the CA that signed it."),
-  words: z.string().describe("The node, its verdict and the end, as a sentence."),
+  words: z.string().describe("The node, its verdict and the expiry date, as a sentence."),
 });
 type Shown = z.infer<typeof Shown>;
 

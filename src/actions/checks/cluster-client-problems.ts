@@ -32,7 +32,7 @@ export const clusterClientProblems = defineCheck({
   read: async ({ cluster, services, signal }, { mount: typed }) => {
     const diagnose = requiredService(services.diagnose, {
       task: "say which clients fail",
-      lack: "this program does not diagnose",
+      lack: "this process does not diagnose",
       advice: "run sealwatch status",
     });
     const judgement = await diagnose(cluster, { signal });

@@ -23,7 +23,9 @@ export const clusterNodes = defineCheck({
   summary: "Ask every node for its state",
   input: z.strictObject({}),
   output: z.object({
-    product: z.string().describe("`vault` or `openbao`. While no node tells, the last one seen, or else `unknown`."),
+    product: z
+      .string()
+      .describe("`vault` or `openbao`. While no node reports it, the last one seen, or else `unknown`."),
     expected: z.int().describe("How many nodes are configured or discovered."),
     reachable: z.int().describe("How many nodes are in any state but `unreachable`."),
     unsealed: z.int().describe("How many nodes are unsealed, active or standby."),
@@ -49,7 +51,7 @@ export const clusterNodes = defineCheck({
     ha: z
       .enum(["raft", "lock", "none"])
       .describe("How a leader is chosen: by raft, by a lock in the shared storage, or not at all."),
-    voters: z.int().describe("How many nodes can lead: raft's voters, or all nodes without raft."),
+    voters: z.int().describe("How many nodes can become active: raft's voters, or all nodes without raft."),
     voters_assumed: z.boolean().describe("Raft has never listed its members, so every node is taken for a voter."),
     unsealed_voters: z.int().describe("How many voters are unsealed."),
     sealed_voter_names: Names.describe("The voters that are sealed."),

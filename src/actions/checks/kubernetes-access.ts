@@ -18,7 +18,7 @@ export const kubernetesAccess = defineCheck({
     acts: z.boolean().describe("It reads, and `readOnly` is not set. Each action still checks its own permission."),
     namespace: z.string().describe("The StatefulSet's namespace; empty if none is configured."),
     stateful_set: z.string().describe("The StatefulSet's name; empty if none is configured."),
-    summary: z.string().describe("All of that as a sentence without an end, with the reason if it cannot read."),
+    summary: z.string().describe("All of that as a sentence without a full stop, with the reason if it cannot read."),
   }),
   sentence: (result) => ended(result.summary),
   policy: [],

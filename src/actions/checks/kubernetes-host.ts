@@ -18,7 +18,7 @@ export const kubernetesHost = defineCheck({
     troubles: z
       .array(z.string())
       .describe("`gone`, `silent`, `not ready`, `cordoned`, and conditions such as `DiskPressure`."),
-    summary: z.string().describe("All of that as a sentence without an end."),
+    summary: z.string().describe("All of that as a sentence without a full stop."),
   }),
   sentence: (result) => ended(result.summary),
   policy: [],

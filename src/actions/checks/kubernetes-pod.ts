@@ -18,10 +18,10 @@ export const kubernetesPod = defineCheck({
     terminating: z.boolean().describe("It was deleted, and has not gone yet."),
     waiting: z.string().describe("Why the server does not run, such as `CrashLoopBackOff`; empty if none is given."),
     restarts: z.int().describe("How often the server's container was restarted in this pod."),
-    last_exit: z.string().describe("How the container last ended, like `OOMKilled, code 137`; empty if it never did."),
+    last_exit: z.string().describe("How the container last exited, like `OOMKilled, code 137`; empty if it never did."),
     image: z.string().describe("The image of the server's container."),
     host: z.string().describe("The Kubernetes node that it is on; empty until it is scheduled."),
-    summary: z.string().describe("All of that as a sentence without an end."),
+    summary: z.string().describe("All of that as a sentence without a full stop."),
   }),
   sentence: (result) => ended(result.summary),
   policy: [],
@@ -62,6 +62,6 @@ function describe(pod: Pod): string {
     `The pod ${name} is ${state}${waiting === "" ? "" : ` (${waiting})`}${host === "" ? "" : ` on ${host}`}`,
     pod.isReady ? "ready" : "not ready",
     ...(restarts === 0 ? [] : [restarts === 1 ? "restarted once" : `restarted ${restarts} times`]),
-    ...(pod.lastExit === undefined ? [] : [`last ended with ${lastExitOf(pod)}`]),
+    ...(pod.lastExit === undefined ? [] : [`last exited with ${lastExitOf(pod)}`]),
   ].join(", ");
 }

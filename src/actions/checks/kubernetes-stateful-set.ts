@@ -38,7 +38,7 @@ export const kubernetesStatefulSet = defineCheck({
       .describe("The server's container has a liveness probe, which may restart a sealed node."),
     keeps_volumes: z.boolean().describe("The data is on volume claims, and scaling down keeps them."),
     managers: Names.describe("What seems to manage it: `Argo CD`, `Flux`, `an operator`."),
-    summary: z.string().describe("Its pods, image and strategy as a sentence without an end."),
+    summary: z.string().describe("Its pods, image and strategy as a sentence without a full stop."),
   }),
   sentence: (result) => ended(result.summary),
   policy: [],

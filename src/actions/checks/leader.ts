@@ -78,7 +78,7 @@ function strangerLeads(cluster: string, { node: { name }, health }: SeenNode): F
     reason: "wrong-cluster",
     retryable: true,
     message:
-      `cannot identify the leader of ${cluster}: none of its nodes says it is active, and ${name} leads another cluster (${health?.clusterId}); stop ` +
+      `cannot identify the leader of ${cluster}: none of its nodes says it is active, and ${name} is active in another cluster (${health?.clusterId}); stop ` +
       `${name}, empty its data directory and let it join when it was initialised by mistake, or pin the new id with clusterId when the ` +
       `cluster was rebuilt`,
   });

@@ -57,7 +57,7 @@ export const leaseCulprits = defineCheck({
         "Why it is not complete: `lists` (2000), `time` (5 s), `slow` (one list took 1 s), `namespaces` (one was not searched) or `unseen` (Vault counts more); else empty.",
       ),
     lists: z.int().describe("How many lists the search asked Vault for."),
-    total_known: z.boolean().describe("The active node's metrics tell `total`."),
+    total_known: z.boolean().describe("The active node's metrics report `total`."),
     total: z.int().describe("Vault's own count, over all namespaces; 0 if unknown."),
     unseen: z.int().describe("How many more leases Vault counts than the search found; 0 if unknown."),
     gap: z.string().describe("What the search has not seen and why, as text; empty if it is complete."),

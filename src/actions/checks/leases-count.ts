@@ -20,7 +20,7 @@ export const leasesCount = defineCheck({
     total_known: z
       .boolean()
       .describe(
-        "The active node's metrics tell `total`; false if its telemetry is off, or the token is not of the root namespace.",
+        "The active node's metrics report `total`; false if its telemetry is off, or the token is not of the root namespace.",
       ),
     total: z
       .int()

@@ -26,7 +26,7 @@ export const raftPeers = defineCheck({
     leader: z.string().describe("The configured name of the active node, which was asked."),
     voters: z.int().describe("How many members have a vote."),
     healthy_voters: z.int().describe("How many voters are in `healthy_names`."),
-    quorum: z.int().describe("How many voters are a majority: 2 of 3, 3 of 5."),
+    quorum: z.int().describe("How many voters are a quorum: 2 of 3, 3 of 5."),
     margin: z.int().describe("How many more healthy voters may be lost; negative if the cluster has lost its quorum."),
     voter_names: Names.describe(
       "The members that have a vote, by configured name, or by raft id if they are not configured.",

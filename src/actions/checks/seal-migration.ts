@@ -58,8 +58,8 @@ export const sealMigration = defineCheck({
     leader: z.string().describe("The configured name of the active node; empty while there is none."),
     single: z.boolean().describe("Only one node is configured."),
     margin: z.int().describe("How many more healthy voters may be lost; -1 without a leader."),
-    threshold: z.int().describe("How many key shares or recovery keys are needed; 0 if no node tells."),
-    shares: z.int().describe("How many of them were handed out; 0 if no node tells."),
+    threshold: z.int().describe("How many key shares or recovery keys are needed; 0 if no node reports it."),
+    shares: z.int().describe("How many of them were handed out; 0 if no node reports it."),
     stage: z
       .enum([...STAGES, ""])
       .describe(

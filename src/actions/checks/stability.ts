@@ -25,8 +25,8 @@ export const stability = defineCheck({
   summary: "Watch for a few seconds whether the leader is stable",
   input: z.strictObject({}),
   output: z.object({
-    stable: z.boolean().describe("At every look the same single node was active, with the same active time."),
-    known: z.boolean().describe("A node was active at the last look."),
+    stable: z.boolean().describe("At every poll the same single node was active, with the same active time."),
+    known: z.boolean().describe("A node was active at the last poll."),
     leader: z.string().describe("Its name, or empty. If two nodes claim to lead, the one that became active last."),
     leads_seconds: z
       .int()
@@ -34,18 +34,18 @@ export const stability = defineCheck({
         "How long it has led, by its own clock; 0 if unknown. Without high availability: since it was first seen active.",
       ),
     looks: z.int().describe("How often the nodes were asked: 3 times, 2.5 s apart."),
-    leaderless_looks: z.int().describe("At how many looks no node was active."),
-    changes: z.int().describe("How often leadership was lost, taken or regained between two looks."),
+    leaderless_looks: z.int().describe("At how many polls no node was active."),
+    changes: z.int().describe("How often leadership was lost, taken or regained between two polls."),
     most_active: z.int().describe("The highest number of nodes that claimed to be active at once."),
     leader_names: Names.describe("Every node that was active, in the order seen."),
-    answering_names: Names.describe("Nodes that answered at the last look (sealed ones cannot)."),
+    answering_names: Names.describe("Nodes that answered at the last poll (sealed ones cannot)."),
     disagreeing_names: Names.describe(
       "Of these, the nodes that name a different leader, or none. Nodes keep naming a dead leader until there is a new one.",
     ),
     newest_index: z.int().describe("The highest raft index that any node has applied; 0 if no node reports one."),
     newest_names: Names.describe("The nodes that have this index, and so hold the most data."),
     behind_names: Names.describe("Nodes that are more than 100 entries behind `newest_index`."),
-    words: Names.describe("What each node reported at the last look, one line of text per node."),
+    words: Names.describe("What each node reported at the last poll, one line of text per node."),
   }),
   sentence: (result) => {
     const since = result.leads_seconds > 0 ? `, for ${inTime(result.leads_seconds)} now` : "";
@@ -161,7 +161,7 @@ function judgeIndexes(told: readonly SeenNode[]) {
 function describeReport(report: SeenNode, reports: readonly SeenNode[]): string {
   const { node, leader: said, health } = report;
   if (isForeign(report)) return `${node.name} is of another cluster (${health?.clusterId}) and does not count`;
-  if (said === undefined) return `${node.name} does not say (sealed, or silent)`;
+  if (said === undefined) return `${node.name} does not report a leader (sealed or unreachable)`;
   const named = namedBy(report, reports);
   if (!said.haEnabled)
     return `${node.name} ${said.isSelf ? "leads" : "does not lead"}, alone: no high availability, no raft here`;

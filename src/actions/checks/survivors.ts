@@ -133,7 +133,7 @@ async function describeLed(context: ActionContext, readings: readonly NodeReadin
   const hearing = readings.filter((_, index) => hears[index] === true).map(({ node }) => node.name);
   if (hearing.length === 0) return undefined;
   const silent = readings.filter(({ state }) => state === "unreachable").map(({ node }) => node.name);
-  const led = `${inWords(hearing)} ${hearing.length === 1 ? "hears" : "hear"} a living leader, so a majority serves`;
+  const led = `${inWords(hearing)} ${hearing.length === 1 ? "hears" : "hear"} a running leader, so there is a quorum`;
   if (silent.length === 0) return `${led}; ask again`;
   return `${led}; sealwatch alone cannot reach ${inWords(silent)}: look at the network and the addresses between them`;
 }

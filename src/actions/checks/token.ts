@@ -22,7 +22,7 @@ export const token = defineCheck({
     type: z.string().describe("`service` or `batch`, as Vault reports it."),
     ttl_seconds: z.int().describe("Seconds left; 0 when it never expires."),
     expires: z.string().describe("When it expires, in RFC 3339; empty if it never expires."),
-    orphan: z.boolean().describe("It has no parent, so it does not end with another token."),
+    orphan: z.boolean().describe("It has no parent, so it is not revoked with another token."),
   }),
   sentence: (result) =>
     result.exists

@@ -58,12 +58,10 @@ export const upgradeOrder = defineCheck({
     lost_names: Names.describe(
       "Members other than `node` that do not report being unsealed and that autopilot does not call healthy.",
     ),
-    voters: z.int().describe("How many nodes can lead: raft's voters, or all nodes without raft."),
+    voters: z.int().describe("How many nodes can become active: raft's voters, or all nodes without raft."),
     healthy_voters: z.int().describe("How many of them are healthy. Without a leader: how many are unsealed."),
     quorum: z.int().describe("How many voters it takes to have a leader: 2 of 3, 3 of 5. Without raft: 1."),
-    margin: z
-      .int()
-      .describe("`healthy_voters` minus `quorum`: how many more may be lost. Negative without a majority."),
+    margin: z.int().describe("`healthy_voters` minus `quorum`: how many more may be lost. Negative without a quorum."),
     health: z.string().describe("`3 voters, 2 healthy`, or `3 nodes on consul, 2 healthy`."),
     stable_seconds: z
       .int()
@@ -95,7 +93,7 @@ export const upgradeOrder = defineCheck({
 });
 
 const ALONE =
-  "serves alone, so its restart is an outage; announce one, copy its storage while it is stopped, and upgrade it then";
+  "is the only node, so its restart is an outage; announce one, copy its storage while it is stopped, and upgrade it then";
 
 function describeProgress(view: UpgradeView) {
   const waits = waitsFor(view);

@@ -209,7 +209,7 @@ export async function readCeremonyPrecondition(context: ActionContext, active: V
     return {
       ...fact,
       ok: false,
-      text: `key holders are making ${open.join(" and ")} now: let them end or cancel it first`,
+      text: `key holders are making ${open.join(" and ")} now: let them finish or cancel it first`,
     };
   if (kinds.some(({ word }) => word === "unseen"))
     return {

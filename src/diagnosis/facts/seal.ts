@@ -78,14 +78,14 @@ export const keyService = defineFact<KeyService>({
   },
 });
 
-/** Whether a key service unseals the node. Throws if the node did not tell its seal. */
+/** Whether a key service unseals the node. Throws if the node did not report its seal type. */
 export function hasRecoveryKeys({ nodes }: Look, node: string): boolean {
   const seal = viewOf(nodes, node)?.word?.seal;
   if (seal !== undefined) return seal.recoverySeal;
   throw new FailureError({
     reason: "not-found",
     retryable: true,
-    message: `cannot see how ${node} is unsealed: it did not answer sys/seal-status; look again`,
+    message: `cannot see how ${node} is unsealed: it did not answer sys/seal-status; try again`,
   });
 }
 
@@ -111,7 +111,7 @@ async function readGauge({ native, look }: FactReads, leader: string): Promise<U
     throw new FailureError({
       reason: "not-found",
       retryable: true,
-      message: `cannot see whether ${leader} reaches its KMS: a leader first tests it 10 minutes after it begins to lead; wait`,
+      message: `cannot see whether ${leader} reaches its KMS: a leader first tests it 10 minutes after it becomes active; wait`,
     });
   return { isUsable: milliseconds === 0, lastUsedAt: milliseconds === 0 ? undefined : look.at - milliseconds };
 }

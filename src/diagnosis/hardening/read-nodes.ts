@@ -17,7 +17,7 @@ export type NodeReading = {
 
 type Answers = { readonly probe: NodeProbe; readonly settings: Read<SecuritySettings>; readonly host: Read<HostInfo> };
 
-const NOT_ITS_OWN = { why: "as a standby it does not tell its own settings" };
+const NOT_ITS_OWN = { why: "as a standby it does not report its own settings" };
 
 /** What each node says of itself. Never throws. */
 export async function readNodes(probes: readonly NodeProbe[], call: CallOptions): Promise<readonly NodeReading[]> {
@@ -70,7 +70,7 @@ function toReading({ probe: { node, seal, failure }, settings, host }: Answers):
   return {
     name: node.name,
     address: node.address,
-    seal: seal === undefined ? { why: failure?.message ?? "it did not tell its seal" } : { value: seal },
+    seal: seal === undefined ? { why: failure?.message ?? "it did not report its seal type" } : { value: seal },
     settings,
     swapBytes: "why" in host ? host : swapOf(host.value),
   };

@@ -36,7 +36,7 @@ export async function walk<T>(
   const cut = (cutShort: string): Walk<T> => ({ listed: keys.length, read, found, cutShort });
   for (const [index, key] of keys.entries()) {
     if (index === maxRequests) return cut(`exporter.hardening.maxRequests allows ${maxRequests}`);
-    if (clock.now() - startedAt > LONGEST_MS) return cut(`a walk ends after ${formatDuration(LONGEST_MS)}`);
+    if (clock.now() - startedAt > LONGEST_MS) return cut(`the scan stops after ${formatDuration(LONGEST_MS)}`);
     if (index > 0) await wait(1000 / requestsPerSecond, timers, signal);
     if (signal.aborted) return cut("the walk was stopped");
     try {

@@ -17,7 +17,7 @@ export function fewest(findings: readonly Finding[]): readonly Finding[] {
 export function tooEarly(outcomes: Outcomes | undefined, baselines: readonly Baseline[]): string | undefined {
   if (outcomes === undefined || outcomes.readAt - outcomes.watchedSince >= WATCHED_ENOUGH_MS) return undefined;
   const isFailing = baselines.some(({ streak }) => streak?.since === outcomes.watchedSince && streak.failed >= 3);
-  return isFailing ? "requests fail right now, and it takes a minute of watching to tell that from chance" : undefined;
+  return isFailing ? "requests fail right now, and it takes a minute to rule out a brief spike" : undefined;
 }
 
 /** "52 % of 480 requests, usually 1 %" */

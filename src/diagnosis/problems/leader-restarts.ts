@@ -9,9 +9,9 @@ const OVER_MS = 600_000;
 export const leaderRestarts = defineProblem({
   name: "leader-restarts",
   severity: "warning",
-  says: "Whichever node leads {cluster} keeps restarting, and requests fail each time.",
+  says: "Each active node of {cluster} keeps restarting, and requests fail each time.",
   helps:
-    "Find out why its process ends: `kubectl describe pod` or `journalctl -k` shows `OOMKilled` or `Out of memory`, and its log a panic. If it is memory, raise the limit, then look for large responses or many leases.",
+    "Find out why its process exits: `kubectl describe pod` or `journalctl -k` shows `OOMKilled` or `Out of memory`, and its log a panic. If it is memory, raise the limit, then look for large responses or many leases.",
   runbook: "diagnose",
   alert: "VaultLeaderRestarts",
   settlesMs: 0,

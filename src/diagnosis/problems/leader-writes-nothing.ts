@@ -41,7 +41,7 @@ export const leaderWritesNothing = defineProblem({
     if (since !== undefined && at - since >= SLOWEST_WRITE_MS && underWay !== 0)
       return [{ node: leader, since, detail: "it does not store what raft has committed" }];
     if (waitingSince === undefined) return [];
-    const lasted = at > waitingSince ? `, none has ended for ${formatDuration(at - waitingSince)}` : "";
+    const lasted = at > waitingSince ? `, none has completed for ${formatDuration(at - waitingSince)}` : "";
     return [
       { node: leader, since: waitingSince, detail: `${begun - begunAtLastEnd + unfinished} writes wait${lasted}` },
     ];

@@ -22,6 +22,6 @@ export const manyTokensEnded = defineProblem({
     if (lately === undefined || lately.count < MANY_TOKENS) return [];
     const left = leases === undefined ? "" : `, ${leases} leases are left`;
     const state = at - lately.until < PAUSE_MS ? `and it goes on${left}` : "and it is over";
-    return [{ since: lately.since, detail: `${lately.count} tokens ended with it, ${state}` }];
+    return [{ since: lately.since, detail: `${lately.count} tokens were revoked with it, ${state}` }];
   },
 });

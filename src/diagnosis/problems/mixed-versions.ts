@@ -4,7 +4,7 @@ export const mixedVersions = defineProblem({
   name: "mixed-versions",
   severity: "warning",
   traits: { doctorRule: "version" },
-  says: "The nodes of {cluster} run different versions: that is right during an upgrade, and not for days.",
+  says: "The nodes of {cluster} run different versions: that is expected only during an upgrade.",
   helps: [
     {
       orders: "restart",

@@ -5,7 +5,7 @@ export const rejectedShares = defineProblem({
   name: "rejected-shares",
   severity: "warning",
   traits: { doctorRule: "sealed", failsDoctor: true },
-  says: "Enough key shares were entered at {node} of {cluster}, and it is still sealed: they seem not to fit.",
+  says: "Enough key shares were entered at {node} of {cluster}, and it is still sealed: they seem to be the wrong ones.",
   helps: [
     {
       orders: "unseal",

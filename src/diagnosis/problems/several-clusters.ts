@@ -6,7 +6,7 @@ export const severalClusters = defineProblem({
   name: "several-clusters",
   severity: "critical",
   traits: { doctorRule: "identity", failsDoctor: true },
-  says: "The nodes of {cluster} are several clusters instead of one, and nothing tells which of them is {cluster}.",
+  says: "The nodes of {cluster} are several clusters instead of one, and it is unknown which of them is {cluster}.",
   helps: [
     "Nodes were probably initialised one by one instead of joined.",
     {

@@ -3,7 +3,7 @@ import { defineProblem } from "../problem.ts";
 import { hasSlowReads } from "../storage-errors.ts";
 
 const BY_STORAGE = {
-  says: "{node} takes a second or more for the smallest request to {cluster}.",
+  says: "{node} takes a second or more for even a small request to {cluster}.",
   helps: "Its storage is slow: check that first.",
   runbook: "high-latency",
 };
@@ -12,7 +12,7 @@ const BY_STORAGE = {
 export const slowRequests = defineProblem({
   name: "slow-requests",
   severity: "critical",
-  says: "{node} takes a second or more for the smallest request to {cluster} that it must audit.",
+  says: "{node} takes a second or more for even a small audited request to {cluster}.",
   helps:
     "Check the disk of the audit log, and the reader of each audit pipe or socket. If they are healthy, the runbook high-latency measures where the time goes.",
   runbook: "audit-device-failure",

@@ -10,9 +10,9 @@ export const unreachableLeader = defineProblem({
   helps:
     "Look for `too many open files` in its log. If it is there, raise the limit with `prlimit --pid PID --nofile=65536`, and find the client that leaves connections open. Otherwise check the proxy or firewall in front of {node}.",
   forbids: {
-    restart: "{node} still serves, and a restart does not stop a client that leaks connections",
-    remove: "{node} leads and serves",
-    "peers.json": "{node} leads and serves",
+    restart: "{node} still handles requests, and a restart does not stop a client that leaks connections",
+    remove: "{node} is active and handles requests",
+    "peers.json": "{node} is active and handles requests",
   },
   explains: ["descriptors-low", "silent-node"],
   runbook: "diagnose",

@@ -71,7 +71,7 @@ describe("vault.leader", () => {
     await expect(leader.read(contextOf(fake), {})).rejects.toMatchObject({
       reason: "wrong-cluster",
       message: expect.stringContaining(
-        "none of its nodes says it is active, and vault-2 leads another cluster (other)",
+        "none of its nodes says it is active, and vault-2 is active in another cluster (other)",
       ),
     });
   });

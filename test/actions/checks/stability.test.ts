@@ -95,7 +95,7 @@ describe("vault.stability", () => {
     expect(answer["words"]).toEqual([
       "vault-0 knows no leader, index 9007199254000",
       "vault-1 knows no leader, index 9007199253898",
-      "vault-2 does not say (sealed, or silent)",
+      "vault-2 does not report a leader (sealed or unreachable)",
     ]);
   });
 

@@ -99,7 +99,7 @@ describe("vault.survivors", () => {
     await expect(survivors.read(contextOf(fake), {})).rejects.toMatchObject({
       reason: "refused",
       message:
-        "cannot call the majority of prod lost: vault-2 hears a living leader, so a majority serves; sealwatch alone cannot reach " +
+        "cannot call the majority of prod lost: vault-2 hears a running leader, so there is a quorum; sealwatch alone cannot reach " +
         "vault-0 and vault-1: look at the network and the addresses between them. Do not stop, wipe or remove any node",
     });
   });

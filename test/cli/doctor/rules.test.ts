@@ -319,7 +319,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
     name: "no operator that mints: there is nothing to try",
     rule: "operator",
     judged: exam({ config: { operatorToken: { env: "T" } } }),
-    expected: ["ok: one token serves every call (clusters[].operator would mint one for each)"],
+    expected: ["ok: one token is used for every call (clusters[].operator would mint one for each)"],
   },
   {
     name: "no token for actions at all",

@@ -176,7 +176,7 @@ describe("the advice of sealwatch doctor --hardening", () => {
             return true;
           });
         if (product === "vault") {
-          await tls("unknown", /as a standby it does not tell its own settings/u);
+          await tls("unknown", /as a standby it does not report its own settings/u);
           return;
         }
         await tls("good", /^vault-0, vault-1, vault-2: every/u);

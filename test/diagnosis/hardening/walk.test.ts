@@ -32,7 +32,7 @@ describe("a walk over tokens or policies", () => {
   it.each([
     ["its limit", ["a", "b", "c", "d"], {}, 3, "exporter.hardening.maxRequests allows 3"],
     ["the first failure", ["a", "denied", "c"], {}, 2, "denied"],
-    ["half an hour", ["a", "b", "c"], { requestsPerSecond: 1 / 2000 }, 2, "a walk ends after 30m"],
+    ["half an hour", ["a", "b", "c"], { requestsPerSecond: 1 / 2000 }, 2, "the scan stops after 30m"],
     ["an abort", ["a"], { signal: AbortSignal.abort() }, 0, "the walk was stopped"],
     ["a node that finds nothing", ["not-found"], {}, 1, "the node found none of those that it had listed"],
   ])("says that it was cut short by %s", async (_what, keys, limits, requests, cutShort) => {

@@ -9,9 +9,9 @@ const ended = (count: number, secondsAgo: number) => {
 
 it("says whether Vault is still at it", () => {
   expect(found(manyTokensEnded, ended(3214, 10))).toEqual([
-    ["", "3214 tokens ended with it, and it goes on, 4786 leases are left"],
+    ["", "3214 tokens were revoked with it, and it goes on, 4786 leases are left"],
   ]);
-  expect(found(manyTokensEnded, ended(8000, 200))).toEqual([["", "8000 tokens ended with it, and it is over"]]);
+  expect(found(manyTokensEnded, ended(8000, 200))).toEqual([["", "8000 tokens were revoked with it, and it is over"]]);
 });
 
 it("is not there for the few that a job's token takes with it", () => {

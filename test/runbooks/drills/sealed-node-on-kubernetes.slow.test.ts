@@ -65,7 +65,7 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [] });
-    expect(textOf(carried.ended, "pod")).toContain("not ready, restarted once, last ended with Error, code 137");
+    expect(textOf(carried.ended, "pod")).toContain("not ready, restarted once, last exited with Error, code 137");
     expect(textOf(carried.ended, "events")).toContain("Back-off restarting failed container");
     expect(stepsOf(carried.ended)).toMatchObject({ host: "done", crash: "done", log: "done", caught_up: "done" });
     expect(await readReplaced(world, before)).toEqual([]);

@@ -130,7 +130,7 @@ function judgeWebhook(name: string, webhook: Webhook, { token, basicAuth }: Cred
     );
   }
   if (webhook.send_resolved) return undefined;
-  return problem(`${its} does not report the end of an alert`, "set its send_resolved to true");
+  return problem(`${its} does not send resolved notifications`, "set its send_resolved to true");
 }
 
 type Credentials = Pick<NonNullable<Config["alertmanager"]>, "token" | "basicAuth">;

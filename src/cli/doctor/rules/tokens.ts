@@ -131,7 +131,7 @@ export const operator: Rule = {
   },
 };
 
-const ONE_FOR_ALL = "one token serves every call (clusters[].operator would mint one for each)";
+const ONE_FOR_ALL = "one token is used for every call (clusters[].operator would mint one for each)";
 const NONE = "no token is configured, so no runbook can change anything";
 
 function hasAnyToken({ operatorToken, token, auth }: ClusterExam["config"]): boolean {
