@@ -132,8 +132,8 @@ describe("a command for contributors that a Markdown file names", () => {
       );
     const selectsNothing = (line: string) => {
       const tier = /test:(?<tier>all|core|soak)/u.exec(line)?.groups?.["tier"] ?? "unit";
-      const inTier = tests.filter((file) => tier === "all" || tierOf(file) === tier);
-      return pathsIn(line).filter((path) => !inTier.some((file) => new RegExp(path, "u").test(file)));
+      const isInTier = (file: string) => tier === "all" || tierOf(file) === tier;
+      return pathsIn(line).filter((path) => !tests.some((file) => isInTier(file) && new RegExp(path, "u").test(file)));
     };
 
     expect(everywhere.flatMap(({ line }) => pathsIn(line)).length).toBeGreaterThan(20);

@@ -6,8 +6,16 @@ import { parseFile } from "../../src/runbook/parse.ts";
 
 const names = readdirSync(builtinRunbooks).flatMap((name) => /^.+(?=[.]part[.]yaml$)/u.exec(name)?.[0] ?? []);
 
+const cache = new Map<string, Assembled>();
+
 /** A shipped runbook with its parts in place, without the cost of linting it. */
 export function readShipped(id: string): Assembled {
+  const assembled = cache.get(id) ?? assembleShipped(id);
+  cache.set(id, assembled);
+  return assembled;
+}
+
+function assembleShipped(id: string): Assembled {
   const file = join(builtinRunbooks, `${id}.yaml`);
   const parsing = parseFile(file, readFileSync(file, "utf8"));
   if (!parsing.ok || !("written" in parsing.parsed)) throw new Error(`${file} is no runbook`);
