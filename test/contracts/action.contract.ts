@@ -1,4 +1,4 @@
-import { describe, expect, it } from "@jest/globals";
+import { afterAll, describe, expect, it } from "@jest/globals";
 import type { Action, ActionContext, Check, Values } from "../../src/actions/action.ts";
 import { PERMITTED_POLICY } from "../../src/actions/shared/preconditions.ts";
 import { FailureError, type FailureReason } from "../../src/lib/failure.ts";
@@ -56,18 +56,15 @@ function possibleReasons(states: readonly FakeState[]): readonly FailureReason[]
 /** Says what every check keeps: its declared policy, no change, an end when asked for, a result or a failure in every state. */
 export function checkContract(check: Check): void {
   const input = exampleOf(check);
-  contract(check, [{ name: "read", changes: false, ask: async (context) => await check.read(context, input) }]);
+  const read: Ask = { name: "read", changes: false, ask: async (context) => await check.read(context, input) };
+  contract(check, [read]);
 
   it("gives just its declared outputs and a sentence in every cluster state that it can read", async () => {
-    const results: { name: string; result: Values }[] = [];
-    for (const { name, states } of WORLDS) {
-      const result = await settle(check.read(contextOf(createFakeCluster(states)), input));
-      if (!(result instanceof FailureError)) results.push({ name, result: result as Values });
-    }
+    const results = (await outcomesOf(read)).filter(({ result }) => !(result instanceof FailureError));
     await forEachCase(results, ({ result }) => {
-      expect(Object.keys(result).sort()).toEqual(Object.keys(check.output.shape).sort());
+      expect(Object.keys(result as Values).sort()).toEqual(Object.keys(check.output.shape).sort());
       expect(JSON.parse(JSON.stringify(result))).toEqual(result);
-      const sentence = check.sentence?.(result, input);
+      const sentence = check.sentence?.(result as Values, input);
       expect(sentence).toMatch(/^\S.{5,}/u);
       expect(sentence).not.toMatch(/undefined|NaN|\[object|: [.]|[^.][.]{2}$/u);
     });
@@ -117,16 +114,13 @@ export function actionContract(action: Action): void {
       changes: false,
       ask: async (context) => await action.probe(context, input, { at: 0 }),
     });
-  contract(action, [
+  const asks: Ask[] = [
     ...reads,
     { name: "perform", changes: true, ask: async (context) => await action.perform(context, input) },
-  ]);
+  ];
+  contract(action, asks);
 
   it("declares as grants exactly what its calls need of the token for the call", async () => {
-    const asks = [
-      ...reads,
-      { name: "perform", changes: true, ask: async (context: ActionContext) => await action.perform(context, input) },
-    ];
     // What a configured token is asked about itself is no call of the action: a minted one is not asked (actions/policy.ts).
     const needed = (await callsInEveryWorld(asks))
       .flatMap(({ operates }) => operates ?? [])
@@ -155,6 +149,8 @@ export function actionContract(action: Action): void {
 }
 
 function contract(subject: Check | Action, asks: readonly Ask[]): void {
+  afterAll(() => cachedOutcomes.clear());
+
   it("has a name with its product in front, and a summary that is one line without an end", () => {
     expect(subject.name).toMatch(/^[a-z]+[.][a-z]+(?:-[a-z]+)*$/u);
     expect(subject.summary).toMatch(/^[A-Z][^\n]{10,60}[^.\n]$/u);
@@ -180,16 +176,16 @@ function contract(subject: Check | Action, asks: readonly Ask[]): void {
     expect(await settle(read(context, input))).toMatchObject({ reason: "refused" });
   });
 
-  describe.each(asks)("$name", ({ ask, changes }) => {
+  describe.each(asks)("$name", (operation) => {
+    const { ask, changes } = operation;
+
     it("gives a result, or a failure that the cluster state explains, in every cluster state", async () => {
-      await forEachCase(WORLDS, async ({ states }) => {
-        const fake = createFakeCluster(states);
-        const answer = await settle(ask(contextOf(fake)));
-        if (answer instanceof Error) {
-          expect(answer).toBeInstanceOf(FailureError);
-          expect(possibleReasons(states)).toContain((answer as FailureError).reason);
+      await forEachCase(await outcomesOf(operation), ({ states, result, calls }) => {
+        if (result instanceof Error) {
+          expect(result).toBeInstanceOf(FailureError);
+          expect(possibleReasons(states)).toContain((result as FailureError).reason);
         }
-        const changed = fake.calls.filter(changesSomething);
+        const changed = calls.filter(changesSomething);
         if (!changes) expect(changed).toEqual([]);
         // A whole cluster is sealed node by node; nobody is called twice.
         else expect(new Set(changed.map(({ node, path }) => `${node} ${path}`)).size).toBe(changed.length);
@@ -241,15 +237,32 @@ export async function settle(promise: Promise<unknown>): Promise<unknown> {
   return await promise.catch((error: unknown) => error);
 }
 
+type Outcome = (typeof WORLDS)[number] & { readonly result: unknown; readonly calls: readonly FakeCall[] };
+
+const cachedOutcomes = new Map<Ask, readonly Outcome[]>();
+
+/** Runs an operation once in every cluster state, for all tests that examine it. */
+async function outcomesOf(operation: Ask): Promise<readonly Outcome[]> {
+  const cached = cachedOutcomes.get(operation);
+  if (cached !== undefined) return cached;
+  const outcomes: Outcome[] = [];
+  for (const { name, states } of WORLDS) {
+    const fake = createFakeCluster(states);
+    outcomes.push({ name, states, result: await settle(operation.ask(contextOf(fake))), calls: fake.calls });
+  }
+  cachedOutcomes.set(operation, outcomes);
+  return outcomes;
+}
+
 async function callsInEveryWorld(asks: readonly Ask[]): Promise<readonly FakeCall[]> {
   const autoUnsealed = (["vault", "openbao"] as const).map((product) => {
     const fake = createFakeCluster(["active", "standby", "standby"]);
     for (const { name } of fake.cluster.nodes) fake.node(name).recoverySeal = true;
     return Object.assign(fake, { product });
   });
-  const fakes = [...autoUnsealed, ...WORLDS.map(({ states }) => createFakeCluster(states))];
-  for (const fake of fakes) for (const { ask } of asks) await settle(ask(contextOf(fake)));
-  return fakes.flatMap(({ calls }) => calls);
+  for (const fake of autoUnsealed) for (const { ask } of asks) await settle(ask(contextOf(fake)));
+  const outcomes = await Promise.all(asks.map(outcomesOf));
+  return [...autoUnsealed, ...outcomes.flat()].flatMap(({ calls }) => calls);
 }
 
 function changesSomething({ method }: FakeCall): boolean {
