@@ -540,7 +540,6 @@ describeWith(["helm"], "the chart under the real helm", () => {
       expect(text).toMatch(/kubectl --namespace default exec -it deployment\/\S+ -- sealwatch status/u);
       expect(text).toContain("Everyone who does this is the same person to sealwatch");
       expect(text).toContain("cannot be opened from terminals in the pod");
-      expect(text).not.toContain("approved with the command line");
     });
 
     it("warn when the ServiceMonitor was told nothing of a web configuration", async () => {

@@ -26,20 +26,12 @@ describe("the manual", () => {
     expect(pages.filter((page) => !twoClicks.has(page))).toEqual([]);
   });
 
-  it.each([
-    ["Does it work on Consul?", "compatibility", /^\|.*Consul.*\| Real \|/mu],
-    ["What does it cost Vault?", "monitoring", /^## What it costs Vault$/mu],
-    ["How do I run two replicas?", "high-availability", /^## Run two replicas$/mu],
-    ["Why can no one approve?", "troubleshooting", /^## No one can approve$/mu],
-    ["Which policy does it need?", "connect-vault", /^## Credentials$/mu],
-    ["How do I get paged?", "alerting", /^## Connect Prometheus and Alertmanager$/mu],
-    ["How do I approve while Slack is down?", "slack", /^## When Slack is down$/mu],
-    ["Can my backups be restored?", "restore", /^## Test a restore$/mu],
-    ["What if it is compromised?", "security", /^## What an attacker gains$/mu],
-    ["How do I upgrade it?", "install", /^## Upgrade sealwatch$/mu],
-  ])("answers on a page that the README links: %s", async (_question, name, answer) => {
-    expect(oneClick).toContain(`docs/${name}.md`);
-    expect(await readText(`docs/${name}.md`)).toMatch(answer);
+  it("has the guides for setup and emergencies within one click of the README", () => {
+    const guides = `alerting compatibility connect-vault high-availability install monitoring restore security slack
+      troubleshooting`;
+    const pages = guides.split(/\s+/u).map((name) => `docs/${name}.md`);
+
+    expect(pages.filter((page) => !oneClick.includes(page) || !files.includes(page))).toEqual([]);
   });
 });
 

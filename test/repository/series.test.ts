@@ -75,6 +75,7 @@ describe("the series of the exporter", () => {
     const texts = await textsOf(where, (name) => name.endsWith(ending));
     const named = texts.flatMap(namesIn).filter((name) => !NOT_SERIES.has(name));
 
+    expect(texts).not.toEqual([]);
     expect(named.filter((name) => !emitted.has(name) && !documented.has(name))).toEqual([]);
   });
 

@@ -92,7 +92,7 @@ describe("sealwatch status", () => {
     const { code, out } = await call(["status", "--config", other.config]);
     expect(code).toBe(0);
     expect(out).toContain("because this command does not log in; sealwatch doctor does");
-    expect(files.cluster.calls.every(({ method }) => method === "GET")).toBe(true);
+    expect(new Set(files.cluster.calls.map(({ method }) => method))).toEqual(new Set(["GET"]));
   });
 
   it("logs in for a person at a terminal, and for a script that asks", async () => {

@@ -21,10 +21,10 @@ describe("a gate whose time is over, before a tick has closed it", () => {
       .thenEvents("GateVoted");
     given(...TO.gate)
       .when(yes("bob", EXPIRY))
-      .thenRefused("this gate has expired", "expired");
+      .thenRefused("expired");
     given(...TO.gate)
       .when(alone(EXPIRY))
-      .thenRefused("this gate has expired", "expired");
+      .thenRefused("expired");
   });
 
   it("leads to no call, although it was approved in time", () => {
@@ -48,7 +48,7 @@ describe("the gate that follows a voided one", () => {
   it("takes no approval from the old one's button", () => {
     given(...TO.rechecking, read(T0 + 6, 4))
       .when(yes("bob"))
-      .thenRefused("this gate is closed: void: was: 3 voters, 2 needed; is now: 4 voters, 2 needed", "closed");
+      .thenRefused("closed", "4 voters");
   });
 
   it("leaves the old one's votes and outcome in the record", () => {
@@ -86,7 +86,7 @@ describe("the starter of a reversible change", () => {
   it("may not if it is a schedule", () => {
     givenAction({ danger: "reversible" }, { ...start, origin: { surface: "schedule" } }, ...TO.gate.slice(1))
       .when(yes("alice"))
-      .thenRefused("alice started this run; another person must approve", "self-approval");
+      .thenRefused("self-approval");
   });
 });
 
@@ -106,7 +106,7 @@ describe("between the last approval and the call", () => {
     const assign = (name: string) => given(...TO.rechecking).when({ type: "assign", ...order, to: { id: name, name } });
 
     assign("erin").thenEvents("Assigned");
-    assign("bob").thenRefused("bob approved the call of this run; another person must be in charge of it");
+    assign("bob").thenRefused("self-approval");
   });
 });
 

@@ -172,7 +172,7 @@ describe("ask", () => {
   it("takes no answer that does not fit, and says why", () => {
     const play = playBook(bookOf([ask]));
     expect(() => play.tell({ type: "answer", at: T0 + 1, step: "count", by: actor("bob"), value: "9" })).toThrow(
-      /^the answer does not fit: /u,
+      /^\[answer\] ./u,
     );
     expect(play.open().phase.name).toBe("asking");
   });
@@ -180,7 +180,7 @@ describe("ask", () => {
   it("takes no answer from someone who may only look, nor for another step", () => {
     const play = playBook(bookOf([ask]));
     const answer = { type: "answer", at: T0 + 1, step: "count", value: "2" } as const;
-    expect(() => play.tell({ ...answer, by: actor("dave", "viewer") })).toThrow("the role responder is needed");
-    expect(() => play.tell({ ...answer, step: "other", by: actor("bob") })).toThrow("no longer waits for an answer");
+    expect(() => play.tell({ ...answer, by: actor("dave", "viewer") })).toThrow("[role]");
+    expect(() => play.tell({ ...answer, step: "other", by: actor("bob") })).toThrow("[not-now]");
   });
 });

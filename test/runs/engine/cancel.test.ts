@@ -105,7 +105,7 @@ describe("an abort", () => {
   it("a second time ends it at once; a click that was made twice does not", () => {
     given(...toAttempted, abort(T0 + 7))
       .when(abort(T0 + 5006))
-      .thenRefused("bob is aborting this run already; abort again in a few seconds to cut that short", "not-now");
+      .thenRefused("not-now");
     const { run } = given(...toAttempted, abort(T0 + 7)).when(abort(T0 + 5007));
     expect(run).toMatchObject({ status: "finished", result: "aborted" });
     expect(run.status === "finished" ? run.text : "").toContain("What was left to look at was cut short by bob");
@@ -114,13 +114,13 @@ describe("an abort", () => {
   it("offers nothing but to end it sooner", () => {
     given(...toAttempted, abort(T0 + 7))
       .when({ type: "skip", at: T0 + 8, step: "remove", by: actor("bob"), reason: "r" })
-      .thenRefused("this step cannot be skipped now", "not-now");
+      .thenRefused("not-now");
   });
 
   it("takes the role responder", () => {
     given(...toGate)
       .when({ ...abort(), by: actor("dave", "viewer") } as RunCommand)
-      .thenRefused("dave may not abort runs; the role responder is needed", "role");
+      .thenRefused("role", "responder");
   });
 });
 

@@ -49,7 +49,7 @@ describe("a changed answer", () => {
   it.each(["confirm-manual", "skip"] as const)("is refused after %s", (type) => {
     const play = answered("no");
     play.tell({ type, step: "each[0].wipe", reason: "half done", ...alice });
-    expect(() => play.tell(change)).toThrow("cannot change the answer");
+    expect(() => play.tell(change)).toThrow("[not-now]");
   });
 
   it("is refused once a task has failed, also after its retry", () => {
@@ -90,7 +90,7 @@ describe("a changed answer", () => {
     const play = atGate(["bob"]);
     play.tell(change);
     expect(play.open()).toMatchObject({ phase: { name: "asking" }, gates: [{ outcome: "voided" }] });
-    expect(() => atGate(["bob", "carol"]).tell(change)).toThrow("cannot change the answer");
+    expect(() => atGate(["bob", "carol"]).tell(change)).toThrow("[not-now]");
   });
 });
 

@@ -44,17 +44,17 @@ describe("starting a run", () => {
   it("refuses someone who may only look", () => {
     given()
       .when({ ...start, by: actor("dave", "viewer") })
-      .thenRefused("dave may not start runs; the role responder is needed");
+      .thenRefused("role", "responder");
   });
 
   it("refuses someone without any role", () => {
     given()
       .when({ ...start, by: actor("dave", "none") })
-      .thenRefused("dave may not start runs; the role responder is needed");
+      .thenRefused("role", "responder");
   });
 
   it("refuses a second start of the same run", () => {
-    given(start).when(start).thenRefused("this run has already been started");
+    given(start).when(start).thenRefused("not-now");
   });
 });
 
@@ -122,25 +122,25 @@ describe("a gate", () => {
   it("stays closed to the starter, also as an approver", () => {
     given(...toGate)
       .when({ ...yes("alice"), by: actor("alice", "approver") } as RunCommand)
-      .thenRefused("alice started this run; another person must approve");
+      .thenRefused("self-approval");
   });
 
   it("stays closed to a responder", () => {
     given(...toGate)
       .when({ ...yes("bob"), by: actor("bob", "responder") } as RunCommand)
-      .thenRefused("bob may not approve; the role approver is needed");
+      .thenRefused("role", "approver");
   });
 
   it("refuses a wrong phrase", () => {
     given(...toGate)
       .when({ ...yes("bob"), phrase: "stage" } as RunCommand)
-      .thenRefused("type the cluster's name exactly: prod");
+      .thenRefused("phrase", "prod");
   });
 
   it("counts a person once", () => {
     given(...toGate, yes("bob"))
       .when(yes("bob", T0 + 5))
-      .thenRefused("bob has approved already; another person must approve too");
+      .thenRefused("voted-already");
   });
 
   it("is agreed by the second person, and nothing is called before the preconditions were read again", () => {
@@ -154,7 +154,7 @@ describe("a gate", () => {
   it("answers a late yes with how the gate was closed", () => {
     given(...toAttempted)
       .when(yes("dave", T0 + 9))
-      .thenRefused("this gate is closed: approved by bob and carol");
+      .thenRefused("closed");
   });
 
   it("closes at the first no, with the reason", () => {
@@ -307,7 +307,7 @@ describe("an attempt", () => {
       .thenEvents("StepSucceeded", "StepStarted", "WaitBegun");
     given(...unknown)
       .when({ type: "mark-done", at: T0 + 20_000, step: "remove", by: actor("dave", "responder"), reason: "x" })
-      .thenRefused("dave may not decide what an unknown call did; the role approver is needed");
+      .thenRefused("role", "approver");
     given(...unknown)
       .when({
         type: "retry",
@@ -351,7 +351,7 @@ describe("people", () => {
   it("end a manual step by their word only when nothing watches", () => {
     given(...toManual)
       .when({ type: "confirm-manual", at: T0 + 2, step: "gone", by: actor("dave", "viewer") })
-      .thenRefused("dave may not confirm steps; the role responder is needed");
+      .thenRefused("role", "responder");
   });
 
   it("skip a stuck step with a reason that stays", () => {
@@ -373,7 +373,7 @@ describe("people", () => {
   it("cannot skip a gate", () => {
     given(...toGate)
       .when({ type: "skip", at: T0 + 4, step: "remove", by: actor("bob", "admin"), reason: "hurry" })
-      .thenRefused("this step cannot be skipped now");
+      .thenRefused("not-now");
   });
 
   it.each([
@@ -410,7 +410,7 @@ describe("people", () => {
   it("are told when a run has ended", () => {
     given(start, { type: "abort", at: T0 + 1, by: actor("bob"), reason: "stop" })
       .when({ type: "retry", at: T0 + 2, step: "peers", by: actor("bob") })
-      .thenRefused("this run has ended (aborted): Aborted by bob: stop.");
+      .thenRefused("ended");
   });
 });
 

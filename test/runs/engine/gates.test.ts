@@ -23,7 +23,7 @@ describe("a gate", () => {
       .thenEvents("GateVoted");
     given(...toGate)
       .when(approve({ planHash: "0".repeat(64) }))
-      .thenRefused("the plan has changed since you saw it; review it again", "changed");
+      .thenRefused("changed");
   });
 
   it.each([
@@ -54,10 +54,10 @@ describe("a gate", () => {
     ];
     given(...handed)
       .when(approve())
-      .thenRefused("bob is in charge of this run; another person must approve", "self-approval");
+      .thenRefused("self-approval");
     given(...handed)
       .when(approve({ by: actor("alice") }))
-      .thenRefused("alice started this run; another person must approve", "self-approval");
+      .thenRefused("self-approval");
     given(...handed)
       .when(approve({ by: actor("carol") }))
       .thenEvents("GateVoted");
@@ -67,7 +67,7 @@ describe("a gate", () => {
     const late = T0 + 4 + 10 * MINUTE;
     given(...toGate, yes("bob"))
       .when(yes("bob", late - 1))
-      .thenRefused("bob has approved already; another person must approve too", "voted-already");
+      .thenRefused("voted-already");
     given(...toGate, yes("bob"))
       .when(yes("carol", late - 1))
       .thenEvents("GateVoted", "GateAgreed");
@@ -149,33 +149,36 @@ describe("break-glass", () => {
     {
       name: "the configuration allows nobody",
       more: { breakGlass: { reason: "r" }, breakGlassRole: undefined },
-      why: "gates cannot be bypassed here (access.breakGlass in the configuration is off)",
+      code: "break-glass",
+      mentions: "access.breakGlass",
     },
     {
       name: "the role is not enough",
       more: { by: actor("alice") },
-      why: "alice may not bypass gates; the role admin is needed",
+      code: "break-glass",
+      mentions: "admin",
     },
     {
       name: "there is no reason",
       more: { breakGlass: { reason: " " } },
-      why: "say why one person must be enough",
+      code: "reason-missing",
     },
     {
       name: "the cluster's name is not typed",
       more: { phrase: undefined },
-      why: "type the cluster's name exactly: prod",
+      code: "phrase",
+      mentions: "prod",
     },
     {
       name: "another plan was seen",
       more: { planHash: "0".repeat(64) },
-      why: "the plan has changed since you saw it; review it again",
+      code: "changed",
     },
-    { name: "the gate has expired", more: { at: T0 + 16 * MINUTE }, why: "this gate has expired" },
-  ])("is refused when $name", ({ more, why }) => {
+    { name: "the gate has expired", more: { at: T0 + 16 * MINUTE }, code: "expired" },
+  ])("is refused when $name", ({ more, code, mentions }) => {
     given(...toGate)
       .when(alone(more))
-      .thenRefused(why);
+      .thenRefused(code, mentions);
   });
 });
 

@@ -121,15 +121,15 @@ describe("re-opening", () => {
   it("takes a responder", () => {
     given(...toGate, alert("resolved"))
       .when({ ...reopen, by: actor("dave", "viewer") })
-      .thenRefused("dave may not re-open runs; the role responder is needed", "role");
+      .thenRefused("role", "responder");
   });
 
   it("is refused while nothing is held back", () => {
     given(...toGate)
       .when(reopen)
-      .thenRefused("this step is not held back", "not-now");
+      .thenRefused("not-now");
     given(...toLocking, alert("resolved"), lock(T0 + 11))
       .when(reopen)
-      .thenRefused("this step is not held back", "not-now");
+      .thenRefused("not-now");
   });
 });

@@ -63,7 +63,7 @@ describe("an approval", () => {
     const assign: RunCommand = { type: "assign", at: T0 + 5, by: actor("bob"), to: { id: "bob", name: "bob" } };
     given(...toGate, yes("bob"))
       .when(assign)
-      .thenRefused("bob approved the call of this run; another person must be in charge of it", "self-approval");
+      .thenRefused("self-approval");
   });
 });
 

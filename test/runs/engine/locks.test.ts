@@ -66,10 +66,10 @@ describe("the cluster's lock", () => {
   it("is taken away by an admin alone, with a reason, into the timeline, and the open gate falls with it", () => {
     given(...toGate)
       .when({ ...takeAway, by: actor("bob") })
-      .thenRefused("bob may not break locks; the role admin is needed", "role");
+      .thenRefused("role", "admin");
     given(...toGate)
       .when({ ...takeAway, reason: " " })
-      .thenRefused("say why the lock is taken away", "reason-missing");
+      .thenRefused("reason-missing");
     const run = given(...toGate)
       .when(takeAway)
       .thenEvents("LockLost", "GateVoided", "StepStuck");
@@ -89,7 +89,7 @@ describe("the cluster's lock", () => {
   it("is never taken away in the middle of a call", () => {
     given(...toAttempted)
       .when(takeAway)
-      .thenRefused("what a call of this run did is not known yet; wait for it, or abort the run", "not-now");
+      .thenRefused("not-now");
   });
 
   it("is asked for by a run of version 0.1 that came to its gate without it", () => {
@@ -111,7 +111,7 @@ describe("the cluster's lock", () => {
   it("cannot be taken from a run that has none", () => {
     given(...toLocking)
       .when(takeAway)
-      .thenRefused("this run does not hold the cluster's lock", "not-now");
+      .thenRefused("not-now");
     expect(given(...toPlanning).when(takeAway).run).toMatchObject({ locked: false, phase: { name: "stuck" } });
   });
 });

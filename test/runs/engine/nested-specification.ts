@@ -58,7 +58,7 @@ export function playBook(
   const events: RunEvent[] = [];
   const tell = (command: RunCommand): readonly RunEvent["type"][] => {
     const decision = decide(command, replay(events), program);
-    if ("refused" in decision) throw new Error(decision.refused);
+    if ("refused" in decision) throw new Error(`[${decision.code}] ${decision.refused}`);
     events.push(...decision.events);
     return decision.events.map(({ type }) => type);
   };

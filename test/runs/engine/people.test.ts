@@ -27,14 +27,14 @@ describe("an unknown outcome", () => {
   ])("needs a reason for $name", ({ command, why }) => {
     given(...UNKNOWN)
       .when({ ...command, at: T0 + 30_000, step: "remove", by: actor("bob") } as RunCommand)
-      .thenRefused(why, "reason-missing");
+      .thenRefused("reason-missing", why);
   });
 
   it("is decided by an approver, not by a responder", () => {
     for (const type of ["mark-done", "retry"] as const)
       given(...UNKNOWN)
         .when({ type, at: T0 + 30_000, step: "remove", by: actor("dave", "responder"), reason: "r" })
-        .thenRefused("dave may not decide what an unknown call did; the role approver is needed", "role");
+        .thenRefused("role", "approver");
   });
 
   it("leads to a new approval when people know that the call took no effect, never to the call itself", () => {
@@ -60,7 +60,7 @@ describe("a person", () => {
     expect(run.notes.at(-1)?.text).toBe("bob took charge of the run");
     given(...toManual, take)
       .when(take)
-      .thenRefused("bob is in charge of this run already", "not-now");
+      .thenRefused("not-now");
   });
 
   it("hands a run to another", () => {

@@ -78,7 +78,7 @@ describe("a late or repeated command", () => {
       code: "closed",
       refused: "there is no such gate",
     });
-    given().when(yes("dave")).thenRefused("there is no such run", "no-such-run");
+    given().when(yes("dave")).thenRefused("no-such-run");
   });
 
   it("cannot break the lock while it is open what a call did", () => {
@@ -112,10 +112,7 @@ describe("who may ask", () => {
     expect(given().when({ ...start, by, dryRun: true }).run.status).toBe("open");
     given()
       .when({ ...start, by })
-      .thenRefused(
-        "this runbook can change the cluster, so a person must start it; an assistant may make a dry run",
-        "role",
-      );
+      .thenRefused("role", "assistant");
     expect(send("gate", yes("dave"), { by })).toEqual({
       code: "role",
       refused: "an assistant may only read; a person must do this",

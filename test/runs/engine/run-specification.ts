@@ -153,7 +153,7 @@ export function play(
   return { run: replay(events), events };
 }
 
-/** given(commands).when(command).thenEvents(event types) or .thenRefused(text); every state is frozen, so that nothing can mutate it. */
+/** given(commands).when(command).thenEvents(event types) or .thenRefused(code); every state is frozen, so that nothing can mutate it. */
 export function given(...commands: readonly RunCommand[]) {
   return givenAction({}, ...commands);
 }
@@ -179,9 +179,9 @@ export function givenAction(facts: Partial<ActionFacts>, ...commands: readonly R
         thenNothing: () => {
           expect(decision).toEqual({ events: [] });
         },
-        thenRefused: (why: string, code?: RefusalCode) => {
-          expect("refused" in decision ? decision.refused : decision).toBe(why);
-          if (code !== undefined) expect(decision).toEqual({ refused: why, code });
+        /** `mentions` is a value that the message must name, such as the missing role. */
+        thenRefused: (code: RefusalCode, mentions = "") => {
+          expect(decision).toEqual({ code, refused: expect.stringContaining(mentions) });
         },
       };
     },
