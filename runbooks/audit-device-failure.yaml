@@ -26,6 +26,7 @@ rollback: Enable a disabled device again with the same options. It gets a new sa
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -56,7 +57,7 @@ goal:
       yes: No audit device is known to fail.
       no: not every device writes. ${result.says} ${result.helps}
 steps:
-  - { id: look, phase: Check, title: Take a first look, include: first-look }
+  - { id: look, phase: Check, title: Check the cluster, include: first-look }
   - id: leaderless
     title: No leader
     when: "!leader.known"
@@ -64,7 +65,9 @@ steps:
       - There is no leader, and that comes first.
       - when: steps.look.nodes.sealed > 0
         say: Start the runbook sealed-node for ${steps.look.nodes.sealed_nodes}.
+        offer: sealed-node
       - else: Start the runbook no-leader.
+        offer: no-leader
     finish: stopped
   - id: answer
     title: Are audited reads slow or failing?
@@ -78,7 +81,7 @@ steps:
           say: >-
             `${result.node}` refused sealwatch's token, and a refusal is audited too. Give sealwatch a valid token with
             the policy from `sealwatch policy all`.
-        - { elseWhen: result.node == "", say: Start this runbook again when there is a leader. }
+        - { elseWhen: result.node == "", say: Start this runbook again when there is a leader., offer: self }
         - else: No node hangs or fails on audited reads.
         - when: product != "vault"
           say: One of several devices can fail unnoticed, so search the server log for `backend failed to log request`.
@@ -162,6 +165,7 @@ steps:
       - *Socket:* start its receiver.
 
       Before you send SIGHUP, make sure that no other device's pipe or mount hangs.
+    textFirst: true
     help:
       - when: product == "vault"
         say: In the log, the lines after `failed to audit request` name the device and the error.
@@ -172,10 +176,12 @@ steps:
     title: Find the slow audit device on ${answer.node}
     when: "!blocks && !none_writes"
     commands: [df -h AUDIT_DIRECTORY, iostat -x 1 5]
-    manual: >-
-      The metrics `vault_audit_DEVICE__log_request` show which device is slow. Check its disk, or the network to its
-      receiver. If `vault_audit_log_request` is far below ${answer.answer_ms} ms, audit is not the cause: abort, and
-      start the runbook high-latency.
+    manual:
+      - say: >-
+          The metrics `vault_audit_DEVICE__log_request` show which device is slow. Check its disk, or the network to its
+          receiver. If `vault_audit_log_request` is far below ${answer.answer_ms} ms, audit is not the cause: abort, and
+          start the runbook high-latency.
+        offer: high-latency
     watch: *until_all_answer
   - id: steady
     title: Wait until every node answers
@@ -209,7 +215,8 @@ steps:
           - when: product == "vault"
             say: Use this only if `vault audit disable` hangs. The server then ignores SIGTERM too.
           - else: First give the device another target in this node's configuration.
-          - Do not stop a second node.
+          - warning: Do not stop a second node.
+        textFirst: true
   - { id: platform, title: Is the cluster on Kubernetes?, when: has(steps.kill), check: kubernetes.access }
   - id: start_again
     title: Start `${stuck_node}`
@@ -219,13 +226,15 @@ steps:
     manual:
       - { when: product == "vault", say: First disable the device on the new leader. }
       - Start the server with its existing data.
+    textFirst: product == "vault"
     watch: { check: vault.health, with: { node: "${stuck_node}" }, until: result.reachable }
   - id: killed
     title: Follow-up
     when: has(steps.kill)
     say:
       - { when: product == "vault", say: Make sure that the device is disabled on the new leader. }
-      - Start the runbook sealed-node for `${stuck_node}`. Tell security that audit records may be missing.
+      - say: Start the runbook sealed-node for `${stuck_node}`. Tell security that audit records may be missing.
+        offer: sealed-node
     finish: stopped
 
   - { id: listed, phase: Verify, title: List the audit devices again, check: vault.audit-devices }
@@ -266,7 +275,13 @@ steps:
     expect: all_answer
     otherwise:
       finish: stopped
-      say: [*hung, *failed, *timed, "Start this runbook again, and find what fills the disk or stalls the reader."]
+      say:
+        [
+          *hung,
+          *failed,
+          *timed,
+          { say: "Start this runbook again, and find what fills the disk or stalls the reader.", offer: self },
+        ]
   - id: done
     title: Follow-up
     say:
@@ -275,6 +290,6 @@ steps:
         say: "- There is only one audit device. Add a second on another disk."
       - "- Monitor the audit log's disk, and the receiver of any socket or pipe."
       - when: product == "openbao"
-        say: "- To remove a device, delete its stanza on *every* node, and send each SIGHUP."
+        warning: "- To remove a device, delete its stanza on *every* node, and send each SIGHUP."
       - when: has(steps.unblock)
         say: "- The stalled requests hold memory on `${leader.node}` until its next planned restart."

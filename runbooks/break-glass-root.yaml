@@ -15,6 +15,7 @@ departs: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -37,17 +38,17 @@ goal:
     expect: "!result.exists"
     shows: { yes: The root token is revoked., no: the root token is still valid. }
 steps:
-  - { id: look, phase: Prepare, title: Take a first look, include: first-look }
+  - { id: look, phase: Prepare, title: Check the cluster, include: first-look }
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
     say:
       - Only an active node can generate a root token, and a root token cannot unseal.
-      - {
-          when: steps.look.nodes.sealed > 0,
-          say: "Start the runbook sealed-node for ${steps.look.nodes.sealed_nodes}.",
-        }
+      - when: steps.look.nodes.sealed > 0
+        say: "Start the runbook sealed-node for ${steps.look.nodes.sealed_nodes}."
+        offer: sealed-node
       - else: Start the runbook no-leader.
+        offer: no-leader
     finish: stopped
   - id: reason
     title: Why root?
@@ -57,6 +58,7 @@ steps:
   - id: announce
     title: Tell the channel
     say: "*A root token is about to be generated for ${inputs.cluster}.* The reason: ${steps.reason.answer}"
+    warning: true
     loud: true
   - { id: way, title: Do the key holders need a login?, check: vault.root-generation }
   - id: login
@@ -108,14 +110,18 @@ steps:
       - id: foreign
         title: Someone else started it
         say:
-          - >-
-            *Do not enter a key share.* An unknown root generation on ${inputs.cluster} has
-            ${before.progress}/${before.required} shares. If no key holder knows of it, tell security. To cancel it:
+          - warning: >-
+              *Do not enter a key share.* An unknown root generation on ${inputs.cluster} has
+              ${before.progress}/${before.required} shares. If no key holder knows of it, tell security. To cancel it:
           - { when: by_api, say: "```\nbao delete -address=${address} sys/generate-root/attempt\n```" }
           - else: "```\n${program} operator generate-root -address=${address} -cancel\n```"
           - &left_open { when: locked_out, say: "If you give up, revert the servers' configuration." }
         loud: true
-      - { id: refused, title: Cancel it first, say: "Cancel it, then start this runbook again.", finish: stopped }
+      - id: refused
+        title: Cancel it first
+        say: "Cancel it, then start this runbook again."
+        finish: stopped
+        offer: self
   # Each `_unseen` step is the same task, confirmed by people where sealwatch may not watch it.
   - id: begin
     title: Start the root generation
@@ -151,6 +157,7 @@ steps:
       - { when: by_api, say: For NONCE use the one that you were told by voice. }
       - else: Press Ctrl-C if it shows another nonce than you were told by voice.
       - The last holder sends the *encoded token* to the starter, outside this channel.
+    secrets: true
     commands: &share_commands
       - when: by_api
         run: >-
@@ -173,12 +180,14 @@ steps:
     title: Enter the key shares
     when: "!before.seen"
     manual: *shares
+    secrets: true
     commands: *share_commands
     help: *wrong_share
   - id: swapped
     title: Another root generation has started
     when: replaced
     say: "*Do not enter more key shares.* Another root generation has started on ${inputs.cluster}. If it is not yours, tell security."
+    warning: true
     loud: true
   - id: got
     title: Did it finish?
@@ -194,6 +203,7 @@ steps:
         manual: >-
           In the same terminal, run the `export`, paste the encoded token, and press Enter and Ctrl-D. Only this shell then
           has the root token. The second command prints its *accessor*, which is not secret.
+        secrets: true
         commands:
           - export ${variable}="$(base64 -d | gpg --homedir break-glass --quiet --decrypt)"
           - ${program} read -address=${address} -field=accessor auth/token/lookup-self
@@ -218,8 +228,9 @@ steps:
         shows:
           - { when: result.root, say: It is a root token. }
           - elseWhen: result.exists
-            say: "*This is not a root token*: the shell uses the login of `${result.display_name}`. Decode again first."
+            warning: "*This is not a root token*: the shell uses the login of `${result.display_name}`. Decode again first."
           - else: "*No token has this accessor*, so sealwatch cannot verify the revocation."
+            warning: true
       - id: work
         title: Do the work
         manual:
@@ -227,24 +238,25 @@ steps:
           - "- If administrators cannot log in, fix that now, and test it in another terminal."
           - "- Tokens and leases that you create are revoked with the root token. Use `-orphan` for a token that must stay."
           - "- Do not run `${program} login` with it: that writes it to a file."
+        secrets: true
       - id: revoke
         phase: Revoke
         title: Revoke the root token
         when: looked_up
         manual: &revoke >-
           Run these in the same terminal; a new one needs the token decoded again. The second must answer `permission denied`.
+        secrets: true
         commands: &revoke_commands
           - ${program} token revoke -address=${address} -self
           - ${program} read -address=${address} -field=accessor auth/token/lookup-self
           - unset ${variable}; rm -rf break-glass
         watch: { check: vault.token, with: *token, until: "!result.exists", every: 2s }
-      - {
-          id: revoke_unseen,
-          title: Revoke the root token,
-          when: "!looked_up",
-          manual: *revoke,
-          commands: *revoke_commands,
-        }
+      - id: revoke_unseen
+        title: Revoke the root token
+        when: "!looked_up"
+        manual: *revoke
+        commands: *revoke_commands
+        secrets: true
       - id: word
         title: Is it revoked?
         when: "!looked_up"
@@ -276,21 +288,24 @@ steps:
           - when: has(steps.revoke)
             say: &revoked The root token of ${inputs.cluster} is revoked (accessor `${steps.accessor.answer}`).
           - elseWhen: has(steps.word) && steps.word.answer
-            say: >-
+            warning: >-
               sealwatch has *only your word* that the root token of ${inputs.cluster} is revoked. Have a second person find
               the revocation in the audit log.
           - {
               elseWhen: has_token,
-              say: "*The root token of ${inputs.cluster} may still work*, and never expires: revoke it.",
+              warning: "*The root token of ${inputs.cluster} may still work*, and never expires: revoke it.",
             }
           - else: >-
               This run has no root token for ${inputs.cluster}. Search the log of `${before.node}` for your nonce:
               `root generation finished` means that a token exists, so find its holder. After a cancellation or a leader
               change, start this runbook again in an empty directory.
-          - { when: replaced, say: Another root generation has started. Start this runbook again to see and cancel it. }
+            offer: self
+          - when: replaced
+            say: Another root generation has started. Start this runbook again to see and cancel it.
+            offer: self
           - &revert {
               when: still_open,
-              say: "*The servers may still allow root generation without a login.* Revert that setting.",
+              warning: "*The servers may still allow root generation without a login.* Revert that setting.",
             }
         loud: true
       - { id: unfinished, title: Not verified, say: sealwatch could not verify a clean end., finish: stopped }

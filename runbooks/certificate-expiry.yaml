@@ -24,6 +24,7 @@ rollback: Put the old certificate and key back, and send SIGHUP again.
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -86,6 +87,7 @@ steps:
         otherwise:
           finish: stopped
           say: "Do not send SIGHUP now: ${result.forbids.sighup} Start the runbook diagnose, then start this runbook again."
+          offer: [diagnose, self]
       - id: reload
         title: Reload the certificate on `${node}`
         manual:
@@ -96,6 +98,8 @@ steps:
             say: >-
               *Do not send SIGHUP if requests to `${node}` hang:* sealwatch cannot rule out a blocked audit device. In
               that case, start the runbook audit-device-failure.
+            offer: audit-device-failure
+        textFirst: true
         commands:
           - kill -HUP SERVER_PID
           - openssl s_client -connect ${old.address} </dev/null 2>/dev/null | openssl x509 -noout -dates -issuer
@@ -137,10 +141,13 @@ steps:
       say:
         - when: result.due_names.size() > 0
           say: "Still to renew: ${result.due_names}. Start this runbook again."
+          offer: self
         - when: result.sealed_names.size() > 0
           say: "Sealed: ${result.sealed_names}. Start the runbook sealed-node."
+          offer: sealed-node
         - when: result.unseen_names.size() > 0
           say: "Not seen: ${result.unseen_names}. Check the certificate there by hand, and start the runbook lost-peer."
+          offer: lost-peer
         - when: result.nodes.exists(each, each.verdict == "good" && each.state == "unknown")
           say: A node with a valid certificate does not answer sealwatch. `sealwatch status` says why.
   - id: done
@@ -149,4 +156,5 @@ steps:
       - when: due.size() > 0
         say: Make the job that renews the files send SIGHUP afterwards.
       - else: To renew earlier, start this runbook with `days`.
+        offer: self
       - If clients still report TLS errors, check the load balancer's certificate. sealwatch sees only the nodes.

@@ -20,6 +20,7 @@ departs: >-
   at the level debug for a few seconds, without changing the server's own level.
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -77,7 +78,7 @@ goal:
     expect: result.permitted && result.cause != logged
     shows: { yes: The error is no longer logged., no: "the log still has `${result.error}`." }
 steps:
-  - { id: look, phase: Check, title: Take a first look, include: first-look }
+  - { id: look, phase: Check, title: Check the cluster, include: first-look }
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
@@ -85,7 +86,9 @@ steps:
       - Clients fail because there is no leader.
       - when: steps.look.nodes.sealed > 0
         say: Start the runbook sealed-node.
+        offer: sealed-node
       - else: Start the runbook no-leader.
+        offer: no-leader
     finish: stopped
   - { id: clients, title: Which clients fail?, check: cluster.client-problems, with: *wanted }
   - id: waiting
@@ -113,8 +116,10 @@ steps:
       - ${found.says}
       - when: steps.look.problems.critical > 0
         say: "But: ${steps.look.problems.says} Start the runbook diagnose."
+        offer: diagnose
       - elseWhen: mount == ""
         say: If one mount fails, start this runbook again with its path. Otherwise check the load balancer and DNS.
+        offer: self
       - else: No request to `${mount}` hangs, and it reports no fault. Read the error that its client gets.
     finish: stopped
   - point: before-fix
@@ -182,6 +187,8 @@ steps:
       - elseWhen: is_refused
         say: "Find the client in the audit log of `${steps.look.leader.node}`. With a name, its policy denies the path; without, its token has expired:"
       - else: "Read the error in a failing client's log. The audit log of `${steps.look.leader.node}` lists these clients:"
+    textFirst: true
+    secrets: cause == "credentials" && plugin == "kubernetes"
     commands: &commands
       - { when: cause == "issuer", run: "${program} write ${mount}config/issuers default=NEW_ISSUER" }
       - { when: cause == "crl", run: "${program} read ${mount}crl/rotate" }
@@ -238,6 +245,8 @@ steps:
     title: Fix ${target}
     when: "!is_watched"
     manual: *advice
+    textFirst: true
+    secrets: cause == "credentials" && plugin == "kubernetes"
     commands: *commands
     help: *help
     labels: { done: It is fixed }

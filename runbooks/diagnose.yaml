@@ -16,6 +16,7 @@ byHand:
 escalate: If the advice does not help, or needs a permission that you lack, page the owner of the cluster.
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -59,6 +60,7 @@ steps:
       - Follow the current advice. It changes with the cluster.
       - when: found.is.sealed_node == "there"
         say: For a sealed node, start the runbook sealed-node.
+        offer: sealed-node
       - when: unconfirmed
         say: The alert `${inputs.alert}` comes next.
     watch:
@@ -77,7 +79,7 @@ steps:
           say: sealwatch can no longer check the problem. `sealwatch status` says why.
         - else: No problem is left.
         - when: result.forbidden != ""
-          say: "*Do not do this now:* ${result.forbidden}"
+          warning: "*Do not do this now:* ${result.forbidden}"
   - id: follow
     title: Do what the alert says
     when: unconfirmed
@@ -89,7 +91,7 @@ steps:
         say: |
           Also found, with advice in `sealwatch status`: ${found.says}
       - when: found.forbidden != "" && found.critical == 0
-        say: "*Do not do this now:* ${found.forbidden}"
+        warning: "*Do not do this now:* ${found.forbidden}"
     labels: { done: The alert has resolved }
   - id: gone
     phase: Verify

@@ -23,6 +23,7 @@ rollback: A step-down needs none. Files that were moved can be moved back.
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -60,7 +61,7 @@ goal:
     expect: result.unsealed
     shows: { yes: "${node} is unsealed.", no: "${node} is sealed or down." }
 steps:
-  - { id: look, phase: Check, title: Take a first look, include: first-look }
+  - { id: look, phase: Check, title: Check the cluster, include: first-look }
   - id: disks
     title: Disk usage
     check: vault.disks
@@ -85,6 +86,7 @@ steps:
     title: No node was named
     when: must_ask && !has(steps.which)
     say: Start this runbook again when you know which node has the full disk.
+    offer: self
     finish: stopped
   - { id: platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
 
@@ -120,15 +122,18 @@ steps:
     title: Free space on `${node}`
     when: disk.state == "full" || disk.state == "failing"
     manual:
-      - &free >-
-        Get to ${inputs.percent} % or less: grow the volume, or move rotated logs and saved `.snap` files to another disk.
-        Do not delete or truncate audit logs.
+      - &free
+        say: >-
+          Get to ${inputs.percent} % or less: grow the volume, or move rotated logs and saved `.snap` files to another disk.
+        warning: Do not delete or truncate audit logs.
       - when: audit_blocks
         say: &no_sighup "Do not send SIGHUP: an audit device is blocked. Start the runbook audit-device-failure first."
+        offer: audit-device-failure
       - &rescue
         else: >-
           If `lsof` listed a deleted one, copy it before SIGHUP or a failed write destroys it:
           `cp /proc/SERVER_PID/fd/FD OTHER_DISK/`. To move the open one, unless requests hang:
+    textFirst: true
     commands:
       - when: "!audit_blocks"
         run: &rotate >-
@@ -162,9 +167,10 @@ steps:
           deleted audit log that is still open. Then stop its server, and a standby takes over. With a Shamir seal it
           comes back sealed.
       - *free
-      - { when: must_fail_over, say: Do not stop a second node. }
-      - { elseWhen: audit_blocks, say: *no_sighup }
+      - { when: must_fail_over, warning: Do not stop a second node. }
+      - { elseWhen: audit_blocks, warning: *no_sighup, offer: audit-device-failure }
       - *rescue
+    textFirst: true
     commands:
       - { when: must_fail_over && !kube.configured, run: "${stopCommand(node)}" }
       - { when: "!must_fail_over && !audit_blocks", run: *rotate }
@@ -188,7 +194,9 @@ steps:
     manual:
       - { when: "!steps.runs.reachable && kube.configured", say: Wait for Kubernetes to restart its container. }
       - { elseWhen: "!steps.runs.reachable", say: Start it with its existing data. }
-      - { when: auto_unseals, say: "It auto-unseals at startup. If it stays sealed, start the runbook sealed-node." }
+      - when: auto_unseals
+        say: "It auto-unseals at startup. If it stays sealed, start the runbook sealed-node."
+        offer: sealed-node
       - else: With a Shamir seal, each key holder runs the unseal command in their own terminal.
     help: >-
       The server exits when it cannot write `vault.db`. If it stays sealed, start the runbook sealed-node. If it does not
@@ -199,9 +207,10 @@ steps:
     wait: vault.answer-time
     until: result.outcome == "answered" && !(node in result.failed) && !(node in result.hung)
     progress:
-      - { when: result.node == "", say: "No leader. If that lasts, start the runbook no-leader." }
+      - { when: result.node == "", say: "No leader. If that lasts, start the runbook no-leader.", offer: no-leader }
       - elseWhen: result.failed.size() + result.hung.size() > 0
         say: Reads fail or hang on ${result.failed + result.hung}. If that lasts, start the runbook audit-device-failure.
+        offer: audit-device-failure
       - else: "Read on `${result.node}`: ${result.outcome}."
     timeout: 2m
   # A node that cannot write may be only a few entries behind, so it must reach this index, not merely come close.
@@ -246,7 +255,9 @@ steps:
       say:
         - when: read.state == "full" || read.state == "failing"
           say: "`${node}` is still full or failing. Start this runbook again, and find what fills the disk."
+          offer: self
         - else: Another disk is full. Start this runbook again for ${result.full_names}.
+          offer: self
   - id: unproven
     title: Not verified
     when: "!(room_was_seen || room_was_typed) || !has(steps.audited) || !has(steps.caught_up)"
@@ -254,7 +265,7 @@ steps:
       - when: has(steps.df) && !room_was_typed
         say: The disk of `${node}` is still ${steps.df.answer} % full.
       - else: A step was skipped, so it is unknown whether `${node}` has recovered.
-      - Start this runbook again.
+      - { say: Start this runbook again., offer: self }
     finish: stopped
   - id: done
     title: Follow-up

@@ -45,6 +45,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-28
 drillEvery: 180d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -103,6 +104,7 @@ goal:
         say: >-
           sealwatch cannot see every node, so one may be unsealed. Run `${program} status` on each host. When you know
           what to revoke, start the runbook reopen-after-seal.
+        offer: reopen-after-seal
   - check: vault.open-nodes
     when: "!it_is_over && unproven && !has(steps.silent)"
     expect: result.silent == 0 && result.expected > 0
@@ -124,7 +126,9 @@ goal:
     expect: took_measure
     shows:
       yes: A measure was taken.
-      no: this run revoked and limited nothing, so the attacker may still have access. Start the runbook emergency-seal again.
+      no:
+        - say: this run revoked and limited nothing, so the attacker may still have access. Start the runbook emergency-seal again.
+          offer: emergency-seal
 steps:
   # No first-look, because seconds count. These checks need no token, so a blocked audit device does not delay them.
   - { id: situation, phase: Decide, title: Check the nodes, check: vault.cluster-nodes }
@@ -187,6 +191,8 @@ steps:
           - With the token itself: in a new shell, enter it at command 1, then run command 3.
 
           Its children are revoked too. Then try the token.
+        textFirst: true
+        secrets: true
         commands:
           - { when: product == "openbao", run: read -rs BAO_TOKEN && export BAO_TOKEN }
           - else: read -rs VAULT_TOKEN && export VAULT_TOKEN
@@ -230,6 +236,7 @@ steps:
       say: >-
         No auth method has the path `${steps.method.answer}`. There are ${result.paths + result.elsewhere}. Nothing was
         changed. Start the runbook emergency-seal again.
+      offer: emergency-seal
   - id: how
     title: Slow it down, or disable it?
     when: has(mounted)
@@ -256,6 +263,7 @@ steps:
       *Command 3 deletes the roles and configuration of ${mounted.mount}*, logs out all its users, and can take minutes.
       First make sure that you have another login, and save what commands 1 and 2 show. They omit the method's own
       secrets, such as a bind password: get those from their source.
+    textFirst: true
     help: From Vault 2.0, key shares make a root token only with a login or `enable_unauthenticated_access = ["generate-root"]`.
     commands:
       - when: mounted.namespace == ""
@@ -429,6 +437,7 @@ steps:
           - *healers
           - *secondaries
           - *audit_logs
+        secrets: shamir
       - id: evidence
         title: Save the pods' logs
         when: k8s.configured
@@ -455,11 +464,11 @@ steps:
       - "Still unsealed: ${not_sealed}."
       - &why { when: product == "vault", say: Vault cannot seal a standby. }
       - &why_openbao { else: OpenBao serves reads even without a leader. }
+      - when: may_lose_data && !scaled && !(k8s.configured && shamir)
+        warning: &no_scaling "*Do not scale to 0*, which may delete the data."
       - { when: scaled, say: "Scaling has not stopped it. Delete each such pod, or end its process on its host." }
       - { elseWhen: k8s.configured && shamir, say: "Delete each such pod: it comes back sealed." }
-      - &keep_claims
-        elseWhen: may_lose_data
-        say: "*Do not scale to 0*, which may delete the data. Disable any KMS key first. Then delete each such pod."
+      - &keep_claims { elseWhen: may_lose_data, say: Disable any KMS key first. Then delete each such pod. }
       - &scale_down { elseWhen: k8s.configured, say: "Scale to 0. Delete a pod that stays, or end its process." }
       - { elseWhen: restart_seals, say: "Restart it on its host: it comes back sealed." }
       - else: Stop it on its host.
@@ -467,6 +476,7 @@ steps:
         when: may_lose_data && set.replicas_with_data == 0
         say: "There is no data claim: *raft or file storage in a pod is deleted with it*, so copy that first."
       - Send SIGKILL if it hangs.
+    textFirst: may_lose_data
     commands:
       - { when: "!k8s.configured && restart_seals", run: "${restartCommand(not_sealed)}" }
       - { elseWhen: "!k8s.configured", run: "${stopCommand(not_sealed)}" }
@@ -506,7 +516,7 @@ steps:
       - >-
         A hung or cut-off node may still be unsealed. From each host's console, end the process (SIGKILL if frozen) or
         power the host off, and keep it from starting again.
-      - { when: k8s.configured, say: "*Do not force-delete a Terminating pod*: its process keeps running." }
+      - { when: k8s.configured, warning: "*Do not force-delete a Terminating pod*: its process keeps running." }
       - when: at_zero && has(set) && set.ordered
         say: This StatefulSet waits for pods that are not ready, so delete those yourself.
     commands:
@@ -523,7 +533,7 @@ steps:
       - { elseWhen: hides_nodes, say: sealwatch cannot verify that every node is sealed. }
       - else: ${steps.closed.shut} of ${steps.closed.expected} nodes report sealed.
       - { when: has(steps.silent), say: A person confirmed that the unreachable nodes are stopped. }
-      - { elseWhen: unproven, say: "Warning: the unreachable nodes may be unsealed." }
+      - { elseWhen: unproven, warning: "Warning: the unreachable nodes may be unsealed." }
       - *quota_left
   - point: after-seal
 
@@ -564,7 +574,8 @@ steps:
         otherwise:
           finish: resolved
           say:
-            - The watch has ended; a new run resumes it. When you know what to revoke, start the runbook reopen-after-seal.
+            - say: The watch has ended; a new run resumes it. When you know what to revoke, start the runbook reopen-after-seal.
+              offer: reopen-after-seal
             - { when: "!at_zero_now", say: "Do not silence VaultNodeSealed: when it resolves, a node is unsealed." }
       - id: scaled_up
         title: The StatefulSet is scaled up
@@ -578,7 +589,7 @@ steps:
         when: steps.guard.open
         loud: true
         say:
-          - "*Unsealed again on ${inputs.cluster}: ${steps.guard.open_nodes}.*"
+          - warning: "*Unsealed again on ${inputs.cluster}: ${steps.guard.open_nodes}.*"
           - when: product == "vault"
             say: Stolen tokens work as soon as ${count(nodes.quorum, "node is", "nodes are")} unsealed.
           - else: Stolen tokens can read secrets now.
@@ -628,12 +639,14 @@ steps:
           - else: The StatefulSet is scaled up.
           - *why
           - *why_openbao
+          - { when: k8s.configured && may_lose_data, warning: *no_scaling }
           - { when: "!k8s.configured", say: "Stop it on its host, and keep it from starting at boot." }
           - *keep_claims
           - *scale_down
           - *no_claim
           - Switch off what brought it back.
-          - { when: "!shamir", say: "With auto-unseal, disable the KMS key. Do not delete the key." }
+          - { when: "!shamir", say: "With auto-unseal, disable the KMS key.", warning: Do not delete the key. }
+        textFirst: may_lose_data
         commands:
           - { when: "!k8s.configured", run: "${stopCommand(reopened)}" }
           - { elseWhen: "!may_lose_data", run: *scale_by_hand }
@@ -655,7 +668,8 @@ steps:
       say: &three_times >-
         A node came back three times, and the watch has ended. Find what starts or unseals the nodes. With auto-unseal,
         disable the KMS key; do not delete it. Then start the runbook emergency-seal again.
-  - { id: watch_again, title: The watch has ended, say: *three_times }
+      offer: emergency-seal
+  - { id: watch_again, title: The watch has ended, say: *three_times, offer: emergency-seal, warning: true }
 onCancel:
   steps:
     - { id: left, title: Check every node, check: vault.open-nodes, fold: false }

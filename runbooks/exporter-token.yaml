@@ -20,6 +20,7 @@ escalate: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -48,7 +49,9 @@ steps:
       - No token works without a leader. Do not replace sealwatch's token.
       - when: steps.look.nodes.sealed > 0
         say: Start the runbook sealed-node for ${steps.look.nodes.sealed_nodes}.
+        offer: sealed-node
       - else: Start the runbook no-leader.
+        offer: no-leader
     finish: stopped
   - { id: own, title: Check the token, check: sealwatch.read-access, fold: false }
   - id: fine
@@ -97,6 +100,7 @@ steps:
           ```
           ${program} token renew -address=${address} -increment=768h -accessor ${own.accessor}
           ```
+    secrets: true
     commands:
       - *write_policy
       - when: own.file != ""
@@ -130,6 +134,7 @@ steps:
         ```
         auth: { method: approle, roleId: ROLE_ID, secretId: { file: /PATH/TO/sealwatch-secret-id } }
         ```
+    secrets: true
     commands:
       - *write_policy
       - ${program} auth enable -address=${address} approle
@@ -187,6 +192,8 @@ steps:
       - when: own.accessor != ""
         say: Then write the policy and revoke the current token. sealwatch logs in again within a minute.
       - else: "Then write the policy and restart sealwatch: a token keeps the policies of its login."
+    textFirst: true
+    secrets: true
     commands:
       - *write_policy
       - when: own.accessor != ""
@@ -197,7 +204,7 @@ steps:
     title: Does the token work, and will it last?
     check: sealwatch.read-access
     expect: lasts
-    otherwise: { finish: stopped, say: The token is not fixed yet. Start this runbook again. }
+    otherwise: { finish: stopped, say: The token is not fixed yet. Start this runbook again., offer: self }
   - id: retire
     phase: Clean up
     when: superseded
@@ -214,6 +221,8 @@ steps:
           - First give every replica of sealwatch the new token or login. This also revokes the old token's children.
           - when: own.state == "root"
             say: "*It is a root token: make sure that an administrator can log in without it.*"
+        textFirst: true
+        secrets: true
         commands: [*revoke_old]
         labels: { skip: "Keep it: still in use" }
         ifSkipped: The old token stays valid until it expires or you revoke it.
@@ -222,6 +231,8 @@ steps:
         title: Revoke the old token
         when: "!has(steps.old)"
         manual: *revoke
+        textFirst: true
+        secrets: true
         commands: [*revoke_old]
         labels: { done: Revoked, skip: "Keep it: still in use" }
         ifSkipped: The old token stays valid until it expires or you revoke it.
@@ -232,6 +243,7 @@ steps:
         otherwise:
           finish: stopped
           say: The new token may have been a child of the old one. Start this runbook again, and create an orphan.
+          offer: self
   - id: done
     title: What comes next
     say:
@@ -243,7 +255,7 @@ steps:
       - when: has(steps.revoke) || (has(steps.old) && !steps.old.exists)
         say: The old token is gone.
       - elseWhen: has(steps.old)
-        say: "*The old token is still valid.* Its accessor is `${own.accessor}`."
+        warning: "*The old token is still valid.* Its accessor is `${own.accessor}`."
       - elseWhen: superseded
         say: sealwatch cannot see whether the old token is revoked. Its accessor is `${own.accessor}`.
       - elseWhen: own.kind == "token" && own.accessor == "" && own.state != "refused"

@@ -7,7 +7,7 @@ tests:
     expect:
       path: [problems, nodes, leader]
       outcome: resolved
-      says: [No problem is known., "3 of 3 nodes unsealed, 0 sealed, 0 unreachable.", "`vault-0` leads."]
+      says: [No problem is known., "3 of 3 nodes unsealed, 0 sealed, 0 unreachable.", "`vault-0` is the leader."]
 
   - name: with two nodes down it says that no node leads
     cluster: { faults: [{ seal: vault-0 }, { stop: vault-1 }] }

@@ -1,15 +1,16 @@
 # yaml-language-server: $schema=../docs/runbook.schema.json
 id: first-look
 aliases: [overview, quick check]
-title: Take a first look at a cluster
+title: Check the state of a cluster
 meaning: >-
-  Three questions that come first in any trouble: what is wrong, which nodes are up, and which node leads. The other
+  The first three questions in any incident: what is wrong, which nodes are up, and which is active. The other
   runbooks begin with this one.
 impact: It only reads, and works without a token and without a leader.
 verify: "`sealwatch status` says the same."
 escalate: If it names a problem, start the runbook diagnose. That one also says what helps.
 owner: the maintainers of sealwatch
 reviewed: 2026-12-26
+explicit: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
 gives:
@@ -21,19 +22,21 @@ steps:
     title: What is wrong?
     check: cluster.problems
     shows:
-      - when: result.count > 0
+      - when: result.on_purpose != "" && result.forbids.unseal != ""
+        warning: ${result.says}
+      - elseWhen: result.count > 0
         say: ${result.says}
       - else: No problem is known.
   - id: nodes
-    title: Look at all nodes
+    title: Check all nodes
     check: vault.cluster-nodes
     shows:
       - { when: result.blind_spot != "", say: "${result.blind_spot} What it can see:" }
       - ${result.unsealed} of ${result.expected} nodes unsealed, ${result.sealed} sealed, ${result.unreachable} unreachable.
   - id: leader
-    title: Does a node lead?
+    title: Is there a leader?
     check: vault.leader
     shows:
       - when: result.known
-        say: "`${result.node}` leads."
+        say: "`${result.node}` is the leader."
       - else: No leader.

@@ -1,4 +1,5 @@
 # The active node steps down, and the part ends when a leader has outlasted its return to the election.
+explicit: true
 inputs:
   node: { type: node, description: The active node. }
 steps:

@@ -42,6 +42,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 90d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -59,7 +60,7 @@ goal:
     expect: result.cause == "healthy"
     shows: { yes: Requests are fast., no: "requests are still slow: ${result.reason}." }
 steps:
-  - { id: look, phase: Measure, title: Take a first look, include: first-look }
+  - { id: look, phase: Measure, title: Check the cluster, include: first-look }
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
@@ -67,7 +68,9 @@ steps:
       - Requests fail because there is no leader.
       - when: nodes.sealed > 0
         say: Start the runbook sealed-node.
+        offer: sealed-node
       - else: Start the runbook no-leader.
+        offer: no-leader
     finish: stopped
   - id: measure
     title: Measure for five seconds
@@ -78,9 +81,10 @@ steps:
     otherwise:
       finish: resolved
       say:
-        - >
-          Latency is normal now: ${result.reason}. If it comes in waves, start this runbook again during one. Otherwise
-          check the load balancer, proxies, DNS, and the directory behind logins.
+        - say: >
+            Latency is normal now: ${result.reason}. If it comes in waves, start this runbook again during one. Otherwise
+            check the load balancer, proxies, DNS, and the directory behind logins.
+          offer: self
         - when: problems.count > 0
           say: "Also found: ${problems.says} ${problems.helps}"
   - id: requests_before
@@ -128,16 +132,19 @@ steps:
     say: >-
       Start the runbook audit-device-failure. Do not step down or restart: the next leader may write to the same device,
       and a node that cannot write its audit log may not come back.
+    offer: audit-device-failure
     finish: stopped
   - id: leases
     title: Find the source of the leases
     when: cause == "leases"
     say: "Start the runbook lease-explosion. Do not revoke in bulk yet: each revocation is one more write."
+    offer: lease-explosion
     finish: stopped
   - id: key_service
     title: Fix the KMS
     when: cause == "kms"
     say: "Start the runbook kms-unavailable. Do not restart any node: it needs the KMS to start, but not to keep running."
+    offer: kms-unavailable
     finish: stopped
 
   - id: noisy_client
@@ -170,6 +177,7 @@ steps:
               Until then every address, healthy clients included, gets 429 above ${measured.mount_limit} requests/s on
               `${measured.client_mount}`. The next step removes that quota.
           - else: It is not rate limited.
+        secrets: true
         help: >-
           Look for ${measured.client}: the name is the start of its `entity_id` or `client_id`. For tokens without an
           entity it is a hash of their policies, which several applications may share.
@@ -248,6 +256,7 @@ steps:
       say: >-
         Do not step down: `${again.fast_follower}` is behind or unhealthy. Fix `${again.node}`, or start this runbook
         again when the standby has caught up.
+      offer: self
   - point: before-step-down
     when: has(steps.caught_up)
   - id: step_down
@@ -267,7 +276,10 @@ steps:
     title: Measure a second time
     check: vault.latency
     expect: result.cause == "healthy"
-    otherwise: &still_slow { finish: stopped, say: Latency has not stayed normal. Start this runbook again. }
+    otherwise: &still_slow
+      finish: stopped
+      say: Latency has not stayed normal. Start this runbook again.
+      offer: self
   - id: still_well
     title: Measure a third time
     check: vault.latency
@@ -281,7 +293,7 @@ steps:
       - when: has(steps.step_down)
         say: "`${steps.still_well.node}` is active. `${again.node}` still needs fixing."
       - when: has(steps.limit) && !has(steps.unlimit)
-        say: "*The quota is still set.* To remove it: `${program} delete sys/quotas/rate-limit/high-latency`."
+        warning: "*The quota is still set.* To remove it: `${program} delete sys/quotas/rate-limit/high-latency`."
 onCancel:
   steps:
     - id: left_quota

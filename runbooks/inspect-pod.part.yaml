@@ -1,4 +1,5 @@
 # What Kubernetes knows about why a node is sealed or down.
+explicit: true
 inputs:
   node: { type: node, description: The node whose pod is read. }
 steps:

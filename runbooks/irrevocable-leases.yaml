@@ -23,6 +23,7 @@ rollback: Revoked credentials cannot be restored. A client that still used one a
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -40,15 +41,18 @@ goal:
     expect: result.leases == 0
     shows:
       yes: No irrevocable lease is left there.
-      no: &left >-
-        `${result.mount}` still has ${count(result.leases, "irrevocable lease")}: *treat these credentials as valid.*
-        Tell the backend's owner, and start this runbook again after the fix.
+      no:
+        - say: &left >-
+            `${result.mount}` still has ${count(result.leases, "irrevocable lease")}: *treat these credentials as valid.*
+            Tell the backend's owner, and start this runbook again after the fix.
+          offer: self
 steps:
-  - { id: look, phase: Check, title: Take a first look, include: first-look }
+  - { id: look, phase: Check, title: Check the cluster, include: first-look }
   - id: leaderless
     title: No leader
     when: "!leader.known"
     say: Only the active node counts and revokes leases, and there is none. Start the runbook no-leader.
+    offer: no-leader
     finish: stopped
   - id: found
     title: Which leases are irrevocable, and why?
@@ -67,6 +71,7 @@ steps:
         - &elsewhere
           when: result.elsewhere > 0
           say: "Other mounts have irrevocable leases: ${result.other_mounts}. Start this runbook for each."
+          offer: self
         - else: No mount has an irrevocable lease.
         - A new leader counts them only after loading its leases. Other namespaces were not checked.
   - id: repair
@@ -109,6 +114,8 @@ steps:
     manual: >-
       Make sure that LEASE_ID is a *full* `lease_id`: anything shorter is a prefix, and also revokes healthy leases. Your
       token needs `sudo` on `sys/leases/revoke-force/*`.
+    textFirst: true
+    secrets: true
     watch: { check: vault.irrevocable-leases, with: *mount, until: result.leases == 0 }
   - id: end
     phase: Verify
@@ -119,8 +126,9 @@ steps:
     otherwise:
       finish: stopped
       say:
-        - { when: result.leases > 0, say: *left }
+        - { when: result.leases > 0, say: *left, offer: self }
         - else: "`${result.node}` is a new leader, and may still be loading leases. Start this runbook again in a few minutes."
+          offer: self
         - *elsewhere
   - id: done
     title: Result
@@ -131,4 +139,5 @@ steps:
         say: The backend of `${found.mount}` accepted every revocation.
       - else: They were removed outside this run. If they were force-revoked, their credentials may still be valid.
       - when: steps.end.elsewhere > 0
-        say: "*Other mounts still have some:* ${steps.end.other_mounts}. Start this runbook for each."
+        warning: "*Other mounts still have some:* ${steps.end.other_mounts}. Start this runbook for each."
+        offer: self

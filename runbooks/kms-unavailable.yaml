@@ -25,6 +25,7 @@ rollback: None is needed. At most, sealwatch evicts the pod of a node that is no
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -66,7 +67,7 @@ goal:
     timeout: 90s
     shows: { yes: No node reports a KMS failure., no: the KMS was not seen to work. Do not restart any node. }
 steps:
-  - { id: look, phase: Diagnose, title: Take a first look, include: first-look }
+  - { id: look, phase: Diagnose, title: Check the cluster, include: first-look }
   - id: seal
     title: Read the seal type
     when: nodes.unsealed + nodes.sealed > 0
@@ -75,7 +76,9 @@ steps:
     onFailure: continue
     expect: result.auto_unseal
     otherwise:
-      { finish: stopped, say: "This cluster has a Shamir seal. For a sealed node, start the runbook sealed-node." }
+      finish: stopped
+      say: "This cluster has a Shamir seal. For a sealed node, start the runbook sealed-node."
+      offer: sealed-node
   - id: metric
     title: Can the active node use the KMS?
     when: leader.known
@@ -277,6 +280,8 @@ steps:
           - { when: transit && answer == "unreachable", say: A transit server may be sealed or stopped. }
           - { when: "!all_unsealed", say: "Do not restart nodes: they retry every 5 s." }
           - { elseWhen: "!leader_misses_key", say: Confirm once it encrypts and decrypts with a node's own identity. }
+        textFirst: answer == "disabled" && !has(steps.key_back)
+        secrets: transit && answer == "denied"
         commands: &fix_commands
           - { when: aws && answer == "deletion-pending", run: aws kms cancel-key-deletion --key-id KEY_ID }
           - { when: 'aws && answer in ["deletion-pending", "disabled"]', run: aws kms enable-key --key-id KEY_ID }
@@ -295,6 +300,8 @@ steps:
         title: Restore KMS access
         when: all_unsealed && leader_misses_key
         manual: *fix
+        textFirst: answer == "disabled" && !has(steps.key_back)
+        secrets: transit && answer == "denied"
         commands: *fix_commands
         help: *help
         watch: { check: vault.metric, with: *metric, until: *usable, progress: *last_test, every: 15s }
@@ -302,6 +309,8 @@ steps:
         title: Restore KMS access
         when: all_unsealed && !leader_misses_key
         manual: *fix
+        textFirst: answer == "disabled" && !has(steps.key_back)
+        secrets: transit && answer == "denied"
         commands: *fix_commands
         labels: { done: It works }
         help: *help
@@ -375,12 +384,15 @@ steps:
               - when: has(steps.budget) && !steps.budget.allows
                 say: "Your decision: ${steps.budget.why}, and this command ignores that."
               - when: has(steps.pod) && !has(steps.same)
-                say: Check the pod's age first. Do not delete a pod that was just replaced.
+                say: Check the pod's age first.
+                warning: Do not delete a pod that was just replaced.
               - {
                   when: on_kubernetes,
                   say: "Make sure that no upgrade is pending: the new pod gets the StatefulSet's image.",
                 }
-              - "`${node}` unseals itself at startup. Do not restart other nodes."
+              - "`${node}` unseals itself at startup."
+              - warning: Do not restart other nodes.
+            textFirst: on_kubernetes
             commands:
               - { when: on_kubernetes, run: "kubectl delete pod ${pod_name} -n ${steps.kube.namespace}" }
               - else: ${restartCommand(node)}
@@ -411,6 +423,7 @@ steps:
             say: >-
               `${node}` was not seen to unseal itself. Do not restart other nodes. Check its KMS access and
               `kubectl describe pod ${pod_name} -n ${steps.kube.namespace}`, then start this runbook again.
+            offer: self
             finish: stopped
   - id: end
     phase: Verify
@@ -425,6 +438,7 @@ steps:
         - elseWhen: result.non_member_names.size() > 0
           say: "Do not start ${result.non_member_names} with old data: a node that raft does not list rejoins only empty."
         - else: Not every node is unsealed. Start this runbook again when the KMS works.
+          offer: self
         - Keep every unsealed node running until then, and automatic restarts paused.
   - id: key_end
     title: Is the KMS key enabled?
@@ -437,6 +451,7 @@ steps:
       say: >-
         Do not restart any node: sealwatch does not see the key enabled. Start this runbook again, or correct `kmsKeys` if
         the nodes do not use this key.
+      offer: self
   - { id: leads, title: Wait for a leader, wait: vault.leader, until: result.known, timeout: 1m }
   - id: verify
     title: Have the nodes caught up?
@@ -454,6 +469,6 @@ steps:
     title: If the KMS was down
     say:
       - { when: has(steps.freeze), say: Resume what you paused. }
-      - Do not trust snapshots from that time. Take a new one, and check that it ends with `SHA256SUMS.sealed`.
+      - warning: Do not trust snapshots from that time. Take a new one, and check that it ends with `SHA256SUMS.sealed`.
       - { when: "!key_works", say: "Find out what changed, and give the key deletion protection and an audit alert." }
       - { elseWhen: "!all_unsealed", say: "Find out why a node was sealed: search the audit log for `sys/seal`." }

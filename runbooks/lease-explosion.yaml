@@ -26,6 +26,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -52,11 +53,12 @@ goal:
       - when: has(target) && !has(steps.source) && !has(steps.client) && (!has(steps.quota) || has(steps.clear))
         say: the count is flat for now, but the client was not stopped and no quota limits it. Check again in an hour.
 steps:
-  - { id: look, phase: Find the source, title: Take a first look, include: first-look }
+  - { id: look, phase: Find the source, title: Check the cluster, include: first-look }
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
     say: Only the active node counts and revokes leases, and there is none. Start the runbook no-leader.
+    offer: no-leader
     finish: stopped
   - { id: numbers, title: Count the leases, check: vault.leases-count }
   - id: queue
@@ -82,6 +84,7 @@ steps:
       - { when: "!culprits.complete", say: "${culprits.gap}" }
       - when: problems.critical > 0
         say: "Also found: ${problems.says} See the runbook diagnose."
+        offer: diagnose
   - id: which
     title: Is `${culprits.prefix}` the source?
     when: culprits.significant
@@ -101,6 +104,7 @@ steps:
     title: No prefix was entered
     when: "!culprits.significant && !has(steps.typed)"
     say: Nothing was changed. Find the busiest path in the audit log, then start this runbook again.
+    offer: self
     finish: stopped
   - id: target
     title: Check the prefix
@@ -116,6 +120,7 @@ steps:
     otherwise:
       finish: stopped
       say: "`${result.prefix}` is refused: ${result.why}. Start this runbook again with the prefix of one role or user."
+      offer: self
 
   - id: source
     phase: Stop it
@@ -125,6 +130,7 @@ steps:
       - { when: target.logins, say: Look for an application that logs in for every request. }
       - 2. Have its owner stop it, roll it back or scale it to zero.
       - 3. If the role has no TTL, set a short one. That affects only new leases.
+    secrets: true
     labels: { done: Client is stopped, skip: Cannot stop it now }
     ifSkipped: The client keeps creating leases. The run offers a rate limit next.
   - id: limit
@@ -214,6 +220,7 @@ steps:
       say: >-
         Irrevocable leases rose from ${at_first.irrevocable} to ${result.irrevocable}, and their credentials still work.
         Start the runbook irrevocable-leases.
+      offer: irrevocable-leases
   - id: done
     title: Follow-up
     say:
@@ -227,6 +234,7 @@ steps:
     title: The search was incomplete
     when: "!culprits.complete"
     say: ${culprits.gap} There may be another source, so start this runbook again when the count has fallen.
+    offer: self
     finish: stopped
 onCancel:
   steps:

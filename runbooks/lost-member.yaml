@@ -18,6 +18,7 @@ rollback: A removed member cannot rejoin with its old data. It joins again with 
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -31,11 +32,12 @@ goal:
       yes: "`${lost.id}` is removed."
       no: "`${lost.id}` is still a member of raft."
 steps:
-  - { id: look, phase: Check, title: Take a first look, include: first-look }
+  - { id: look, phase: Check, title: Check the cluster, include: first-look }
   - id: leaderless
     title: No leader
     when: "!steps.look.leader.known"
     say: Only a leader can remove a member, and there is none. Start the runbook no-leader.
+    offer: no-leader
     finish: stopped
   - id: members
     title: Is there a lost member that is not configured?
@@ -48,6 +50,7 @@ steps:
         - when: result.unmatched_names.size() > 0
           say: "It is not known which member of raft ${result.unmatched_names} is: set clusters[].nodes[].raftNodeId first."
         - else: Every member is a configured node, or was heard in the last 10 s. For a lost node, start the runbook lost-peer.
+          offer: lost-peer
   - id: gone
     phase: Remove
     title: Is `${lost.id}` gone for good?
@@ -67,4 +70,5 @@ steps:
       - 'Failure tolerance: ${steps.whole.margin}, with ${count(steps.whole.voters, "voter")}.'
       - when: still_lost.size() > 0
         say: "Still lost: ${still_lost}. Start this runbook again: each run removes one member."
+        offer: self
       - else: When you replace a machine, remove its member from raft as well.

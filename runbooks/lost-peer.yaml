@@ -25,6 +25,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -66,7 +67,7 @@ goal:
       yes: It is unsealed.
       no: ${inputs.node} is a voter, but sealed or down.
 steps:
-  - { id: look, phase: Check, title: Take a first look, include: first-look }
+  - { id: look, phase: Check, title: Check the cluster, include: first-look }
   - id: leaderless
     title: No leader
     when: has(leader) && !leader.known
@@ -78,7 +79,9 @@ steps:
           or only sealwatch cannot reach it.
       - when: steps.look.nodes.sealed > 0
         say: Start the runbook sealed-node for ${steps.look.nodes.sealed_nodes}.
+        offer: sealed-node
       - else: Start the runbook no-leader.
+        offer: no-leader
     finish: stopped
   - id: silent
     title: Is `${inputs.node}` down?
@@ -89,7 +92,7 @@ steps:
       finish: stopped
       say:
         - "`${inputs.node}` answers. Do not remove it."
-        - { when: result.sealed, say: "It is sealed: start the runbook sealed-node." }
+        - { when: result.sealed, say: "It is sealed: start the runbook sealed-node.", offer: sealed-node }
         - { elseWhen: problems.count > 0, say: "${problems.says} ${problems.helps}" }
         - else: If it is reported as unhealthy, check its network, disk and clock.
   - id: spared
@@ -103,12 +106,14 @@ steps:
       say: >-
         Do not remove `${inputs.node}`. ${result.forbids.remove} Check its log, disk and CPU. If its machine is broken,
         start this runbook again once it is powered off and cannot return with old data.
+      offer: self
   - id: no_raft
     title: There is nothing to remove
     when: steps.look.nodes.ha != "raft"
     say: >-
       The data is in ${steps.look.nodes.storage}, not on `${inputs.node}`. Start it again, or another machine with its
       configuration. If it returns sealed, start the runbook sealed-node.
+    offer: sealed-node
     finish: stopped
   - id: member
     title: Does raft list it?
@@ -148,6 +153,7 @@ steps:
         - { when: result.peer_is_leader, say: Raft lists it as the leader. }
         - elseWhen: result.peer_healthy || result.peer_heard
           say: The leader heard from it seconds ago, or has only just become active. In 30 s, start this runbook again.
+          offer: self
         - else: "Too few healthy voters would remain. Bring unhealthy nodes back first: ${result.unhealthy_names}."
   - { id: kube, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   - id: evidence
@@ -210,6 +216,7 @@ steps:
         say: >-
           Read its log first: a server that cannot reach its KMS exits at startup, and only looks lost. In that case
           start the runbook kms-unavailable.
+        offer: kms-unavailable
       - Confirm only if the machine or its volume is destroyed, and cannot start again with its old data.
     labels: { done: It is gone for good }
   - id: remove
@@ -276,17 +283,19 @@ steps:
             say: >-
               First give the new node the same configuration and an *empty* data directory: wipe any old raft data, on
               this node only. Then start it.
-          - { elseWhen: pod_renewed, say: A new pod starts with an empty volume. Do not restart it again. }
+          - { elseWhen: pod_renewed, say: A new pod starts with an empty volume., warning: Do not restart it again. }
           - { elseWhen: claim_by_hand, say: "Delete this one data volume claim, and then the pod." }
           - else: The old claim is deleted. Delete the pod, so that a new one starts with an empty volume.
           - when: on_kubernetes && !pod_renewed && !(has(steps.pod_now) && has(steps.claims_now))
-            say: First check the age of both, which sealwatch cannot see. Do not delete one that was just recreated.
+            say: First check the age of both, which sealwatch cannot see.
+            warning: Do not delete one that was just recreated.
           - when: pod_stranded && !pod_renewed
             say: >-
               Force the deletion *only if the pod stays Terminating and its host is powered off*. Otherwise two servers
               may run as `${inputs.node}`.
           - { when: steps.seal.auto_unseal, say: It joins and unseals by itself. }
           - else: It joins once ${count(steps.seal.threshold, "key holder has", "key holders have")} unsealed it.
+        textFirst: "!on_kubernetes || (!pod_renewed && (pod_stranded || !has(steps.pod_now) || !has(steps.claims_now)))"
         commands:
           - when: claim_by_hand
             run: kubectl delete pvc ${steps.?claims.?data_name.orValue("DATA_CLAIM")} -n ${in_namespace} --wait=false
@@ -329,13 +338,13 @@ steps:
     title: What comes next
     say:
       - "${steps.whole.healthy_voters} of ${steps.whole.voters} voters are healthy. Failure tolerance: ${steps.whole.margin}."
-      - { when: steps.whole.margin < 1, say: "*One more failure takes ${inputs.cluster} down.*" }
+      - { when: steps.whole.margin < 1, warning: "*One more failure takes ${inputs.cluster} down.*" }
       - when: has(steps.caught_up)
         say: "`${steps.caught_up.id}` is the replacement. If its address is new, update sealwatch's configuration."
       - elseWhen: vacant && on_kubernetes
         say: A replacement needs a new, empty volume claim and then a new pod. It joins through `retry_join`.
       - elseWhen: vacant
-        say: A replacement needs the same configuration and an *empty* data directory. It joins through `retry_join`.
+        warning: A replacement needs the same configuration and an *empty* data directory. It joins through `retry_join`.
       - when: vacant && !steps.seal.auto_unseal
         say: It also needs the key holders.
-      - { when: has(steps.removed), say: Do not let the old machine start with its raft data. }
+      - { when: has(steps.removed), warning: Do not let the old machine start with its raft data. }

@@ -1,4 +1,5 @@
 # People save a snapshot themselves, where sealwatch has no destination for it.
+explicit: true
 inputs:
   name: { type: string, pattern: ".*", description: The file's name. }
 steps:
@@ -8,6 +9,7 @@ steps:
     manual: >-
       Run this with your own token. It must end without an error: sealwatch does not see the file. Keep a copy off the
       nodes.
+    secrets: true
     commands:
       - ${program} operator raft snapshot save -address=${steps.snapshot_source.address} ${inputs.name}
     help: "`sealwatch snapshot inspect ${inputs.name}` verifies the file. To restore it with a runbook, put it in a backup destination."

@@ -1,4 +1,5 @@
 # The key holders unseal one node during a seal migration, with `-migrate` if the node waits for that.
+explicit: true
 inputs:
   node: { type: node, description: A sealed node with the new configuration. }
   to: { type: enum, options: [auto-unseal, shamir] }

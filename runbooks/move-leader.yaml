@@ -13,6 +13,7 @@ rollback: None is needed. The node stays a standby, and may win a later election
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
+explicit: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   node: { type: node, label: vault_node, description: The node that should not be active. }
@@ -24,8 +25,10 @@ goal:
       no:
         - when: "!result.known"
           say: ${inputs.cluster} has no leader. Start the runbook no-leader.
+          offer: no-leader
         - elseWhen: has(steps.step_down)
           say: "`${inputs.node}` stepped down, and won the election again. Start this runbook again."
+          offer: self
         - else: "`${inputs.node}` is still the active node."
 steps:
   - id: leader

@@ -43,10 +43,12 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 90d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-  leader_sick: { type: bool, default: false, description: Yes if the active node's host is unhealthy. }
+  leader_sick:
+    { type: bool, default: false, title: Unhealthy leader, description: Yes if the active node's host is unhealthy. }
 names:
   problems: steps.look.problems
   nodes: steps.look.nodes
@@ -93,7 +95,7 @@ goal:
         - when: has(steps.stop)
           say: &old_data "*Do not start ${lost} with the old data* while a survivor has the data of a peers.json recovery. Removed nodes only rejoin empty."
 steps:
-  - { id: look, phase: Diagnose, title: Take a first look, include: first-look }
+  - { id: look, phase: Diagnose, title: Check the cluster, include: first-look }
   - id: deliberate
     title: Sealed on purpose
     when: has(problems) && problems.on_purpose != "" && has(steps.look.leader) && !steps.look.leader.known
@@ -114,6 +116,7 @@ steps:
         say: >-
           Check the mounts: usually the volumes are the wrong ones. If every data directory is gone, wake the cluster's
           owner and start the runbook rebuild-from-snapshot. Everything since the snapshot is then lost.
+        offer: rebuild-from-snapshot
       - else: Check that the `storage` stanza points at the right data. If the data is gone, wake the cluster's owner.
     finish: stopped
   - id: sealed
@@ -125,9 +128,10 @@ steps:
       - elseWhen: nodes.recovery == "unseal"
         say: No data is lost. A leader needs ${count(nodes.quorum - nodes.unsealed_voters, "more unsealed node")}.
       - else: It is unknown which nodes can lead, so the sealed ones may be enough.
-      - Start the runbook sealed-node for ${nodes.sealed_voter_names}.
+      - { say: "Start the runbook sealed-node for ${nodes.sealed_voter_names}.", offer: sealed-node }
       - when: nodes.recovery != "unseal"
         say: If there is still no leader then, start this runbook again.
+        offer: self
     finish: stopped
   - id: cause
     title: Fix the cause
@@ -154,6 +158,7 @@ steps:
     otherwise:
       finish: stopped
       say: "`${result.node}` has only just become active. If it does not stay active, start this runbook again."
+      offer: self
   - id: over
     title: Is the leader lost again?
     when: has(steps.mended)
@@ -177,7 +182,8 @@ steps:
           Start one of ${nodes.lost_voter_names}: one node is enough. The data is in the storage (${nodes.storage}), so
           check that first if a node does not start.
       - else: Check the hosts of ${nodes.lost_voter_names}, and start the servers that are down. Do not touch their data.
-      - If they are running, check sealwatch's own network. For a node that returns sealed, start the runbook sealed-node.
+      - say: If they are running, check sealwatch's own network. For a node that returns sealed, start the runbook sealed-node.
+        offer: sealed-node
     finish: stopped
   - { id: kube, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   - { id: alive, title: Which nodes are left?, when: leaderless && !nodes.majority, check: vault.survivors }
@@ -218,7 +224,7 @@ steps:
             say: Then the key holders unseal each node.
           - when: shamir && closed.size() > 3
             say: The addresses are ${closed.map(node, node.address)}.
-          - Do not restart or wipe ${survivors}.
+          - warning: Do not restart or wipe ${survivors}.
         commands:
           - { when: kube.configured, run: "kubectl get pods -n ${kube.namespace}" }
           - else: ${startCommand(lost)}
@@ -267,6 +273,7 @@ steps:
         say: >-
           It is unknown which nodes vote, so ${survivors} may be enough once it is unsealed. Start the runbook
           sealed-node. If there is still no leader then, start this runbook again.
+        offer: [sealed-node, self]
         finish: stopped
       - point: before-recovery
       - id: copies
@@ -279,6 +286,7 @@ steps:
             say: The highest index is ${steps.alive.newest_index}, on ${steps.alive.newest_names}.
           - else: Sealed nodes do not report their index.
           - RAFT_PATH is `path` in `storage "raft"`.
+        textFirst: true
         commands:
           - ${program} status -address=NODE_ADDRESS
           - tar -C RAFT_PATH -czpf /OTHER_DISK/NODE_NAME-raft.tar.gz .
@@ -296,9 +304,10 @@ steps:
             for good. The only way back is your copies, on all survivors, before anything new is written.
         manual:
           - Stop the server on every survivor.
-          - "Do not let ${lost} ever start with the old data: you would have two clusters with one identity."
+          - warning: "Do not let ${lost} ever start with the old data: you would have two clusters with one identity."
           - when: kube.configured
             say: Make sure that `podManagementPolicy` is `Parallel`, or a survivor cannot start behind a lost pod.
+        textFirst: kube.configured
         commands:
           - when: kube.configured
             run: >-
@@ -341,6 +350,7 @@ steps:
           - { when: shamir, say: "Then start each survivor, and have the key holders unseal it." }
           - else: Then start each survivor.
           - If its log says "not part of stable configuration", an ID or address is wrong. Write the file again and restart.
+        textFirst: true
         commands:
           - when: kube.configured
             run: kubectl scale statefulset -n ${kube.namespace} ${kube.stateful_set} --replicas=${replicas}
@@ -350,7 +360,7 @@ steps:
           - elseWhen: shamir && has(steps.seal) && survivors.size() == 1
             run: ${program} operator unseal -address=${steps.seal.address}
           - { elseWhen: shamir, run: "${program} operator unseal -address=NODE_ADDRESS" }
-        help: Each node reads the file once and deletes it. A leader needs a majority of the nodes in the file unsealed.
+        help: Each node reads the file once and deletes it. A leader needs a quorum of the nodes in the file unsealed.
         rollback: *restore_copy
         watch:
           check: vault.stability
@@ -431,9 +441,12 @@ steps:
             - Look for the cause in the previous leader's log.
             - when: result.disagreeing_names.size() > 0
               say: Check the network of ${result.disagreeing_names}, where it is not known as the leader.
-            - { when: sealed_members.size() > 0, say: "Start the runbook sealed-node for ${sealed_members}." }
+            - when: sealed_members.size() > 0
+              say: "Start the runbook sealed-node for ${sealed_members}."
+              offer: sealed-node
             - when: down_members.size() > 0
               say: Bring back ${down_members} (unreachable), or start the runbook lost-peer.
+              offer: lost-peer
             - &non_members
               when: nodes.non_member_names.size() > 0
               say: "Do not start ${nodes.non_member_names} with old data: a node that raft does not list rejoins only empty."
@@ -505,23 +518,25 @@ steps:
     title: What comes next
     say:
       - when: has(steps.peers)
-        say: "*Never start ${lost} with the old data:* that loses all writes since the recovery. Removed nodes only rejoin empty."
+        warning: "*Never start ${lost} with the old data:* that loses all writes since the recovery. Removed nodes only rejoin empty."
       - elseWhen: has(steps.stop)
-        say: *old_data
+        warning: *old_data
       - { when: has(steps.members), say: "Failure tolerance: ${steps.members.margin}." }
       - elseWhen: on_raft
         say: "Not every voter is known to be healthy: check `${program} operator raft autopilot state`."
       - else: Not every node is known to be healthy.
       - when: still_sealed.size() > 0
         say: "Still sealed: ${still_sealed}. Start the runbook sealed-node."
+        offer: sealed-node
       - when: has(steps.peers)
-        say: >-
+        warning: >-
           Take a snapshot now. Tell users that the last writes may be lost, and unconfirmed ones may appear. Then add new
           nodes with the same configuration and an *empty* data directory, each after the last is a healthy voter.
       - elseWhen: still_down.size() > 0
         say: Bring back ${still_down} (unreachable), or start the runbook lost-peer.
+        offer: lost-peer
       - *non_members
       - Record the cause, and what would have shown it earlier.
 onCancel:
   steps:
-    - { id: removed, title: The lost nodes, when: has(steps.stop), say: *old_data }
+    - { id: removed, title: The lost nodes, when: has(steps.stop), say: *old_data, warning: true }

@@ -22,6 +22,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 365d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -61,7 +62,7 @@ goal:
           say: "still sealed: ${result.sealed_nodes}."
         - else: only ${result.unsealed} of ${result.expected} nodes are unsealed.
 steps:
-  - { id: look, phase: Check, title: Take a first look, include: first-look }
+  - { id: look, phase: Check, title: Check the cluster, include: first-look }
   - id: lost
     title: Is every node without data?
     check: vault.cluster-nodes
@@ -74,12 +75,15 @@ steps:
           say: >-
             `${steps.look.leader.node}` is active, so the cluster is not lost. To replace a node, start the runbook
             lost-peer. For anything else, start the runbook diagnose.
+          offer: [lost-peer, diagnose]
         - elseWhen: result.recovery in ["none", "unseal"] && result.sealed > 0
           say: Enough nodes have their data. Start the runbook sealed-node for ${result.sealed_nodes}.
+          offer: sealed-node
         - elseWhen: result.unsealed + result.sealed + result.removed > 0
           say: >
             The data on ${result.unsealed_nodes + result.sealed_nodes + result.removed_nodes} is probably newer than any
             snapshot, and one such node is enough. Start the runbook no-leader.
+          offer: no-leader
         - else: What answers at ${result.unknown_nodes} is another cluster, or not a node. `sealwatch status` says which.
         - when: "!(is_led && result.majority)"
           say: If that data is beyond repair or from an earlier attempt, a rebuild can begin once those nodes are stopped.
@@ -95,15 +99,17 @@ steps:
         say: "*Unreachable is not lost:* check ${nodes.unreachable_nodes} on the hosts. Only sealwatch may be disconnected."
       - when: nodes.uninitialized > 0
         say: "${nodes.uninitialized_nodes} started empty: check whether the wrong volume is mounted."
-      - |
-        One old data directory, even a copy, loses almost nothing and is worth hours of trying: start its node, and use the runbook no-leader.
-        Go on only if none can be recovered, and no old node can start by itself. Do not delete old disks.
-        Then type: the old data is gone
+      - say: |
+          One old data directory, even a copy, loses almost nothing and is worth hours of trying: start its node, and use the runbook no-leader.
+          Go on only if none can be recovered, and no old node can start by itself. Do not delete old disks.
+          Then type: the old data is gone
+        offer: no-leader
     answer: { type: string, pattern: "the old data is gone" }
   - id: not_gone
     title: The loss was not confirmed
     when: "!has(steps.lost) || !has(steps.gone)"
     say: A step was skipped, so the old data may still exist. Nothing was changed. Start the runbook no-leader.
+    offer: no-leader
     finish: stopped
   - { id: known, title: Is the cluster ID known?, check: vault.identity }
   - id: snapshot
@@ -119,17 +125,18 @@ steps:
         - when: result.found
           say: "`${result.key}` in ${result.place} is intact: ${result.bytes} bytes, raft index ${result.index}."
         - else: No intact snapshot was found.
-        - { when: result.passed_over.size() > 0, say: '*Skipped:* ${result.passed_over.join("; ")}.' }
-        - { when: result.unread.size() > 0, say: '*Could not be read:* ${result.unread.join("; ")}.' }
+        - { when: result.passed_over.size() > 0, warning: '*Skipped:* ${result.passed_over.join("; ")}.' }
+        - { when: result.unread.size() > 0, warning: '*Could not be read:* ${result.unread.join("; ")}.' }
     otherwise:
       finish: stopped
       say:
         - { when: result.unread.size() > 0, say: A good snapshot may be among what could not be read. Fix that first. }
         - when: inputs.snapshot != ""
           say: Check the name `${inputs.snapshot}`, or leave it out to get the last good one.
-        - >-
-          If you have a snapshot elsewhere, or an encrypted one, put it as a plain `.snap` file into a destination of
-          `clusters[].backups`. Then start this runbook again. Nothing was changed.
+        - say: >-
+            If you have a snapshot elsewhere, or an encrypted one, put it as a plain `.snap` file into a destination of
+            `clusters[].backups`. Then start this runbook again. Nothing was changed.
+          offer: self
   - id: pin
     title: Tell sealwatch the cluster ID
     when: "!steps.known.known"
@@ -140,6 +147,8 @@ steps:
           First find `cluster_id` in your monitoring or an old `status` output, and set it as `clusterId` in sealwatch's
           configuration. The rebuild also works without it.
       - Then reload sealwatch. The ID keeps its token away from the temporary cluster, and proves that the old one is back.
+    textFirst: true
+    secrets: true
     commands: [systemctl reload sealwatch]
     labels: { skip: Continue without the ID }
     ifSkipped: sealwatch may then send its token to the temporary cluster, and has less proof that the old one is back.
@@ -170,14 +179,16 @@ steps:
       - 3. Every external plugin of that time, for `plugin_directory`. Without one, a node may never become active.
       - 4. The audit devices' directories and sockets, writable at their old paths. Without them, requests fail.
       - 5. The nodes' configuration and TLS certificates, for the same addresses.
+    secrets: true
     labels: { done: We have all of it }
   - id: loss
     title: What will be lost
     say:
       - when: snapshot.time != ""
-        say: >-
+        warning: >-
           *Everything since ${then} is lost.* That was ${formatDuration(age(snapshot.time))} ago.
       - else: "*Everything since the snapshot is lost.* It does not say when it was taken."
+        warning: true
       - when: snapshot.served_index > snapshot.index
         say: >-
           The cluster was last seen up at ${snapshot.served_time}, so at least
@@ -189,7 +200,7 @@ steps:
       - "- Newer credentials stay valid in databases and clouds, and nothing revokes them."
       - "- Leases that have expired since then are revoked, also in databases and clouds."
       - when: snapshot.unread.size() > 0
-        say: "- *A newer snapshot may exist* among what could not be read. If you can fix that, abort."
+        warning: "- *A newer snapshot may exist* among what could not be read. If you can fix that, abort."
   - id: accept
     title: Does the cluster's owner accept this loss?
     ask: "Have a second person read what will be lost, then type: everything since the snapshot is lost"
@@ -198,6 +209,7 @@ steps:
     title: The loss was not accepted
     when: "!has(steps.accept)"
     say: The question was skipped, so nothing was changed. To rebuild, start this runbook again and type the answer.
+    offer: self
     finish: stopped
   - id: fetch
     title: Fetch the snapshot
@@ -237,11 +249,13 @@ steps:
       Stop every node, and put back what you moved aside on `${inputs.node}`. That loses all writes since the restore.
       The snapshot is only read.
     manual:
-      - First move aside whatever is left in the raft directory of `${inputs.node}`. *Do not delete it.*
+      - First move aside whatever is left in the raft directory of `${inputs.node}`.
+      - warning: "*Do not delete it.*"
       - Give it an empty directory, the binary, plugins, audit paths and the old configuration.
       - Block applications from it until this run ends. Then start it, and no other node.
       - when: kube.configured
         say: This starts only the pod ${kube.stateful_set}-0. If that is another node, abort and restore into that one.
+    textFirst: true
     commands:
       - when: kube.configured
         run: >-
@@ -266,7 +280,9 @@ steps:
           say: >-
             *Do not initialize any node.* There is data on ${not_empty}. An old node that has come back loses less than
             the snapshot: start the runbook no-leader.
-        - A rebuild needs `${inputs.node}` running empty, and no other node running. Then start this runbook again.
+          offer: no-leader
+        - say: A rebuild needs `${inputs.node}` running empty, and no other node running. Then start this runbook again.
+          offer: self
   - { id: seal, title: Read the seal type, check: vault.seal-status, with: { node: "${inputs.node}" } }
   - id: throw_away
     title: Initialize `${inputs.node}` as a temporary cluster
@@ -277,7 +293,8 @@ steps:
       - { when: unseals_itself, say: It unseals by itself. }
       - else: Unseal it yourself, with the one temporary key share that `init` prints.
       - Keep the output of `init` in your terminal. It is useless after the restore.
-      - Do not change `clusterId` if sealwatch reports this node as foreign until then.
+      - warning: Do not change `clusterId` if sealwatch reports this node as foreign until then.
+    secrets: true
     commands:
       - when: unseals_itself
         run: ${program} operator init -address=${address} -recovery-shares=1 -recovery-threshold=1
@@ -296,6 +313,7 @@ steps:
       - Enter the temporary root token at the prompt. `-force` is needed because the snapshot has other keys.
       - { when: "!unseals_itself", say: The node then seals itself. }
       - "*Do not restart the node* until this step ends: the command returns before the restore is done."
+    secrets: true
     help: If a large upload fails, raise `max_request_duration` of the listener, and try again.
     commands:
       - unset VAULT_TOKEN BAO_TOKEN
@@ -315,10 +333,11 @@ steps:
     when: has(steps.restore)
     remedy: { kind: stop, node: "${inputs.node}", outage: true }
     manual:
-      - Do not touch its data.
+      - warning: Do not touch its data.
       - when: unseals_itself
         say: It looks healthy, but still uses the temporary cluster's raft certificate, so other nodes may fail to join.
       - else: Until it has restarted, it asks for one key share and rejects the right ones.
+    secrets: true
     commands:
       - { when: kube.configured, run: "kubectl delete pod ${kube.stateful_set}-0 -n ${kube.namespace}" }
       - else: ${stopCommand(inputs.node)}
@@ -331,9 +350,9 @@ steps:
     remedy: { kind: unseal, node: "${inputs.node}", outage: true }
     manual:
       - { when: unseals_itself, say: Once it runs it unseals by itself. }
-      - else: >-
-          Once it runs, the holders of the *original* key shares unseal it. Do not enter the temporary share: the last
-          share then fails with `invalid key`, and all must be entered again.
+      - else: Once it runs, the holders of the *original* key shares unseal it.
+        warning: >-
+          Do not enter the temporary share: the last share then fails with `invalid key`, and all must be entered again.
     commands:
       - { when: kube.configured, run: "kubectl get pods -n ${kube.namespace}" }
       - else: ${startCommand(inputs.node)}
@@ -383,6 +402,7 @@ steps:
         - else: >-
             *This is not the cluster that `${snapshot.key}` should bring back.* No snapshot was restored, or the wrong
             one. Keep applications blocked. Once `${inputs.node}` is stopped, start this runbook again.
+          offer: self
   # The first step that sends a token. Vault answers this request only after an audit device has logged it.
   - id: audit
     title: Can it write its audit log?
@@ -403,7 +423,9 @@ steps:
       - >-
         2. *Tokens, secret IDs, users and rights that were revoked since then work again.* Revoke them again, above all
         after a leak. The audit log lists them.
+    secrets: true
     labels: { done: The data is right }
+    textFirst: true
     commands:
       - ${program} audit list -address=${address}
       - ${program} secrets list -address=${address}
@@ -417,7 +439,8 @@ steps:
       - { when: kube.configured, say: Then scale up. }
       - else: Then start them one at a time.
       - { when: "!unseals_itself", say: Unseal each at its own address with the original key shares. }
-      - Do not start a node on old data, and do not run `init`.
+      - warning: Do not start a node on old data, and do not run `init`.
+    textFirst: true
     commands:
       - when: kube.configured
         run: kubectl scale statefulset ${kube.stateful_set} -n ${kube.namespace} --replicas=${all_nodes}

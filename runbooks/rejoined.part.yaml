@@ -1,4 +1,5 @@
 # Waits until a node is unsealed, the cluster has a leader, and the node is a member that has caught up.
+explicit: true
 inputs:
   node: { type: node, description: The node that returns. }
 names:
@@ -28,7 +29,7 @@ steps:
         - "Not fixed: there is no leader. ${after.unsealed_voters} unsealed, ${after.quorum} needed."
         - when: after.sealed > 0
           say: "Still sealed: ${after.sealed_nodes}."
-        - Do not wipe any node. Start the runbook no-leader.
+        - { say: Do not wipe any node. Start the runbook no-leader., offer: no-leader }
   - id: listed
     title: Is it a raft member?
     when: after.ha != "lock"

@@ -15,6 +15,7 @@ departs: >-
 rollback: >-
   The runbook emergency-seal closes the cluster again. Owners of revoked tokens must log in again. A keyring rotation
   cannot be undone, and does no harm.
+explicit: true
 foldChecks: true
 owner: the maintainers of sealwatch
 reviewed: 2026-12-28
@@ -82,6 +83,7 @@ goal:
       - { when: result.blind_spot != "", say: "${result.blind_spot} Run `${program} status` on each host." }
       - when: (skipped.size() > 0 || result.blind_spot != "") && still_suspended
         say: &suspended "*Still suspended: ${steps.healers.stopped}.* Resume it yourself, or start this runbook again."
+        offer: self
   - check: vault.leader
     expect: result.known
     shows: { yes: "`${result.node}` is active.", no: "${inputs.cluster} has no leader." }
@@ -93,6 +95,7 @@ steps:
     manual:
       - when: nodes.unsealed > 0
         say: "*Already unsealed: ${nodes.unsealed_nodes}.* Be quick, or start the runbook emergency-seal."
+        offer: emergency-seal
       - else: "Do not unseal until you know:"
       - |
         - How did they get in, and is that closed?
@@ -102,6 +105,7 @@ steps:
         - Could they reach key shares or storage?
 
         Then press "End the watch" in the emergency seal's run, which holds the lock.
+    secrets: true
     commands:
       - sealwatch audit-log search --file AUDIT_LOG --paths
     help: Note the attacker's accessors. The run lists and revokes their tokens once a node is active.
@@ -133,6 +137,8 @@ steps:
         say: sealwatch needs the load balancer `${nodes.balancer}`, so restrict that in the same way.
       - Leave automatic restarts off.
       - { when: at_zero, say: Enable the KMS key if it was disabled. }
+    textFirst: true
+    secrets: true
     commands:
       - { when: k8s.configured, run: "kubectl get services,networkpolicies -n ${k8s.namespace}" }
       # No other table can accept what this one drops. Its priority is before the NAT of a container's published port.
@@ -265,15 +271,15 @@ steps:
           - when: k8s.configured && !has(steps.seal)
             say: &pod_down "`${node}` is unreachable. Kubernetes restarts it by itself; `describe` shows what prevents that."
           - { elseWhen: "!has(steps.seal)", say: &down "`${node}` is unreachable. Start only this node." }
-          - {
-              elseWhen: is_new_pod,
-              say: &new_pod "`${node}` has a new pod, which unseals itself. Do not restart it again.",
-            }
+          - elseWhen: is_new_pod
+            say: &new_pod "`${node}` has a new pod, which unseals itself."
+            warning: &once Do not restart it again.
           - else: &restart "Restart only `${node}`: it auto-unseals when it starts. Recovery keys do not unseal it."
           - {
               when: "!has(steps.seal)",
               say: &then_shares "With a Shamir seal, the key holders then run the last command.",
             }
+        textFirst: true
         commands:
           - { when: "!k8s.configured", run: "${restartCommand(node)}" }
           - { elseWhen: "is_new_pod || !has(steps.seal)", run: "kubectl describe pod -n ${k8s.namespace} ${pod_name}" }
@@ -338,6 +344,7 @@ steps:
         - wrapping tokens and AppRole secret IDs
       - when: product == "vault"
         say: "- external JWTs (Enterprise 2): set `enabled=false` on the issuer's profile in `sys/config/oauth-resource-server`"
+    secrets: true
     commands:
       - ${program} token revoke -address=${leader.address} -accessor ACCESSOR
       - ${program} policy list -address=${leader.address}
@@ -381,7 +388,7 @@ steps:
         manual:
           - { when: "k8s.configured && !has(steps.its_seal)", say: *pod_down }
           - { elseWhen: "!has(steps.its_seal)", say: *down }
-          - { elseWhen: steps.its_seal.auto_unseal && its_pod_is_new, say: *new_pod }
+          - { elseWhen: steps.its_seal.auto_unseal && its_pod_is_new, say: *new_pod, warning: *once }
           - { elseWhen: steps.its_seal.auto_unseal, say: *restart }
           - else: >-
               ${steps.its_seal.threshold} of the ${steps.its_seal.shares} key holders each run this for `${node}`, and
@@ -443,6 +450,8 @@ steps:
         6. Re-enable the audit devices for new HMAC keys only after your search: old hashes stop matching.
       - when: has(steps.keyring)
         say: 7. If they had key shares or the KMS as well as the storage, treat every secret as read.
+    textFirst: true
+    secrets: true
     commands:
       - ${program} write -address=${leader.address} -force database/rotate-root/NAME
       - >-
@@ -477,11 +486,14 @@ steps:
       finish: stopped
       say:
         - ${result.unsealed} of ${result.expected} nodes are unsealed, so failure tolerance is reduced.
-        - { when: result.sealed > 0, say: "For ${result.sealed_nodes}, start the runbook sealed-node." }
+        - when: result.sealed > 0
+          say: "For ${result.sealed_nodes}, start the runbook sealed-node."
+          offer: sealed-node
         - { when: result.unreachable > 0, say: "Unreachable: ${result.unreachable_nodes}." }
         - { when: has(set) && result.expected < wanted, say: 'The StatefulSet should have ${count(wanted, "pod")}.' }
         - when: k8s.configured
           say: Self-healing that sealwatch stopped stays off. Start this runbook again when every node is unsealed.
+          offer: self
   # Last, because Argo CD and Flux also undo the change of a Service that keeps clients out.
   - { id: healers, title: Check self-healing, when: k8s.configured, check: kubernetes.self-healing }
   - id: restore_healers
@@ -495,8 +507,8 @@ steps:
       - Take a snapshot. Keep the audit logs and earlier snapshots as evidence. Record who decided and changed what, and when.
       - *nothing_revoked
       - when: rotation_unanswered && steps.proof.expected > 1
-        say: Do not move the leadership to a standby whose restart you skipped, because it may lack the new key.
-      - { when: still_suspended, say: *suspended }
+        warning: Do not move the leadership to a standby whose restart you skipped, because it may lack the new key.
+      - { when: still_suspended, warning: *suspended, offer: self }
       - elseWhen: k8s.configured && !has(steps.healers)
         say: Self-healing may still be off. Check Argo CD, Flux or the operator.
 onCancel:
@@ -510,6 +522,7 @@ onCancel:
           say: >-
             Unsealed: ${result.open_nodes}. Stolen tokens work there unless they were revoked. To close the cluster
             again, start the runbook emergency-seal.
+          offer: emergency-seal
         - { elseWhen: result.blind_spot != "", say: "${result.blind_spot}" }
         - else: No node reports unsealed.
         - when: has(steps.scale_up) && !result.open

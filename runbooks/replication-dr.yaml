@@ -29,6 +29,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -51,6 +52,7 @@ steps:
     say: >-
       Start the runbook no-leader. If `${inputs.cluster}` is permanently lost, run `replication-dr` on *its DR
       secondary* (Vault Enterprise). A lost cluster that has none needs `rebuild-from-snapshot`.
+    offer: no-leader
     finish: stopped
   - id: status
     title: Does this cluster replicate?
@@ -62,14 +64,18 @@ steps:
       say:
         - when: "!result.enterprise"
           say: "There is no secondary: this is not Vault Enterprise. Replace a lost cluster with the runbook rebuild-from-snapshot."
+          offer: rebuild-from-snapshot
         - elseWhen: result.mode == "disabled"
           say: Check the replication type. Replace a lost cluster that has no DR secondary with the runbook rebuild-from-snapshot.
+          offer: rebuild-from-snapshot
         - else: Replication is still being set up. Start this runbook again in a few minutes.
+          offer: self
   - id: untried
     title: Before you begin
     say: >-
       *This runbook is untested on a real Vault Enterprise.* Compare each step with HashiCorp's documentation for your
       version. sealwatch sees only `${inputs.cluster}`, not the other side.
+    warning: true
   - id: primary
     title: Is the primary lost?
     when: status.mode == "secondary" && !status.connected
@@ -164,6 +170,7 @@ steps:
         say: >-
           Do not promote until the loss is accepted and the old primary is fenced. Then start this runbook again.
           `${inputs.cluster}` stays a secondary, and serves no client.
+        offer: self
         finish: stopped
       - id: operation
         title: Get a DR operation token
@@ -191,10 +198,12 @@ steps:
           say: >-
             *Do not promote: the primary has been heard again*, so it is running and not fenced. Delete the DR operation
             token, which never expires (`sys/replication/dr/secondary/operation-token/delete`), and start this runbook again.
+          offer: self
         steps:
           - id: promote
             title: Promote `${inputs.cluster}`
             manual: "This cannot be undone. Expect a short pause. Do not add `force` if Vault refuses: that overrides its checks against data loss."
+            secrets: true
             commands:
               - printf %s "$DR_TOKEN" | vault write -address=${status.address} sys/replication/dr/secondary/promote dr_operation_token=-
             watch:
@@ -204,13 +213,18 @@ steps:
         check: vault.replication
         with: *kind
         expect: result.mode == "primary"
-        otherwise: { finish: stopped, say: It was not promoted. Do not move clients here. Start this runbook again. }
+        otherwise:
+          finish: stopped
+          say: It was not promoted. Do not move clients here. Start this runbook again.
+          offer: self
       - id: clients
         title: Move the clients to `${inputs.cluster}`
         manual: |-
           1. Point the load balancer or DNS name here. Replicated tokens and leases still work.
           2. Log in as on the old primary. Give sealwatch a login, and move the backups here.
           3. Only if you generated the DR operation token from key shares, revoke it:
+        textFirst: true
+        secrets: true
         commands:
           - printf %s "$DR_TOKEN" | vault write -address=${steps.promoted.address} auth/token/revoke token=-
         labels: { done: A client has read a secret }
@@ -230,6 +244,7 @@ steps:
         manual: >-
           First log in to the old primary. OLD_PRIMARY is *its active node's own address*. Do not use the name that
           clients use: it points here now. The snapshot keeps the unreplicated data, which the next step discards.
+        textFirst: true
         commands:
           - vault operator raft snapshot save -address=OLD_PRIMARY old-primary.snap
           - vault write -address=OLD_PRIMARY -f sys/replication/dr/primary/demote
@@ -241,6 +256,8 @@ steps:
         manual: |-
           *This discards its unreplicated data for good. Do not run it without the snapshot.*
           Log in to `${inputs.cluster}`. Set `DR_TOKEN` to a DR operation token *of the old primary*: your batch token, or one from `vault operator generate-root -dr-token` there. The last command is only for a generated token, which never expires.
+        textFirst: true
+        secrets: true
         commands:
           - ACTIVATION=$(vault write -address=${status.address} -field=wrapping_token sys/replication/dr/primary/secondary-token id=old-primary)
           - >-
@@ -263,6 +280,7 @@ steps:
         - else: Replication does not work yet, so a failover would lose data.
         - when: lost
           say: Keep the old primary fenced. When it runs again, start this runbook for `${inputs.cluster}` to demote it.
+          offer: self
         - &aftermath
           when: lost
           say: >-

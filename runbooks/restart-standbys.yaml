@@ -8,6 +8,7 @@ verify: Every standby is unsealed and has caught up. sealwatch takes your word f
 escalate: If a node does not come back, do not restart another. Page the owner of the cluster.
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -17,14 +18,18 @@ goal:
     shows: { yes: Every node is unsealed., no: "only ${result.unsealed} of ${result.expected} nodes are unsealed." }
   - check: vault.leader
     expect: result.known
-    shows: { yes: "`${result.node}` is active.", no: there is no leader. Start the runbook no-leader. }
+    shows:
+      {
+        yes: "`${result.node}` is active.",
+        no: [{ say: there is no leader. Start the runbook no-leader., offer: no-leader }],
+      }
 steps:
   - id: nodes
     phase: Check
     title: Is every node unsealed?
     check: vault.cluster-nodes
     expect: result.unsealed == result.expected
-    otherwise: { finish: stopped, say: Do not restart a node yet. Start the runbook diagnose. }
+    otherwise: { finish: stopped, say: Do not restart a node yet. Start the runbook diagnose., offer: diagnose }
   - { id: leader, title: Which node is active?, check: vault.leader }
   - { id: kube, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   - id: each
@@ -37,6 +42,7 @@ steps:
       check: vault.leader
       when: "!result.known || result.node != steps.leader.node"
       say: The leader has changed or is gone. Do not restart another node. Start the runbook diagnose.
+      offer: diagnose
     steps:
       - { id: seal, title: "Read the seal of `${node}`", check: vault.seal-status, with: &node { node: "${node}" } }
       - { id: pod, title: "Which pod runs `${node}`?", when: steps.kube.reads, check: kubernetes.pod, with: *node }
@@ -49,6 +55,7 @@ steps:
             say: It comes back sealed, so have ${count(steps.seal.threshold, "key holder")} ready before you run this.
           - when: steps.kube.configured
             say: "Make sure that no upgrade is pending: the new pod gets the StatefulSet's current image."
+        textFirst: true
         commands:
           - when: steps.kube.configured
             run: kubectl delete pod ${steps.?pod.?name.orValue(node)} -n ${steps.kube.namespace}

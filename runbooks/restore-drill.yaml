@@ -17,6 +17,7 @@ departs: >-
   have expired since the snapshot, and so deletes database users that production has renewed and still needs.
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -39,12 +40,13 @@ steps:
           say: "`${result.key}` of ${result.time} is intact: ${result.bytes} bytes, raft index ${result.index}."
         - else: No intact snapshot was found in `${inputs.destination}`.
         - when: size(result.passed_over) > 0
-          say: "*The newest files are unusable:* ${result.passed_over}."
+          warning: "*The newest files are unusable:* ${result.passed_over}."
         - when: size(result.unread) > 0
-          say: "*Unreadable, and perhaps newer:* ${result.unread}."
+          warning: "*Unreadable, and perhaps newer:* ${result.unread}."
     otherwise:
       finish: stopped
       say: Run `sealwatch snapshot save` today. Then fix the job or the read permission with the runbook stale-backup.
+      offer: stale-backup
   - id: before
     title: Can a drill run here?
     check: backup.last-drill
@@ -58,7 +60,7 @@ steps:
     title: What unseals the copy
     say:
       - when: steps.whole.seal == "shamir"
-        say: >-
+        warning: >-
           The copy needs ${count(steps.whole.threshold, "key share")} from the time of the snapshot. Call the key
           holders *before* you approve. The run will show the command that takes the shares, ${steps.before.place}. Do
           not paste a share here.
@@ -82,6 +84,7 @@ steps:
       say: >-
         *Do not count on the newest backup in `${inputs.destination}`* until a drill passes. The cluster was not
         changed. Fix the cause, and start this runbook again.
+      offer: self
   - id: done
     title: What this proves
     say: ${steps.after.summary} A real recovery (`rebuild-from-snapshot`) also needs time for new servers and people.

@@ -23,6 +23,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 365d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -100,6 +101,8 @@ steps:
     say: >-
       *A rollback restarts nodes, and they cannot unseal without the KMS.* Unless the upgrade caused this, abort and
       start the runbook kms-unavailable.
+    offer: kms-unavailable
+    warning: true
   - { id: order, title: Which version is active?, check: vault.upgrade-order, with: *target }
   - { id: kubernetes, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   - { id: set, title: Read the StatefulSet, when: reads, check: kubernetes.stateful-set }
@@ -146,7 +149,7 @@ steps:
               say: >-
                 If an earlier run removed `${standby}` from raft, it no longer counts, and can only rejoin with a new
                 data claim and then a new pod.
-            - When every node is back, start this runbook again.
+            - { say: "When every node is back, start this runbook again.", offer: self }
       - id: template
         title: Would a new pod run ${inputs.version}?
         when: reads
@@ -157,6 +160,7 @@ steps:
           say: >-
             `${standby}` was not wiped: the StatefulSet needs the image of ${inputs.version} and the update strategy
             `OnDelete`. Start this runbook again to set both.
+          offer: self
       # Raft first, so that the empty node joins as a new member, and has no vote until it has the data. The claim
       # before the pod, so that the old version never starts on the newer data.
       - id: remove
@@ -198,6 +202,7 @@ steps:
           say: >-
             The pod of `${standby}` was deleted meanwhile. Do not restart it again: it comes back empty, with the old
             version. When it has joined and is unsealed, start this runbook again.
+          offer: self
         onFailure: continue
       - id: by_hand
         when: has(steps.safe) && !has(steps.restart)
@@ -210,7 +215,7 @@ steps:
             - when: another_is_lost
               say: "The cluster lost ${result.lost_names}: ${result.health}, ${result.quorum} needed."
             - else: "`${result.leader}` has become active with ${result.leader_version}."
-            - When every node is back, start this runbook again.
+            - { say: "When every node is back, start this runbook again.", offer: self }
         steps:
           - id: replace_pod
             title: Rebuild `${standby}` with ${inputs.version}
@@ -225,7 +230,9 @@ steps:
                 say: Use your own token; `raft list-peers` shows the ID of `${standby}`.
               - when: on_raft && !has(steps.delete)
                 say: The claim stays until the pod is gone.
-              - Do not touch other nodes.
+              - warning: Do not touch other nodes.
+            textFirst: "!has(steps.template)"
+            secrets: on_raft && !has(steps.remove)
             commands:
               - when: on_raft && !has(steps.remove)
                 run: ${program} operator raft remove-peer RAFT_ID
@@ -252,7 +259,9 @@ steps:
               - when: on_raft
                 say: >-
                   Before you start it, create an empty RAFT_PATH with the same owner. It rejoins through `retry_join`,
-                  and copies the data from `${steps.safe.leader}`. Do not delete the data that you move aside.
+                  and copies the data from `${steps.safe.leader}`.
+                warning: Do not delete the data that you move aside.
+            textFirst: true
             commands:
               - when: guards_stop && on_raft
                 run: >-
@@ -275,6 +284,7 @@ steps:
         title: Let `${standby}` join
         when: on_raft && (has(steps.restart) || has(steps.replace_pod))
         manual: "`${standby}` comes back empty. Run this only if its configuration has no `retry_join`."
+        textFirst: true
         commands:
           - kubectl exec ${standby_pod} -n ${space} -- ${program} operator raft join LEADER_ADDRESS
         watch:
@@ -325,7 +335,7 @@ steps:
       - "`${left.leader}` is active with ${left.leader_version}, so no restore is needed."
       - { when: left.newer_names.size() > 0, say: "Still newer: ${left.newer_names}." }
       - { when: "!left.settled", say: "Not ready: ${left.waits_for}." }
-      - Start this runbook again.
+      - { say: Start this runbook again., offer: self }
     finish: stopped
   - id: other_storage
     title: A raft snapshot does not apply
@@ -345,6 +355,7 @@ steps:
         Without the cluster ID, sealwatch cannot tell the right snapshot from a wrong one. Set `clusters[].clusterId` in
         its configuration: your monitoring may have kept `cluster_id` of sys/health. Then reload sealwatch, and start
         this runbook again. Nothing was stopped.
+      offer: self
   - id: held
     title: Is the snapshot intact?
     check: backup.snapshot
@@ -355,6 +366,7 @@ steps:
       say: >-
         There is no intact `${inputs.snapshot}` in ${result.place}. Nothing was stopped. Start this runbook again with a
         snapshot from when ${inputs.version} was active. Without one, you can only fix the cluster on the new version.
+      offer: self
   - id: alone
     title: Can `${inputs.node}` run alone?
     when: reads
@@ -366,6 +378,7 @@ steps:
       say: >-
         The restore needs a node that runs alone, and a StatefulSet with one replica runs only `${first_pod}`. Start this
         runbook again with the node of that pod. Nothing was stopped.
+      offer: self
   - { id: replication, title: Does it replicate?, when: product != "openbao", check: vault.replication-peers }
   - id: loss
     title: Accept the loss of data
@@ -388,6 +401,7 @@ steps:
     title: The loss was not accepted
     when: "!has(steps.loss)"
     say: Nothing was stopped. To restore the snapshot, start this runbook again and type the answer.
+    offer: self
     finish: stopped
   # Before the nodes are stopped, because applying the values also puts the number of replicas back.
   - id: image_for_all
@@ -402,8 +416,8 @@ steps:
     check: kubernetes.self-healing
     shows:
       - when: result.unconfigured.size() > 0
-        say: "*Suspend ${result.unconfigured} yourself*, or the nodes may start while you move their data."
-      - "*Keep writers and automation away*: what they write from now on is lost."
+        warning: "*Suspend ${result.unconfigured} yourself*, or the nodes may start while you move their data."
+      - warning: "*Keep writers and automation away*: what they write from now on is lost."
   - id: stop_healing
     title: Stop self-healing
     when: has(steps.healing) && steps.healing.active.size() > 0
@@ -416,7 +430,7 @@ steps:
     manual:
       - "First suspend writers and automation: what they write from now on is lost. The outage begins here."
       - when: on_kubernetes
-        say: "*Do not leave out the patch*: with `whenScaled: Delete`, scaling down deletes the data."
+        warning: "*Do not leave out the patch*: with `whenScaled: Delete`, scaling down deletes the data."
       - elseWhen: verify != ""
         say: >-
           Before you stop any node, put the old binary on each as `./${program}`: `${verify}` must print its version. Then
@@ -424,6 +438,7 @@ steps:
       - else: Check that your install command can get ${inputs.version}. Then run this on every node.
       - when: has(steps.set) && steps.set.replicas_with_data == 0
         say: "*sealwatch found no data claim.* Copy the data out of the pods first, or it is lost with them."
+    textFirst: true
     commands:
       - when: on_kubernetes
         run: >-
@@ -446,10 +461,11 @@ steps:
       With every node stopped, put back the data that you moved aside, and the version that each node ran. Then start and
       unseal them. That loses all writes since the restore.
     manual:
-      - "*Do not delete it*: it is the only copy of the writes since the snapshot. Leave all nodes stopped."
+      - warning: "*Do not delete it*: it is the only copy of the writes since the snapshot. Leave all nodes stopped."
+      - { when: on_kubernetes, warning: Do not delete a claim. }
       - when: on_kubernetes
         say: |
-          1. Mount each data claim in a pod of your own, move its contents into a new folder there, and end your pod. Do not delete a claim.
+          1. Mount each data claim in a pod of your own, move its contents into a new folder there, and end your pod.
           2. Check that the StatefulSet has the image of ${inputs.version}.
       - else: |
           1. Run these on every node.
@@ -480,6 +496,7 @@ steps:
         say: >-
           *Do not start a node*: not all are known to be stopped and empty, and ${inputs.version} may misread the newer
           data. Abort, and start this runbook again.
+        offer: self
       - elseWhen: has(steps.scale_to_one)
         say: Kubernetes starts `${inputs.node}`.
       - else: Start `${inputs.node}`, and no other node.
@@ -512,6 +529,7 @@ steps:
     manual:
       - { when: "!unseals_itself", say: Unseal it with the one key share that `init` prints. }
       - Keep the output of `init` in your terminal only. Its key share and root token are void after the restore.
+    secrets: true
     commands:
       - when: on_kubernetes && unseals_itself
         run: >-
@@ -538,6 +556,7 @@ steps:
       say: >-
         Do not restore into `${inputs.node}`: it was never seen empty, and may hold the only copy of the writes since
         the snapshot. Start this runbook again.
+      offer: self
   - id: restore
     title: Restore the snapshot into `${inputs.node}`
     manual:
@@ -546,6 +565,8 @@ steps:
       - when: unseals_itself
         say: The node stays unsealed.
       - else: The node then seals itself, because the data has the old keys.
+    textFirst: true
+    secrets: true
     commands:
       - when: on_kubernetes
         run: kubectl cp ${inputs.snapshot} ${first_pod}:/tmp/restore.snap -n ${space}
@@ -586,7 +607,9 @@ steps:
     title: Stop `${inputs.node}` once
     when: has(steps.restore) && unseals_itself && !has(steps.halt_pod)
     remedy: { kind: stop, node: "${inputs.node}", outage: true }
-    manual: "`${inputs.node}` looks healthy, but nodes that join it stay sealed until it restarts. Do not touch its data."
+    manual:
+      - "`${inputs.node}` looks healthy, but nodes that join it stay sealed until it restarts."
+      - warning: Do not touch its data.
     commands:
       - when: on_kubernetes
         run: kubectl delete pod ${first_pod} -n ${space}
@@ -644,6 +667,7 @@ steps:
             *Wrong snapshot*: `${inputs.node}` reports another cluster ID than ${result.cluster_id}. Keep clients away.
             Once that node is down, start this runbook again with the right snapshot. Do not overwrite the data that you
             moved aside: it can still bring the new version back.
+          offer: self
   - id: data
     title: Check the data on `${inputs.node}`
     manual:
@@ -651,6 +675,7 @@ steps:
       - "1. Audit devices: if they cannot write, every request fails."
       - 2. Mounts, auth methods and policies.
       - 3. A secret whose value you know.
+    secrets: true
     commands:
       - when: on_kubernetes
         run: kubectl exec -it ${first_pod} -n ${space} -- ${program} login
@@ -679,7 +704,8 @@ steps:
         say: Start their pods. They join through `retry_join`.
       - else: Start them one at a time, and wait until each has joined through `retry_join`.
       - { when: "!unseals_itself", say: Unseal each with the old key shares. }
-      - Do not start a node on the data that you moved aside.
+      - warning: Do not start a node on the data that you moved aside.
+    textFirst: "!moved_aside"
     commands:
       - when: has(steps.scale_to_all) || (on_kubernetes && !all_stopped)
         run: kubectl get pods -n ${space}
@@ -704,6 +730,7 @@ steps:
         - { when: "!result.settled", say: "Not ready: ${result.waits_for}." }
         - when: result.newer_names.size() > 0
           say: "Do not let ${result.newer_names} become active with a newer version: start this runbook again now."
+          offer: self
         - A missing node can only join with ${inputs.version} and an empty data directory.
         - when: has(steps.stop_healing)
           say: Self-healing is still stopped. Resume it when every node is back and its source has the running image.
@@ -727,7 +754,7 @@ onCancel:
     - id: undo
       title: State of the rollback
       say:
-        - >-
-          Any data that you moved aside is intact. Put back with the new binary while all nodes are down, it undoes the
-          rollback, and loses only the writes since a restore. Do not mix restored and earlier data in one cluster.
+        - warning: >-
+            Any data that you moved aside is intact. Put back with the new binary while all nodes are down, it undoes the
+            rollback, and loses only the writes since a restore. Do not mix restored and earlier data in one cluster.
         - *healing_is_off

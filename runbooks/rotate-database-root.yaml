@@ -21,6 +21,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 365d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -47,6 +48,7 @@ steps:
     say: >-
       Nothing was changed. The cluster will hold the only copy of the new password, so it must be healthy first. Start
       the runbook diagnose. If the password was stolen, have the database administrator lock the user meanwhile.
+    offer: diagnose
     finish: stopped
   - id: settings
     title: Is the connection safe to rotate?
@@ -66,15 +68,18 @@ steps:
             ```
             ${program} write -address=${leader.address} ${config} connection_url='URL' username=USER password=@FILE
             ```
+          offer: self
         - elseWhen: result.shared.size() > 0
           say: >-
             `${result.user}` is shared with ${result.shared}, which a rotation would lock out. Give this connection its
             own database user, and start this runbook again.
+          offer: self
         - else: |
             With `verify_connection=false`, no login can be tested. Turn it on, and start this runbook again:
             ```
             ${program} write -address=${leader.address} ${config} verify_connection=true
             ```
+          offer: self
   - id: destination
     title: Can a snapshot be saved afterwards?
     check: backup.destination
@@ -106,6 +111,7 @@ steps:
     title: Not safe to rotate
     when: '!has(steps.way_in) || steps.way_in.answer != "yes"'
     say: Nothing was changed. Start this runbook again once the user is Vault's alone and an administrator can log in.
+    offer: self
     finish: stopped
   - { id: before, title: Test Vault's login, do: vault.database-reconnect, with: *connection, onFailure: continue }
   - id: no_login
@@ -135,6 +141,7 @@ steps:
       - when: has(steps.rotate)
         say: The password of `${found.user}` was rotated.
       - else: No rotation was seen. If the old password still works at the database, start this runbook again.
+        offer: self
       - when: "!has(steps.after)"
         say: |
           *Vault was not seen to log in afterwards.* Test that with the first command.
@@ -144,6 +151,7 @@ steps:
           ${program} write -address=${leader.address} -force ${inputs.mount}/reset/${inputs.connection}
           ${program} write -address=${leader.address} ${config} password=@FILE
           ```
+        offer: self
       - when: "!has(steps.snapshot)"
         say: "*No new snapshot was taken*, and older ones hold the old password. Run `sealwatch snapshot save` or your backup now."
     finish: stopped

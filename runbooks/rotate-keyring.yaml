@@ -20,6 +20,7 @@ rollback: A rotation cannot be undone, and need not be. Older data and older sna
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 365d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -39,9 +40,12 @@ steps:
       - Nothing was rotated. The key can wait until the cluster is healthy.
       - when: nodes.sealed > 0
         say: "Sealed: ${nodes.sealed_nodes}. Start the runbook sealed-node."
+        offer: sealed-node
       - elseWhen: "!leader.known"
         say: Start the runbook no-leader.
+        offer: no-leader
       - else: Start the runbook diagnose.
+        offer: diagnose
     finish: stopped
   - id: peers
     title: Is every node a healthy member?
@@ -50,6 +54,7 @@ steps:
     otherwise: &would_miss_it
       finish: stopped
       say: Nothing was rotated, because not every node would get the new key. Start the runbook diagnose.
+      offer: diagnose
   - id: standbys
     title: Check the standbys
     forEach: nodes.unsealed_nodes.filter(name, name != leader.node)
@@ -78,6 +83,7 @@ steps:
       say: >-
         The key was not rotated. Fix the cause, and start this runbook again. If the call was interrupted, do so before
         the leader changes: the standbys may otherwise seal themselves or lack a key.
+      offer: self
   - { id: led, title: Which node is active?, check: vault.leader, expect: result.known, help: Retry in a few seconds. }
   - { id: written, title: Read the leader's raft index, check: vault.caught-up, with: { node: "${steps.led.node}" } }
   - id: each
@@ -110,7 +116,9 @@ steps:
           - The key is rotated, but `${node}` may lack it, and later standbys were not checked. Do not rotate again.
           - when: has(steps.stored)
             say: It would seal itself when it takes over. Start the runbook restart-standbys before the leader changes.
+            offer: restart-standbys
           - else: It was not seen to catch up. Start the runbook diagnose.
+            offer: diagnose
         finish: stopped
   # The leader stores the key first, and hands it to the standbys with a later write.
   - id: cut_off
@@ -120,6 +128,7 @@ steps:
       The key is rotated, but the call got no answer, and Vault's standbys do not report their key. One that lacks it
       seals itself when it takes over, and the cluster goes down. Start the runbook restart-standbys before the leader
       changes. Another rotation does not help.
+    offer: restart-standbys
     finish: stopped
   - id: done
     title: What comes next

@@ -23,6 +23,7 @@ rollback: >-
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 lock: exclusive
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -99,6 +100,7 @@ steps:
             say: "Not now: a restart would cost the quorum. The cluster needs three voters first.",
           }
         - else: "Not now: ${result.waits_for}. Start a node that you stopped, then this runbook. For other faults, start the runbook diagnose."
+          offer: diagnose
         - when: "!result.settled && result.migrated"
           say: &migrated The storage has the new seal. Do not start a node with the old configuration.
   - id: finished
@@ -219,9 +221,11 @@ steps:
                       say: "Make sure that the update strategy is `OnDelete` before you change the chart's values.",
                     }
                   - when: to_shamir
-                    say: First add `disabled = "true"` to the `seal` stanza of `${standby}`. Do not remove the stanza yet.
+                    say: First add `disabled = "true"` to the `seal` stanza of `${standby}`.
+                    warning: Do not remove the stanza yet.
                   - else: First add the KMS `seal` stanza to the configuration of `${standby}`; all nodes get the same one.
                   - Then restart this node only. It comes back sealed.
+                textFirst: true
                 commands:
                   - when: on_kubernetes
                     run: kubectl delete pod ${steps.?first_pod.?name.orValue(standby)} -n ${steps.kube.namespace}
@@ -264,7 +268,7 @@ steps:
       finish: stopped
       say:
         - The seal was not seen to migrate. Do not let the leader step down yet.
-        - &resume "Bring every node back, then start this runbook again: it resumes here."
+        - { say: &resume "Bring every node back, then start this runbook again: it resumes here.", offer: self }
   - id: hand_over
     when: "!steps.standing.migrated"
     steps:
@@ -277,9 +281,11 @@ steps:
           say: >-
             Do not stop `${steps.standing.leader}`: without the key, a prepared standby can neither migrate nor serve. Fix
             the KMS, then start this runbook again.
+          offer: self
       - id: last_word
         title: Point of no return
         say: A prepared standby takes over and migrates the seal, using the KMS. *The old configuration then stops working.*
+        warning: true
       - {
           id: step_down,
           title: Step down to migrate the seal,
@@ -334,7 +340,7 @@ steps:
         when: steps.stalled.stage != "new"
         remedy: { kind: restart, node: "${node}", outage: steps.stalled.single || only_stalled }
         manual:
-          - Keep its configuration. Do not restart other nodes.
+          - { say: Keep its configuration., warning: Do not restart other nodes. }
           - { when: only_stalled, say: The cluster may be down until this node is unsealed again. }
         commands:
           - {
@@ -367,17 +373,18 @@ steps:
             say: "*There is no leader.* If none is elected within a minute, wake the cluster's owner.",
           }
         - else: "Do not stop `${result.leader}`, the active node."
-        - "Start this runbook again: it resumes here."
+        - { say: "Start this runbook again: it resumes here.", offer: self }
   - id: shares
     phase: Restart
     title: The seal is migrated
     when: has(steps.ended)
     say:
       - when: to_shamir
-        say: "*The recovery keys are unseal keys now*: every restart needs ${holders}. Do not delete the KMS key: older snapshots need it."
+        warning: "*The recovery keys are unseal keys now*: every restart needs ${holders}. Do not delete the KMS key: older snapshots need it."
       - else: >-
           *The key shares are recovery keys now*, and cannot unseal. Keep them for root tokens and seal migrations. Older
           snapshots need them, even after a rekey.
+        warning: true
   - id: restarts
     title: Restart each node with its final configuration
     forEach: "has(steps.ended) ? steps.ended.restart_names : []"
@@ -405,6 +412,7 @@ steps:
           - else: Keep its `seal` stanza.
           - Stop only `${node}`, with SIGTERM.
           - { when: steps.steady.leader == node, say: "It is active, so requests fail until there is a new leader." }
+        textFirst: on_kubernetes || to_shamir || steps.steady.stage == "old"
         commands:
           - {
               when: on_kubernetes,
@@ -425,6 +433,7 @@ steps:
           - { when: on_kubernetes, say: Its new pod starts by itself. }
           - { when: to_shamir, say: "`${node}` comes back sealed." }
           - else: "Do not enter a share: `${node}` must unseal itself."
+            warning: true
         commands: [{ when: "!on_kubernetes", run: "${startCommand(node)}" }]
         help: "It does not start: read the end of its log. `cannot seal migrate` means that it has the old configuration."
         watch:
@@ -452,7 +461,12 @@ steps:
         expect: has(steps.start_again) && steps.start_again.stage != "waiting" && result.stage == "new"
         otherwise:
           finish: stopped
-          say: ["`${node}` was not seen to come back with its final configuration.", *migrated, *resume]
+          say:
+            [
+              "`${node}` was not seen to come back with its final configuration.",
+              *migrated,
+              { say: *resume, offer: self },
+            ]
   - id: whole
     phase: Verify
     title: Wait until every node is back
@@ -470,7 +484,11 @@ steps:
     otherwise:
       {
         finish: stopped,
-        say: ["Not every node is proven to have the new seal, and no new snapshot was taken.", *resume],
+        say:
+          [
+            "Not every node is proven to have the new seal, and no new snapshot was taken.",
+            { say: *resume, offer: self },
+          ],
       }
   - {
       id: after,
@@ -482,9 +500,9 @@ steps:
   - id: done
     title: Follow up
     say:
-      - { when: "!has(steps.after)", say: "*No snapshot with the new seal was taken: take one now.*" }
+      - { when: "!has(steps.after)", warning: "*No snapshot with the new seal was taken: take one now.*" }
       - when: to_shamir
-        say: >-
+        warning: >-
           Do not delete the KMS key while you keep older snapshots. Check that no node has a `seal` stanza left, and remove
           `restoreDrill.sealFile` from sealwatch's configuration.
       - else: In sealwatch's configuration, add the key to `kmsKeys`, and give a `restoreDrill` its `sealFile`.
@@ -495,11 +513,11 @@ onCancel:
     - id: undo
       title: What is left
       say:
-        - { when: "!has(steps.left)", say: Do not restart a node before you have read every node's `status`. }
-        - { elseWhen: steps.left.migrated, say: *migrated }
+        - { when: "!has(steps.left)", warning: Do not restart a node before you have read every node's `status`. }
+        - { elseWhen: steps.left.migrated, warning: *migrated }
         - elseWhen: steps.left.waiting_names.size() + steps.left.prepared_names.size() > 0
-          say: >-
+          warning: >-
             *The migration is half done* on ${steps.left.waiting_names + steps.left.prepared_names}. Do not leave it so: a
             prepared node that takes over migrates the seal. The way back is under Rollback on this runbook's page.
         - else: No node is known to run with the new configuration. Revert any file that you changed.
-        - To finish the migration, start this runbook again.
+        - { say: "To finish the migration, start this runbook again.", offer: self }

@@ -24,6 +24,7 @@ rollback: None is needed. At most, sealwatch evicts the pod of a node that is no
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 90d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -60,7 +61,7 @@ goal:
         no: "${inputs.node} is unsealed, but has not caught up with the active node.",
       }
 steps:
-  - { id: look, phase: Diagnose, title: Take a first look, include: first-look }
+  - { id: look, phase: Diagnose, title: Check the cluster, include: first-look }
   - id: deliberate
     title: Was it sealed on purpose?
     check: cluster.problems
@@ -78,6 +79,7 @@ steps:
     say: >-
       `${inputs.node}` is a load balancer or a proxy. Start this runbook for the node that `/vault status` names, or
       find it with `${program} status` on each machine.
+    offer: self
     finish: stopped
   - { id: answers, title: Does the node answer?, check: vault.health, with: *node }
   - id: left_out
@@ -87,6 +89,7 @@ steps:
       - Do not start or unseal `${inputs.node}` with its old data.
       - { when: leader.known, say: &rejoin It can rejoin only with empty raft data. Do not wipe any other node. }
       - else: It can rejoin only empty, once the members have a leader. Start the runbook no-leader.
+        offer: no-leader
     finish: stopped
   - id: neighbour
     title: Read the seal type from another node
@@ -110,9 +113,12 @@ steps:
           say: Its pod is ready, so check the network between sealwatch and the pod.
         - { elseWhen: has(steps.pod), say: Check its pod's events and log under Details. }
         - else: Check its machine, its process and the network.
-        - { when: has(steps.neighbour), say: "Once it runs, it needs key shares: start this runbook again." }
+        - when: has(steps.neighbour)
+          say: "Once it runs, it needs key shares: start this runbook again."
+          offer: self
         - else: If its log shows a KMS error, do not restart any node, and start the runbook kms-unavailable.
-        - If the machine is gone for good, start the runbook lost-peer.
+          offer: kms-unavailable
+        - { say: "If the machine is gone for good, start the runbook lost-peer.", offer: lost-peer }
   - id: reachable
     when: steps.answers.reachable || has(steps.silent)
     steps:
@@ -126,6 +132,7 @@ steps:
           say: >-
             `${inputs.node}` is empty, not sealed, and found no node to join. Do not initialize it: that creates a second
             cluster. Check that the right volume is mounted. If its data is lost, start the runbook lost-peer.
+          offer: lost-peer
       - id: spare
         title: May it be stopped?
         when: is_stale
@@ -154,6 +161,7 @@ steps:
         otherwise:
           finish: stopped
           say: "`${inputs.node}` is not sealed. Do not wipe, remove or initialize any node. Start the runbook no-leader."
+          offer: no-leader
       - id: already
         title: Is it still sealed?
         check: vault.seal-status
@@ -180,7 +188,7 @@ steps:
     say:
       - { when: intent_unknown, say: sealwatch cannot tell whether it was sealed on purpose. Ask in the channel first. }
       - { elseWhen: steps.deliberate.on_purpose != "", say: "${steps.deliberate.on_purpose}" }
-      - { elseWhen: spared.size() > 0, say: "Do not unseal ${spared}: sealed on purpose." }
+      - { elseWhen: spared.size() > 0, warning: "Do not unseal ${spared}: sealed on purpose." }
       - { when: has(steps.deliberate), say: "${steps.deliberate.upgrade}" }
       - when: shares_rejected
         say: >-
@@ -190,6 +198,7 @@ steps:
     title: Impact
     when: leader.known && nodes.margin == 0 && !by_kms
     say: ${inputs.cluster} is up, but one more failure takes it down. Do not restart other nodes.
+    warning: true
   - point: before-unseal
   - id: migration
     phase: Unseal
@@ -197,6 +206,7 @@ steps:
     when: has(steps.seal) && steps.seal.migration
     remedy: { kind: unseal, node: "${inputs.node}" }
     manual: A seal migration is pending. First ask the person who began it. Then enter the shares of the *old* seal at the prompt.
+    textFirst: true
     commands:
       - when: steps.kube.configured
         run: kubectl exec -it -n ${steps.kube.namespace} ${steps.?pod.?name.orValue(inputs.node)} -- ${program} operator unseal -migrate
@@ -247,5 +257,6 @@ steps:
           `clusters[].token` with the policy from `sealwatch policy all`, and `raftNodeId` where raft's ids differ.
       - when: steps.after.sealed_nodes.exists(n, !(n in left_sealed))
         say: "Still sealed: ${steps.after.sealed_nodes.filter(n, !(n in left_sealed))}. Start this runbook for one of them."
+        offer: self
       - when: "!by_kms"
         say: "Find out why it was sealed: check its log for a restart, and its audit log for `sys/seal`."

@@ -1,4 +1,5 @@
 # Finds out before any work whether sealwatch can save a snapshot. If it cannot, people fix that or take it themselves.
+explicit: true
 steps:
   - { id: destination, title: Can a snapshot be saved?, check: backup.destination }
   - id: own_snapshot
@@ -11,4 +12,5 @@ steps:
     title: Fix the backup destination first
     when: has(steps.own_snapshot) && !steps.own_snapshot.answer
     say: ${steps.destination.summary} Then start this runbook again.
+    offer: self
     finish: stopped

@@ -17,6 +17,7 @@ departs: The job's exit code proves nothing, because Vault answers 200 before it
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 90d
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -44,7 +45,9 @@ steps:
       - "A backup needs an active node. Do not delete or overwrite any backup: you may need it today."
       - when: steps.look.nodes.sealed > 0
         say: Start the runbook sealed-node.
+        offer: sealed-node
       - else: Start the runbook no-leader.
+        offer: no-leader
     finish: stopped
   - { id: peers, title: Failure tolerance, check: vault.raft-peers, onFailure: continue }
   - id: why
@@ -80,6 +83,8 @@ steps:
       - else: >-
           If the fix has to wait, back up the storage backend as its own manual says. There are no raft snapshots here,
           and a copy of a running server's files may be inconsistent.
+    textFirst: true
+    secrets: true
     commands:
       - { when: has_snapshots, run: "${program} operator raft snapshot save -address=${leader.address} FILE.snap" }
       - { when: has_snapshots, run: tar -tzf FILE.snap }

@@ -1,4 +1,5 @@
 # The key holders unseal one node. Nobody is asked unless it is sealed, and has a Shamir seal.
+explicit: true
 inputs:
   node: { type: node, description: The node to unseal. }
 steps:

@@ -1,4 +1,5 @@
 # The last old node is stopped, and an upgraded one takes over: in recovery mode, if none can become active.
+explicit: true
 inputs:
   node: { type: node, description: The active node. }
   version: { type: string, pattern: "[0-9A-Za-z.+-]+", description: The version to install. }
@@ -25,7 +26,8 @@ steps:
       - when: k8s.configured
         say: "`${inputs.node}` comes back upgraded."
       - else: Leave `${inputs.node}` stopped for now.
-      - "Do not use `step-down`: it could be elected again."
+        warning: true
+      - warning: "Do not use `step-down`: it could be elected again."
     commands:
       - when: k8s.configured
         run: kubectl delete pod ${inputs.pod} -n ${k8s.namespace}
@@ -51,6 +53,7 @@ steps:
     say: >-
       `${inputs.node}` was not upgraded. Do not leave the versions mixed: start this runbook again when every node is
       healthy, or use the runbook rollback-upgrade.
+    offer: [self, rollback-upgrade]
     finish: stopped
   - id: elected
     title: Wait for the next leader
@@ -80,6 +83,7 @@ steps:
       check: vault.stability
       when: result.known && result.stable
       say: "Do not stop any node: `${result.leader}` is active now. Start this runbook again when every node is back."
+      offer: self
     steps:
       - id: in_storage
         title: Is the cause in the storage?
@@ -94,8 +98,9 @@ steps:
         remedy: *all_down
         manual:
           - when: k8s.configured
-            say: "Do not leave out the patch: with `whenScaled: Delete`, scaling down deletes the data."
-          - else: Run this on every node. Do not delete any data.
+            warning: "Do not leave out the patch: with `whenScaled: Delete`, scaling down deletes the data."
+          - else: Run this on every node.
+            warning: Do not delete any data.
         commands:
           - when: k8s.configured
             run: >-
@@ -123,13 +128,15 @@ steps:
       irreversible: Recovery mode writes directly to the storage. With raft, it also removes every other member.
     rollback: With every node stopped, restore the copy of the data that you made. That loses all writes since.
     manual:
-      - First choose one upgraded node that had caught up. *Leave the others stopped.*
+      - First choose one upgraded node that had caught up.
+      - warning: "*Leave the others stopped.*"
       - when: k8s.configured
         say: Work in a pod of your own that mounts its data claim.
       - 1. Start it in recovery mode.
       - 2. Have the key holders generate a recovery token.
       - 3. With that token, read the entry, correct it and write it back. The example is the audit table.
       - 4. Restart the node normally, and unseal it.
+    textFirst: true
     commands:
       - ${program} server -recovery -config=SERVER_FILE
       - ${program} operator generate-root -recovery-token -init
@@ -144,6 +151,7 @@ steps:
     say: >-
       All nodes were stopped, and no leader was seen since. If one has run in recovery mode, do not start the others on
       their old raft data. To restore the snapshot instead, start the runbook rollback-upgrade.
+    offer: rollback-upgrade
     finish: stopped
   - id: rescued
     title: Are the other nodes still members?
@@ -168,10 +176,10 @@ steps:
               typed: true
               irreversible: You empty the raft directory of `${other}`. It gets a new copy from `${steps.rescued.leader}`.
             rollback: Do not put its old data back, because it is no longer a member. If the join fails, start it empty again.
-            manual: >-
-              First take a snapshot of `${steps.rescued.leader}`. Move the raft data of `${other}` aside, and start it
-              with ${inputs.version} and an empty directory. *Do not start any node on its old data*: the cluster would
-              lose its leader.
+            manual:
+              - First take a snapshot of `${steps.rescued.leader}`.
+              - Move the raft data of `${other}` aside, and start it with ${inputs.version} and an empty directory.
+              - warning: "*Do not start any node on its old data*: the cluster would lose its leader."
             watch:
               {
                 check: vault.health,
@@ -186,6 +194,7 @@ steps:
           `${steps.rescued.leader}` was recovered as the only member, so failure tolerance is 0 until the others have
           joined. Take a snapshot. Do not start a node on its old data: it can only join empty, with ${inputs.version}.
           When all have joined, start this runbook again to verify the upgrade.
+        offer: self
         finish: stopped
   - id: took_over
     title: Did an upgraded node take over?
@@ -199,3 +208,4 @@ steps:
         - else: >-
             *An old node took over: `${result.leader}` is active with ${result.leader_version}.* Do not stop it now.
             Bring every node back, abort, and start this runbook again: it upgrades that node when it is safe.
+          offer: self

@@ -1,4 +1,5 @@
 # One node comes back with the new version, and stays healthy. The loss of another node stops the run.
+explicit: true
 inputs:
   node: { type: node, description: The node whose turn it is. }
   version: { type: string, pattern: "[0-9A-Za-z.+-]+", description: The version to install. }
@@ -34,7 +35,8 @@ steps:
         - "- Bring every node back with its own address and data: ${result.waits_for}."
         - when: inputs.leader && !upgraded
           say: "- Do not start `${inputs.node}` with the old version if ${inputs.version} has been active."
-        - "- For a sealed node, start the runbook sealed-node. Then start this runbook again."
+        - say: "- For a sealed node, start the runbook sealed-node. Then start this runbook again."
+          offer: [sealed-node, self]
     steps:
       - id: swap
         title: Upgrade `${inputs.node}` to ${inputs.version}
@@ -46,7 +48,7 @@ steps:
           - else: Run these on the standby `${inputs.node}`.
           - when: inputs.shamir
             say: Have ${count(inputs.threshold, "key holder")} ready.
-          - Do not touch other nodes.
+          - warning: Do not touch other nodes.
         commands:
           - when: k8s.configured
             run: kubectl delete pod ${inputs.pod} -n ${k8s.namespace}
@@ -89,7 +91,8 @@ steps:
             say: "First check that an upgraded node is active: sealwatch has not seen one."
           - when: k8s.configured
             say: The StatefulSet recreates the pod with the new image.
-          - "Do not start `${inputs.node}` with the old version: it could become active again."
+          - warning: "Do not start `${inputs.node}` with the old version: it could become active again."
+        textFirst: "!has(steps.new_leads)"
         commands:
           - when: k8s.configured
             run: kubectl get pod ${inputs.pod} -n ${k8s.namespace}

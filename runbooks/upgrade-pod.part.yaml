@@ -1,4 +1,5 @@
 # Evicts one pod into the StatefulSet's new image. Without an eviction, it checks that people may delete the pod.
+explicit: true
 inputs:
   node: { type: node, description: The node whose turn it is. }
   version: { type: string, pattern: "[0-9A-Za-z.+-]+", description: The version to install. }
@@ -26,7 +27,7 @@ steps:
         - when: result.found && !result.terminating
           say: "`${inputs.node}` has the StatefulSet's image already. Check that `${result.image}` is ${inputs.version}."
         - else: The pod of `${inputs.node}` was deleted, and not by this run.
-        - When every node is back, start this runbook again.
+        - { say: "When every node is back, start this runbook again.", offer: self }
   - id: eviction
     when: inputs.evict && has(steps.pod)
     steps:
@@ -54,6 +55,7 @@ steps:
           say: >-
             The pod of `${inputs.node}` was deleted meanwhile. Do not restart it again. Find out who else is working on
             the cluster. When the node is back and unsealed, start this runbook again.
+          offer: self
         onFailure: continue
   - id: same_turn
     title: Is `${inputs.node}` still next?
@@ -68,4 +70,4 @@ steps:
         - when: result.settled
           say: The order has changed, and `${result.leader}` is active.
         - else: "Not ready: ${result.waits_for}."
-        - When every node is healthy, start this runbook again.
+        - { say: "When every node is healthy, start this runbook again.", offer: self }

@@ -1,4 +1,5 @@
 # All that must hold before the first node of an upgrade is touched.
+explicit: true
 inputs:
   version: { type: string, pattern: "[0-9A-Za-z.+-]+", description: The version to install. }
   snapshot: { type: bool, default: false, description: "A snapshot follows, so its destination is checked." }
@@ -19,9 +20,10 @@ steps:
       - "Do not upgrade now: ${nodes.unsealed} of ${nodes.expected} nodes are unsealed, ${nodes.quorum} needed."
       - when: nodes.sealed > 0
         say: "Sealed: ${nodes.sealed_nodes}. Start the runbook sealed-node."
+        offer: sealed-node
       - when: nodes.unreachable > 0
         say: "Unreachable: ${nodes.unreachable_nodes}."
-      - When every node is back, start this runbook again. It resumes an unfinished upgrade.
+      - { say: "When every node is back, start this runbook again. It resumes an unfinished upgrade.", offer: self }
     finish: stopped
   - id: problems
     title: A problem blocks the upgrade
@@ -45,6 +47,7 @@ steps:
         - Do not install ${inputs.version}.
         - when: result.target_older
           say: A node runs ${result.newest}, which is newer, and there is no downgrade. See the runbook rollback-upgrade.
+          offer: rollback-upgrade
         - elseWhen: result.edition_skew
           say: That would mix Vault Enterprise with another edition. A change of edition is not an upgrade.
         - else: >-
@@ -61,6 +64,7 @@ steps:
     say: >-
       Already at ${inputs.version}: ${steps.versions.target_names}. Do not leave the versions mixed: a failover to an
       older version is not supported.
+    warning: true
   - id: removed
     title: Does the cluster use what ${inputs.version} removed?
     when: "!on_vault"
@@ -83,6 +87,7 @@ steps:
         - else: >-
             An earlier upgrade left mixed versions (${result.remaining_versions}). First start this runbook with the
             newest of them.
+          offer: self
   - use: snapshot-destination
     when: inputs.snapshot && on_raft && !steps.ready.leader_done
   - { id: replication, title: Does it have replication secondaries?, when: on_vault, check: vault.replication-peers }
@@ -104,6 +109,7 @@ steps:
         title: Upgrade the secondaries first
         when: "!has(steps.secondaries) || !steps.secondaries.answer"
         say: Do not upgrade ${inputs.cluster} yet. Upgrade and verify its secondaries, then start this runbook again.
+        offer: self
         finish: stopped
   - id: needs_plugins
     # A missing seal plugin shows at the first standby. A mount fails only after the point of no return.
@@ -120,6 +126,7 @@ steps:
         say: >-
           Do not upgrade yet. ${steps.removed.summary} Install the plugins from
           https://github.com/openbao/openbao-plugins, then start this runbook again.
+        offer: self
         finish: stopped
   - id: ceremonies
     title: Is a rekey or generate-root in progress?
@@ -137,6 +144,7 @@ steps:
         Do not upgrade yet: the `mode` of the audit device ${result.executable} has an execute bit, which current
         versions of Vault refuse. Without another device, *no upgraded node can become active*. Enable one with
         `mode=0600`, disable this one, and start this runbook again.
+      offer: self
   - { id: kubernetes, title: Is the cluster on Kubernetes?, check: kubernetes.access }
   - id: set
     title: Read the StatefulSet
@@ -145,7 +153,7 @@ steps:
     shows:
       - ${result.summary}.
       - when: result.rolling && result.outdated_names.size() > 0
-        say: "*Kubernetes is replacing ${result.outdated_names} by itself*, whichever is active, and without a snapshot."
+        warning: "*Kubernetes is replacing ${result.outdated_names} by itself*, whichever is active, and without a snapshot."
   - id: pause
     title: Pause the rolling update
     when: steps.kubernetes.acts && has(steps.set) && steps.set.rolling

@@ -27,6 +27,7 @@ owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 180d
 lock: exclusive
+explicit: true
 foldChecks: true
 inputs:
   cluster: { type: cluster, label: vault_cluster }
@@ -122,6 +123,7 @@ steps:
       - elseWhen: "!on_raft"
         say: A rollback needs a backup of ${nodes.storage}, restored while all nodes are down.
       - else: "*This run took no backup.* Without one, you cannot roll back once ${inputs.version} has been active."
+        warning: true
   - id: image
     phase: Upgrade
     title: Set the StatefulSet's image to ${inputs.version}
@@ -155,10 +157,11 @@ steps:
           both:
             - ${result.summary}.
             - when: result.rolling && result.outdated_names.size() > 0
-              say: "*Kubernetes is replacing ${result.outdated_names} by itself*, whichever node is active."
+              warning: "*Kubernetes is replacing ${result.outdated_names} by itself*, whichever node is active."
         otherwise:
           finish: stopped
           say: "Do not delete a pod: it would come back with ${result.version}. Start this runbook again to set the image."
+          offer: self
       - id: pause_again
         title: Pause the rolling update
         when: k8s.acts && has(steps.template) && steps.template.rolling
@@ -192,7 +195,8 @@ steps:
             - &remaining { when: result.remaining_names.size() > 0, say: "Not upgraded: ${result.remaining_names}." }
             - when: result.lost_names.size() > 0
               say: Bring back ${result.lost_names}, with the same address and data.
-            - &resume "Do not leave the versions mixed: start this runbook again when every node is healthy."
+            - say: &resume "Do not leave the versions mixed: start this runbook again when every node is healthy."
+              offer: self
       - id: one_node
         when: node != ""
         steps:
@@ -206,6 +210,7 @@ steps:
             otherwise:
               finish: stopped
               say: Do not upgrade `${node}` now. ${result.forbids.step_down} ${result.helps} Then start this runbook again.
+              offer: self
           - use: upgrade-pod
             when: k8s.reads
             with:
@@ -242,7 +247,8 @@ steps:
     check: vault.upgrade-order
     with: *target
     expect: result.settled && result.leader_done && result.done_names.size() == nodes.expected
-    otherwise: { finish: stopped, say: [The upgrade is not finished., *remaining, *not_ready, *resume] }
+    otherwise:
+      { finish: stopped, say: [The upgrade is not finished., *remaining, *not_ready, { say: *resume, offer: self }] }
   - { id: rollout, title: Is the rolling update paused?, when: k8s.acts, check: kubernetes.stateful-set }
   - id: resume
     title: Restore the strategy `RollingUpdate`
@@ -267,7 +273,7 @@ steps:
         say: Keep `${snapshot_name}` for a rollback.
       - when: has(steps.rollout) && steps.rollout.paused && !has(steps.resume)
         say: The StatefulSet keeps the update strategy `OnDelete`.
-      - Do not start the old version on this data.
+      - warning: Do not start the old version on this data.
 onCancel:
   steps:
     - { id: left, title: Which versions run now?, check: vault.versions, with: *target, fold: false }
@@ -275,12 +281,14 @@ onCancel:
       title: State of the upgrade
       say:
         - when: has(steps.left) && steps.left.skew
-          say: >-
+          warning: >-
             *Versions are mixed.* Do not restart the active node. Start this runbook again to finish, or use the runbook
             rollback-upgrade.
+          offer: [self, rollback-upgrade]
         - elseWhen: has(steps.left) && steps.left.unknown_names.size() == 0
           say: All nodes run the same version.
         - else: Versions may be mixed. Do not restart the active node until you know the version of every node.
+          warning: true
         - when: has(steps.set) && (has(steps.image) || steps.set.version == inputs.version)
           say: "The StatefulSet has the new image: any pod that is recreated is upgraded."
         - when: has(steps.pause)

@@ -58,6 +58,8 @@ export type Precondition = {
   readonly value: Json;
   /** For the approver, with the arithmetic: "3 voters, 2 healthy; after removal 2 voters need 2". */
   readonly text: string;
+  /** It holds, but approvers must read it, so it is on the first screen. */
+  readonly warning?: true;
 };
 
 /**

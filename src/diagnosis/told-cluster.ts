@@ -57,6 +57,8 @@ export type ToldProblem = Pick<FoundProblem, "severity" | "node" | "says" | "det
   /** Set if its own sentences say more, such as a person or the address of a key. For readers who are not signed in. */
   readonly general?: Pick<FoundProblem, "says" | "helps">;
   readonly isMaintenance?: true;
+  /** `says` includes what must not be done. */
+  readonly hasProhibition?: true;
   /** Such as "for 1m 22s". */
   readonly age: string;
   /** `helps` plus the runbook's name, for places that cannot link to it. */
@@ -198,6 +200,7 @@ function tellProblem(problem: FoundProblem, at: Timestamp): ToldProblem {
   const { impact } = problem.traits ?? {};
   const marked = {
     ...(problem.general && { general: problem.general }),
+    ...(problem.name === ON_PURPOSE && problem.forbids.length > 0 && { hasProhibition: true as const }),
     ...((impact === "maintenance" || impact === "advisory") && { isMaintenance: true as const }),
   };
   return { ...told, ...marked, age: problemAge(problem, at), advice: problemAdvice(problem) };

@@ -67,7 +67,7 @@ export function needsKeyHolders(commands: readonly string[]): boolean {
   return commands.some((command) => /\boperator (?:unseal|generate-root|rekey)\b/u.test(command));
 }
 
-/** Names the key holders under an instruction whose commands ask for their shares, unless it names them itself. */
-export function withKeyHolders(text: string, commands: readonly string[], holders: string): string {
-  return needsKeyHolders(commands) && !text.includes(holders) ? `${text}\nKey holders: ${holders}.` : text;
+/** Names the key holders under an instruction, unless it names them itself. */
+export function withKeyHolders(text: string, holders: string): string {
+  return text.includes(holders) ? text : `${text}\nKey holders: ${holders}.`;
 }

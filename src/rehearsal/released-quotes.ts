@@ -23,6 +23,9 @@ const REWORDED: readonly (readonly [released: string | RegExp, today: string])[]
   [/\bENDED (?=\d)/gu, "expired "],
   ["good until", "valid until"],
 
+  // first-look
+  [/(?<=^|` )leads\b/gu, "is the leader"],
+
   // Latency
   [/nobody asked anything(?: within [\d.]+ s)?/gu, "no client traffic"],
   ["a request took", "requests average"],

@@ -1,3 +1,4 @@
+import { isExplicit } from "./assembly/marks.ts";
 import type { CompiledCheck, CompiledStep } from "./compiled.ts";
 import { elementTypeOf } from "./expression/environment.ts";
 import type { Names } from "./expression/expand-names.ts";
@@ -24,7 +25,7 @@ export function compileSteps(
   const scopesOf = shareScopes({ runbook, declarations, items, typesOf });
   return [...ownSteps(runbook), ...ownGoalSteps(runbook)].map((own) => {
     const scopes = scopesOf(own);
-    const compilation = compileStep(own, scopes, runbook.names ?? {});
+    const compilation = compileStep(own, scopes, runbook);
     const { compiled } = compilation;
     // A loop comes before its steps, so the type of its items is known when they are compiled.
     if (compiled.kind === "forEach" && "forEach" in own.step)
@@ -67,22 +68,26 @@ function withNames(text: string, names: Names): string {
   return mentioned;
 }
 
-function compileStep(own: OwnStep, scopes: Scopes, names: Names): StepCompilation {
-  const places = createPlaceCompiler(own.at, names);
-  const { id, title, when, onFailure } = own.step;
+function compileStep(own: OwnStep, scopes: Scopes, runbook: Runbook): StepCompilation {
+  const places = createPlaceCompiler(own.at, runbook.names ?? {});
+  const { id, title, when, onFailure, warning } = own.step;
   const asides = asidesOf(own.step).map(([key, text]) => [key, places.text([key], text, scopes.before)] as const);
   const common = {
     id,
     title: title === undefined ? undefined : places.template(["title"], title, scopes.before),
     when: when === undefined ? undefined : places.condition(["when"], when, scopes.before),
     onFailure,
+    explicit: isExplicit(runbook, own.step),
+    warning,
     ...(asides.length > 0 && { asides }),
   };
   const compiled = { ...common, ...compileKind(own.step, places, scopes) };
   return { ...own, compiled, places: places.places, lists: places.lists, problems: places.problems };
 }
 
-type KindOf<S> = S extends CompiledStep ? Omit<S, "id" | "title" | "when" | "onFailure"> : never;
+type KindOf<S> = S extends CompiledStep
+  ? Omit<S, "id" | "title" | "when" | "onFailure" | "explicit" | "warning">
+  : never;
 
 // oxlint-disable-next-line complexity -- one line a kind
 function compileKind(step: Step, places: PlaceCompiler, scopes: Scopes): KindOf<CompiledStep> {
@@ -110,7 +115,7 @@ function compileCheck(step: CheckStep, places: PlaceCompiler, { before, after }:
     otherwise:
       otherwise === undefined
         ? undefined
-        : { finish: otherwise.finish, say: places.text(["otherwise", "say"], otherwise.say, after) },
+        : { ...otherwise, finish: otherwise.finish, say: places.text(["otherwise", "say"], otherwise.say, after) },
   };
 }
 
@@ -166,9 +171,11 @@ function compileCauses({ causes, none }: CausesStep, places: PlaceCompiler, scop
 }
 
 function compileManual(step: ManualStep, places: PlaceCompiler, { before, after }: Scopes): KindOf<CompiledStep> {
-  const { watch } = step;
+  const { watch, textFirst, secrets } = step;
   return {
     kind: "manual",
+    textFirst: typeof textFirst === "string" ? places.condition(["textFirst"], textFirst, before) : textFirst,
+    secrets: typeof secrets === "string" ? places.condition(["secrets"], secrets, before) : secrets,
     ...(step.remedy && { remedy: compileRemedy(step.remedy, places, before) }),
     text: places.text(["manual"], step.manual, before),
     commands: places.chains(["commands"], step.commands, before),

@@ -1,4 +1,5 @@
 import type { Json } from "../lib/json.ts";
+import type { Declared } from "./annotations.ts";
 import type { Expression } from "./expression/compile-expression.ts";
 import { evaluateCondition, type ExpressionValues } from "./expression/evaluate.ts";
 import { renderPromql } from "./expression/promql.ts";
@@ -17,6 +18,9 @@ type Common = {
   readonly asides?: readonly (readonly [AsideKey, CompiledText])[];
   readonly when: Expression | undefined;
   readonly onFailure: "ask" | "stop" | "continue";
+  /** Nothing is inferred from the wording of its texts. */
+  readonly explicit: boolean;
+  readonly warning: boolean | undefined;
 };
 
 /** `expect`, `shows` and `otherwise.say` can read `result`. */
@@ -28,7 +32,8 @@ export type CompiledCheck = Common & {
   /** `shows.yes`, or the single text. */
   readonly shows: CompiledText | undefined;
   readonly showsNo: CompiledText | undefined;
-  readonly otherwise: { readonly finish: "resolved" | "stopped" | undefined; readonly say: CompiledText } | undefined;
+  readonly otherwise:
+    (Declared & { readonly finish: "resolved" | "stopped" | undefined; readonly say: CompiledText }) | undefined;
 };
 
 /** `until` and `progress` can read `result`. */
@@ -56,6 +61,8 @@ type CompiledManual = Common & {
   readonly text: CompiledText;
   readonly remedy?: CompiledRemedy;
   readonly commands: Chains;
+  readonly textFirst: Expression | boolean | undefined;
+  readonly secrets: Expression | boolean | undefined;
   readonly watch: CompiledWatch | undefined;
 };
 

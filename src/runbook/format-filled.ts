@@ -17,7 +17,7 @@ export function formatRunText(book: RunbookWithIncludes, text: string, path?: st
   );
 }
 
-function templatesIn(step: Step): readonly string[] {
+export function templatesIn(step: Step): readonly string[] {
   // A row of causes is written on one line.
   const rows = "causes" in step ? step.causes.flatMap(({ sentences }) => templatesOf(sentences)) : [];
   const texts = [...textsIn(step), ...asidesOf(step).map(([, text]) => text)].filter((text) => text !== undefined);

@@ -157,7 +157,8 @@ function chooseSentence(union: z.ZodUnion, value: object): z.ZodObject | string 
   const shared = forms.map(({ shape }) => Object.keys(shape).filter((key) => Object.hasOwn(value, key)).length);
   const most = Math.max(...shared);
   const wanted = 'text, or a map with "when", "elseWhen" or "else" (put text with a colon in quotes)';
-  return (most === 0 ? undefined : forms[shared.indexOf(most)]) ?? wanted;
+  const closest = forms.filter((_form, index) => most > 0 && shared[index] === most);
+  return closest.find((form) => form.safeParse(value).success) ?? closest[0] ?? wanted;
 }
 
 /**

@@ -6,8 +6,8 @@ import { splitTemplate } from "./expression/split-template.ts";
 import { stepReferences, type StepReference } from "./expression/syntax-tree.ts";
 import { compileTemplate, type Template } from "./expression/template.ts";
 import type { Scope } from "./expression/types.ts";
-import type { Chains, CompiledText } from "./render-text.ts";
-import { chainsOf, type Choice, type Text } from "./text.ts";
+import type { Chains, CompiledSentence, CompiledText } from "./render-text.ts";
+import { chainsOf, type Choice, type ListedSentence, type Text } from "./text.ts";
 
 /** `offset` is the 0-based position in the text at `path`. `name` is set if the fault lies in one of the `names`. */
 export type RunbookProblem = {
@@ -73,11 +73,7 @@ export function createPlaceCompiler(base: DocumentPath, names: Names): PlaceComp
   const condition = expression("bool");
   const chains: Compile<readonly Choice[], Chains> = (path, list, scope) => {
     const compiled = chainsOf(list).map((chain) =>
-      chain.map(({ keyword = "", condition: test, template: text, isCause, index, at }) => ({
-        condition: test === undefined ? undefined : condition([...path, index, keyword], test, scope),
-        template: template([...path, ...at], text, scope),
-        isCause,
-      })),
+      chain.map((sentence) => compileSentence(sentence, path, scope, { condition, template })),
     );
     lists.push({ path: [...base, ...path], list, chains: compiled });
     return { chains: compiled };
@@ -99,6 +95,21 @@ export function createPlaceCompiler(base: DocumentPath, names: Names): PlaceComp
           typeof value === "string" ? template([...path, key], value, scope) : value,
         ]),
       ),
+  };
+}
+
+function compileSentence(
+  sentence: ListedSentence,
+  path: DocumentPath,
+  scope: Scope,
+  compile: Pick<PlaceCompiler, "condition" | "template">,
+): CompiledSentence {
+  const { keyword = "", condition, template, addedWarning, index, at, ...declared } = sentence;
+  return {
+    ...declared,
+    condition: condition === undefined ? undefined : compile.condition([...path, index, keyword], condition, scope),
+    template: compile.template([...path, ...at], template, scope),
+    ...(addedWarning && { addedWarning: compile.template([...path, index, "warning"], addedWarning, scope) }),
   };
 }
 

@@ -1,10 +1,13 @@
 import { z } from "zod";
+import { annotationKeys } from "./annotations.ts";
 import { Text } from "./text.ts";
 
 /* Keys that change how a run is shown, never what it does. None has a default, so stored runbooks stay as they are. */
 
 /** Slack cuts a longer text on a button. */
 const Label = z.string().min(1).max(75);
+
+const Flag = z.union([z.boolean(), z.string().min(1)], "true, false or a condition");
 
 export const shownStep = {
   phase: z.string().min(1).max(30).optional().describe("Name of the phase on the card that begins with this step."),
@@ -13,10 +16,14 @@ export const shownStep = {
     .optional()
     .describe("Whether its result is only under Details. Default: passing checks and waits are."),
   help: Text.optional().describe('Troubleshooting behind "Not working?", while the run waits at this step.'),
-  offer: z.string().min(1).optional().describe("Id of a runbook that gets a button where this step is shown."),
+  ...annotationKeys,
 };
 
 export const shownManual = {
+  textFirst: Flag.optional().describe("True or a condition: the text must be read before the commands."),
+  secrets: Flag.optional().describe(
+    "True or a condition: people handle secrets, and are warned once not to paste them. Default: if a command asks for key shares.",
+  ),
   rollback: Text.optional().describe("How to undo this step; shown in its help instead of the runbook's `rollback`."),
   ifSkipped: Text.optional().describe("What follows if it is skipped; shown before a person confirms that."),
   labels: z
@@ -37,6 +44,10 @@ export const shownDo = {
 };
 
 export const shownRunbook = {
+  explicit: z
+    .boolean()
+    .optional()
+    .describe("Only what this file declares makes a button or a warning, never its wording."),
   foldChecks: z
     .boolean()
     .optional()

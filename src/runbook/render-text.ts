@@ -1,11 +1,13 @@
+import type { Declared } from "./annotations.ts";
 import type { Expression } from "./expression/compile-expression.ts";
 import { evaluateCondition, type ExpressionValues } from "./expression/evaluate.ts";
 import { renderCommands, renderText, unknownWords, type Template } from "./expression/template.ts";
 import { joinSentences } from "./text.ts";
 
-export type CompiledSentence = {
+export type CompiledSentence = Declared & {
   readonly condition: Expression | undefined;
   readonly template: Template;
+  readonly addedWarning?: Template;
   readonly isCause: boolean;
 };
 
@@ -41,9 +43,23 @@ function writeSentences({ chains }: Chains, values: ExpressionValues): readonly 
   });
 }
 
+/** The sentences that `writeText` writes. Never throws. */
+export function chosenSentences(text: CompiledText, values: ExpressionValues): readonly CompiledSentence[] {
+  if (!("chains" in text)) return [{ condition: undefined, template: text, isCause: false }];
+  return text.chains.flatMap((chain) => {
+    try {
+      return choose(chain, values);
+    } catch {
+      return [];
+    }
+  });
+}
+
 function choose(chain: readonly CompiledSentence[], values: ExpressionValues): readonly CompiledSentence[] {
   const chosen = chain.find(({ condition }) => condition === undefined || evaluateCondition(condition, values));
-  return chosen === undefined ? [] : [chosen];
+  if (chosen === undefined) return [];
+  const { addedWarning: template } = chosen;
+  return template === undefined ? [chosen] : [chosen, { ...chosen, template, warning: true }];
 }
 
 /** Throws like `renderCommand`, and also if a condition cannot be evaluated. */

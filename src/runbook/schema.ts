@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { annotationKeys } from "./annotations.ts";
 import { atLeast, Duration, Interval } from "./duration-schema.ts";
 import { Gate } from "./gate-schema.ts";
 import { shownAsk, shownDo, shownManual, shownRunbook, shownStep } from "./presentation.ts";
@@ -19,6 +20,7 @@ export const Expression = z.string().min(1);
 export { Duration, Gate, Interval };
 
 const about = {
+  title: z.string().min(1).max(75).optional().describe("What forms and runs call it; default: its name."),
   description: z.string().optional().describe("Description that people see beside the field."),
 };
 
@@ -92,6 +94,7 @@ const Finish = z.enum(["resolved", "stopped"]);
 const Otherwise = z.strictObject({
   finish: Finish.optional().describe("How the run ends; without it, the run continues."),
   say: Text.describe("The message for people."),
+  offer: annotationKeys.offer,
 });
 
 /** A check's result in a sentence: one text for the expected outcome, one for each outcome, or one for both. */

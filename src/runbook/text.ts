@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { DocumentPath } from "../lib/document/positions.ts";
+import { annotationKeys, type Declared } from "./annotations.ts";
 
 /** Text in which `${…}` holds expressions. */
 export const Template = z.string().min(1);
@@ -11,15 +12,29 @@ const cause = Template.describe("The sentence; it marks the row as a likely caus
 const run = Template.describe("The command.");
 const Else = z.strictObject({ else: Template.describe("Used if no condition above it was true.") });
 
-const SAYING = [z.strictObject({ when, say }), z.strictObject({ elseWhen, say }), Else] as const;
+const { offer } = annotationKeys;
+const WARNING = "A sentence that is not folded away, said after any other of its item. `true` marks that other one.";
+const warning = Template.describe(WARNING);
+const declared = {
+  warning: z.union([Template, z.boolean()], "text, true or false").optional().describe(WARNING),
+  offer,
+};
+
+const SAYING = [
+  z.strictObject({ when: when.optional(), say, ...declared }),
+  z.strictObject({ elseWhen, say, ...declared }),
+  Else.extend(declared),
+  z.strictObject({ when: when.optional(), warning, offer }),
+  z.strictObject({ elseWhen, warning, offer }),
+] as const;
 
 export const Sentence = z.union([Template, ...SAYING]);
 
 export const CauseSentence = z.union([
   Template,
   ...SAYING,
-  z.strictObject({ when, cause }),
-  z.strictObject({ elseWhen, cause }),
+  z.strictObject({ when, cause, ...declared }),
+  z.strictObject({ elseWhen, cause, ...declared }),
 ]);
 
 export const Command = z.union([Template, z.strictObject({ when, run }), z.strictObject({ elseWhen, run }), Else]);
@@ -40,10 +55,12 @@ export type Text = z.infer<typeof Text>;
 export type Choice = z.infer<typeof CauseSentence> | z.infer<typeof Command>;
 
 /** A list item in one shape. `at` is the path of its template, from the list. */
-export type ListedSentence = {
+export type ListedSentence = Declared & {
   readonly keyword: "when" | "elseWhen" | "else" | undefined;
   readonly condition: string | undefined;
   readonly template: string;
+  /** The template of a warning that follows it. */
+  readonly addedWarning?: string;
   readonly isCause: boolean;
   readonly index: number;
   readonly at: DocumentPath;
@@ -54,19 +71,43 @@ export function sentencesOf(text: string | readonly Choice[]): readonly ListedSe
   if (typeof text === "string") return [{ ...plain, template: text, index: 0, at: [] }];
   return text.map((item, index) => {
     if (typeof item === "string") return { ...plain, template: item, index, at: [index] };
-    if ("else" in item) return { ...plain, keyword: "else", template: item.else, index, at: [index, "else"] };
-    const [key, template] =
-      "say" in item ? ["say", item.say] : "run" in item ? ["run", item.run] : ["cause", item.cause];
-    const chosen =
-      "when" in item
-        ? ({ keyword: "when", condition: item.when } as const)
-        : ({ keyword: "elseWhen", condition: item.elseWhen } as const);
-    return { ...chosen, template, isCause: key === "cause", index, at: [index, key] };
+    const keys: ItemKeys = item;
+    const keyword = KEYWORDS.find((each) => keys[each] !== undefined);
+    const key = TEMPLATE_KEYS.find((each) => keys[each] !== undefined) ?? "warning";
+    return {
+      keyword,
+      condition: keys.when ?? keys.elseWhen,
+      template: String(keys[key]),
+      isCause: key === "cause",
+      offer: keys.offer,
+      ...warningOf(key === "warning" || keys.warning),
+      index,
+      at: [index, key],
+    };
   });
 }
 
+const KEYWORDS = ["when", "elseWhen", "else"] as const;
+const TEMPLATE_KEYS = ["say", "run", "cause", "else"] as const;
+
+type ItemKeys = Pick<Declared, "offer"> & { readonly warning?: string | boolean | undefined } & {
+  readonly [key in (typeof KEYWORDS | typeof TEMPLATE_KEYS)[number]]?: string | undefined;
+};
+
+function warningOf(given: ItemKeys["warning"]): Pick<ListedSentence, "warning" | "addedWarning"> {
+  return typeof given === "string" ? { addedWarning: given } : { warning: given };
+}
+
+/** Every template of a list, with its path from the list. */
+export function locatedTemplates(text: string | readonly Choice[]): readonly Pick<ListedSentence, "template" | "at">[] {
+  return sentencesOf(text).flatMap(({ template, at, addedWarning, index }) => [
+    { template, at },
+    ...(addedWarning === undefined ? [] : [{ template: addedWarning, at: [index, "warning"] }]),
+  ]);
+}
+
 export function templatesOf(text: string | readonly Choice[]): readonly string[] {
-  return sentencesOf(text).map(({ template }) => template);
+  return locatedTemplates(text).map(({ template }) => template);
 }
 
 /**

@@ -198,7 +198,8 @@ function textSection(): string {
 
 A text is one template, or a list of sentences. A \`when\` and the \`elseWhen\` and \`else\` right below it form a chain, of
 which at most one sentence is said. If a condition cannot be evaluated, its chain says "(unknown)", never the \`else\`.
-The chosen sentences are joined by a space; a list item or a block of code stands on lines of its own.
+The chosen sentences are joined by a space; a list item or a block of code stands on lines of its own. Any
+sentence may add \`warning\` and \`offer\`, and \`say\` and \`warning\` need no \`when\`.
 
 ${markdownTable(["an item of", "is one of"], items)}
 
@@ -209,7 +210,11 @@ ${markdownTable(
 }
 
 function itemForm(item: z.ZodType): string {
-  return item instanceof z.ZodObject ? `\`{ ${Object.keys(item.shape).join(", ")} }\`` : "a template";
+  if (!(item instanceof z.ZodObject)) return "a template";
+  const keys = Object.entries<z.ZodType>(item.shape).filter(
+    ([key, type]) => key === "when" || !(type instanceof z.ZodOptional),
+  );
+  return `\`{ ${keys.map(([key]) => key).join(", ")} }\``;
 }
 
 const LIMIT_ROWS: readonly (readonly [what: string, most: number])[] = [

@@ -13,6 +13,7 @@ import {
   WaitStep,
 } from "../../src/runbook/schema.ts";
 import type { Declarations } from "../../src/runbook/scope.ts";
+import { Sentence } from "../../src/runbook/text.ts";
 
 type CallNames = { readonly [kind in keyof Declarations]: { keys: () => Iterable<string> } };
 
@@ -45,10 +46,18 @@ export function runbookJsonSchema(names?: CallNames): Readonly<Record<string, un
     ...schema
   } = z.toJSONSchema(WrittenRunbook, {
     io: "input",
+    metadata: sharedSchemas(),
     override: ({ zodSchema, jsonSchema }) => describe(zodSchema, jsonSchema, names),
   });
   const whole = { $schema, title: "sealwatch runbook", ...schema, $defs };
-  return renamed(whole, Object.keys($defs));
+  return renamed(whole, Object.keys($defs).filter((name) => name !== "sentence"));
+}
+
+/** Every text has sentences, so their schema is written once. */
+function sharedSchemas(): typeof z.globalRegistry {
+  const registry = z.registry<z.GlobalMeta>();
+  registry.get = (schema) => (Object.is(schema, Sentence) ? { id: "sentence" } : z.globalRegistry.get(schema));
+  return registry;
 }
 
 type JsonSchema = z.core.JSONSchema.BaseSchema;

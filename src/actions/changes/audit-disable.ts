@@ -103,6 +103,7 @@ function anotherFact(device: string, { devices, writing, idle, isBlocked, isOneF
   if (fact.ok && isOneFailing === true && !isBlocked)
     return {
       ...fact,
+      warning: true,
       text: `A DEVICE FAILS TO WRITE, and only the leader's log says which. Unless ${names.join(" or ")} is really being written, Vault refuses EVERY request without ${device}`,
     };
   if (fact.ok)

@@ -126,7 +126,7 @@ function scopeFact(prefix: string, scope: PrefixScope): Precondition {
     ? `${prefix} lies below the auth method ${scope.mount}: these leases are logins, and REVOKING THEM LOGS OUT PEOPLE AND APPLICATIONS`
     : `${prefix} lies below the secrets engine ${scope.mount}`;
   const where = scope.place.namespace === "" ? "" : `; the call goes to the namespace ${scope.place.namespace}`;
-  return { name: "scope", ok: true, value, text: text + where };
+  return { name: "scope", ok: true, value, text: text + where, ...(scope.logsOut && { warning: true }) };
 }
 
 function leasesFact(prefix: string, below: LeasesBelow): Precondition {

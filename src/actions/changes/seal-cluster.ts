@@ -129,6 +129,7 @@ function stopsFact(topology: Topology, onlyLeaders: boolean): Precondition {
     return {
       ...fact,
       ok: true,
+      warning: true,
       text: `${entry.name} is not a node's own address: it is called until it reaches no unsealed node. Warning: nodes that it does not route to stay unsealed and may serve: stop their processes.`,
     };
   if (entry !== undefined && (canElect(topology, beyond) || beyond.length === 0))
@@ -137,7 +138,13 @@ function stopsFact(topology: Topology, onlyLeaders: boolean): Precondition {
       ok: false,
       text: `only ${entry.name} may get the token, and the other nodes would keep serving: stop their processes, or ${LIST_NODES}.`,
     };
-  if (ha !== "raft") return { ...fact, ok: true, text: describeWithoutRaft(topology, beyond) };
+  if (ha !== "raft")
+    return {
+      ...fact,
+      ok: true,
+      text: describeWithoutRaft(topology, beyond),
+      ...(beyond.length > 0 && { warning: true }),
+    };
   return { ...fact, ok: !canElect(topology, beyond), text: describeWithRaft(topology, beyond, onlyLeaders) };
 }
 

@@ -111,6 +111,7 @@ function leftFact({ topology }: RaftView, node: string): Precondition {
     ok: true,
     value: { voters, healthy, healthy_after: left, needed, serves_after: serves },
     text: `${describeVoters(topology)}; without ${node} ${left} healthy, ${needed} needed: ${words}`,
+    ...(!serves && { warning: true }),
   };
 }
 

@@ -66,5 +66,7 @@ export async function readReplicationPreconditions(
       describePeers(link) + (link.kind === "performance" && mayBeLocal ? " unless its target is marked local" : ""),
   );
   const text = `Warning: this change replicates to other clusters: ${peers.join(", and ")}`;
-  return [{ name: "replication", ok: true, value: reached.map(({ kind, mode }) => `${kind} ${mode}`), text }];
+  return [
+    { name: "replication", ok: true, value: reached.map(({ kind, mode }) => `${kind} ${mode}`), text, warning: true },
+  ];
 }

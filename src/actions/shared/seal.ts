@@ -16,7 +16,7 @@ export function unsealFact({ type, threshold, shares, recoverySeal }: SysSealSta
   const text = itself
     ? `Warning: with ${type}, a restart of the process unseals it again. Switch off supervisors and liveness probes, or disable the KMS key.`
     : `the seal is shamir: ${threshold} of ${shares} key holders unseal it again, each node at its own address`;
-  return { name: "unseal", ok: true, value: { type, threshold, shares }, text };
+  return { name: "unseal", ok: true, value: { type, threshold, shares }, text, ...(itself && { warning: true }) };
 }
 
 /** The result for one node according to the call. Only the probe proves it. */

@@ -5,11 +5,12 @@ import { cleanText, formatForeign, formatLine } from "../../runbook/formatting.t
 import { isInside } from "../../runs/engine/blocks.ts";
 import { viewPrinted } from "../../runs/engine/printed.ts";
 import type { Evidence, FinishedRun, Gate, GateRecord, Note, OpenRun, StepRecord } from "../../runs/engine/run.ts";
+import { noteKind } from "../../runs/engine/stored-annotations.ts";
 import { stepDepth, stepPlace, viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { Blocker } from "../../runs/screen/blocker.ts";
 import { phasesOf } from "../../runs/screen/phases.ts";
-import { isRemark, isRoutine, passedChecks, toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
+import { isRemark, passedChecks, toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
 import { helpOf, motionOf } from "../../runs/screen/request.ts";
 import { bannersOf, type Surroundings } from "../../runs/screen/screen.ts";
 import { firstFinding } from "../../runs/screen/situation.ts";
@@ -51,8 +52,11 @@ export function renderRun(
   );
   const notes = run.notes
     .map((note, index) => ({ key: `note:${index}`, note }))
-    .filter(({ key, note }) => !printed.has(key) && (details || !isRoutine(note)))
-    .map(({ key, note }) => ({ line: { key, lines: noteLines(note) }, before: stepAfter(note, steps) }));
+    .filter(({ key, note }) => !printed.has(key) && (details || noteKind(run, note) !== "token-revoked"))
+    .map(({ key, note }) => ({
+      line: { key, lines: noteLines({ ...note, kind: noteKind(run, note) }) },
+      before: stepAfter(note, steps),
+    }));
   const notesBefore = (step?: StepRecord) =>
     notes
       .filter(
@@ -202,8 +206,8 @@ function renderStep(
   };
 }
 
-function noteText({ by, text }: Note): string {
-  return by === undefined || text.startsWith(by.name) || text.startsWith("BREAK-GLASS") ? text : `${by.name}: ${text}`;
+function noteText({ by, text, kind }: Note): string {
+  return by === undefined || text.startsWith(by.name) || kind === "break-glass" ? text : `${by.name}: ${text}`;
 }
 
 function evidenceText({ by, name, bytes, sha256 }: Evidence): string {

@@ -37,6 +37,7 @@ export function draftOf({ id, title, alert, task }: Answers): Draft {
     "verify: TODO Say how to see that it is over.",
     "escalate: TODO Say whom to call, and when.",
     ...(rollback === undefined ? [] : [`rollback: ${scalar(rollback)}`]),
+    "explicit: true # only `offer` and `warning` make buttons and warnings",
     "inputs:",
     `  cluster: { type: cluster${alert === undefined ? "" : ", label: vault_cluster"} }`,
     ...own.map(([name, { spec }]) => `  ${name}: ${spec}`),
@@ -79,7 +80,7 @@ type Body = {
 
 const FIRST_LOOK = `
   - id: look
-    title: First look at the cluster
+    title: Check the cluster
     include: first-look`;
 
 const NO_LEADER = `
@@ -87,6 +88,7 @@ const NO_LEADER = `
     title: Stop without a leader
     when: "!leader.known"
     say: No leader. Repair that first, with the runbook no-leader.
+    offer: no-leader
     finish: stopped`;
 
 const NO_LEADER_TEST = `
@@ -110,13 +112,13 @@ const LOOK: Body = {
       no: It cannot lose any voter.
     otherwise:
       finish: stopped
-      say: The next loss stops the cluster. Restart nothing.
+      say: The next loss stops the cluster. Do not restart any node.
   - id: report
     title: What was found
     say:
-      - The node \`\${leader.node}\` leads.
+      - The node \`\${leader.node}\` is active.
       - when: problems.count > 0
-        say: The first look found \${count(problems.count, "problem")}.
+        say: The check found \${count(problems.count, "problem")}.
       - else: No problem is known.`,
   tests: `
   - name: the cluster is healthy
@@ -130,7 +132,7 @@ const LOOK: Body = {
     expect:
       neverReaches: [report]
       outcome: stopped
-      says: [Restart nothing.]${NO_LEADER_TEST}
+      says: [Do not restart any node.]${NO_LEADER_TEST}
 
   - name: the voters cannot be read, and a person aborts
     cluster: { faults: [{ deny: reading }] }
@@ -150,11 +152,11 @@ function manualBody(work: string): Body {
     manual:
       - ${literal(work)}
       - when: problems.count > 0
-        say: Take care, the cluster has \${count(problems.count, "problem")}.
+        warning: Take care, the cluster has \${count(problems.count, "problem")}.
     commands: # for people to copy; sealwatch never runs them
       - \${program} status
   - id: after
-    title: Is the cluster well now?
+    title: Is the cluster healthy now?
     check: cluster.problems
     expect: result.count == 0
     shows:

@@ -1,4 +1,4 @@
-import { readdir, stat } from "node:fs/promises";
+import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { registryFor, type Registry } from "../../actions/registry.ts";
@@ -11,6 +11,7 @@ import { loadCatalog, type LoadedCatalog } from "../../runbook/catalog/load.ts";
 import { remedyHints, undeclaredRemedy } from "../../runbook/inferred-remedies.ts";
 import { rules } from "../../runbook/lint.ts";
 import { conditionsInText, hintsFor } from "../../runbook/upgrade/texts.ts";
+import { wordingHints } from "../../runbook/wording-hints.ts";
 import { EXIT, reportFindings, type Io } from "../io.ts";
 
 export type LintFormat = "text" | "json" | "sarif";
@@ -31,11 +32,16 @@ export async function runbookLint(
   const loaded = await Promise.all(places.map(async (place) => await load(place, includable, declarations)));
   const findings = loaded.flatMap((catalog) => catalog.findings);
   const good = loaded.reduce((sum, catalog) => sum + catalog.runbooks.size, 0);
-  const hints = loaded
-    .flatMap(({ runbooks }) => [...runbooks.values()])
+  const entries = loaded.flatMap(({ runbooks }) => [...runbooks.values()]);
+  const hints = entries
     .flatMap((entry) => (entry.extends === undefined ? [{ ...entry, text: ownText(entry.text) }] : []))
     .flatMap((entry) => [...remedyHints(entry), ...hintsFor(entry)]);
-  const all = [...hints, ...findings];
+  // A script may expect no JSON or SARIF result for a runbook that had none in an earlier release.
+  const wording =
+    format === "text"
+      ? await Promise.all(entries.map(async ({ file }) => wordingHints(file, await readFile(file, "utf8"))))
+      : [];
+  const all = [...hints, ...wording.flat(), ...findings];
   if (format === "sarif")
     io.out(sarifLog(all, { version: packageVersion(), rules: [...rules, conditionsInText, undeclaredRemedy] }));
   else reportFindings(io, all, format === "json");

@@ -120,14 +120,14 @@ function placeLoop(loop: Loop, context: Context): Placed {
 function placeBlock({ id, stop, steps }: Block, context: Context): readonly Placed[] {
   const placed = placeAll(steps, { ...context, at: [...context.at, "steps"] });
   if (stop === undefined) return placed;
-  const { when, say, every, title = "Is it safe to go on?", ...call } = stop;
+  const { when, say, offer, every, title = "Is it safe to go on?", ...call } = stop;
   const check: Step & Marks = {
     ...call,
     id: `${id}_stop`,
     title,
     onFailure: "ask",
     expect: `!${bracketed(when)}`,
-    otherwise: { finish: "stopped", say },
+    otherwise: { finish: "stopped", say, ...(offer !== undefined && { offer }) },
     stops: { steps: placed.map(({ step }) => step.id), every },
   };
   return [place(check, { ...context, at: [...context.at, "stop"] }), ...placed];
@@ -155,9 +155,11 @@ function placePart(use: Use, context: Context): readonly Placed[] {
   const cluster = Object.entries(written.inputs).find(([, { type }]) => type === "cluster")?.[0] ?? "cluster";
   const { steps, problems } = usePart(use, part, cluster);
   context.mistakes.push(...problems.map((problem) => findingAt(context, "part-inputs", problem)));
+  // A part is explicit only if its own file says so.
+  const { explicit: _explicit, ...marks } = context.marks;
   return steps.map((step) => {
     const own = step.when === undefined ? [] : [{ source, at, text: step.when }];
-    return place(step, { ...context, conditions: [...context.conditions, ...own] });
+    return place(step, { ...context, marks, conditions: [...context.conditions, ...own] });
   });
 }
 
@@ -167,9 +169,14 @@ function placePoint({ point }: Point, context: Context): readonly Placed[] {
   if (context.points.has(point))
     return refuse(context, "misplaced-point", ["point"], `the point "${point}" is there already`);
   context.points.add(point);
-  return context.extensions.flatMap(({ extension: { add }, ...source }) => {
+  return context.extensions.flatMap(({ extension: { add, explicit }, ...source }) => {
     const added = (Object.hasOwn(add, point) ? add[point] : undefined) ?? [];
-    return placeAll(added, { ...context, source, at: ["add", point], marks: { addedAt: point } });
+    return placeAll(added, {
+      ...context,
+      source,
+      at: ["add", point],
+      marks: { addedAt: point, ...(explicit && { explicit }) },
+    });
   });
 }
 

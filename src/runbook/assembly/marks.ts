@@ -1,4 +1,4 @@
-import type { Step } from "../schema.ts";
+import type { Runbook, Step } from "../schema.ts";
 
 /** What assembling notes on a step. Runs store these with their runbook, and no file can set them. */
 export type Marks = {
@@ -6,12 +6,19 @@ export type Marks = {
   readonly part?: string;
   /** The point at which a team added it. */
   readonly addedAt?: string;
+  /** That part or extension has `explicit: true`. */
+  readonly explicit?: true;
   /** The step is the `stop` of a block or loop: it holds for these steps beside it, and for all inside them. */
   readonly stops?: { readonly steps: readonly string[]; readonly every: number };
 };
 
 export function marksOf(step: Step & Marks): Marks {
   return step;
+}
+
+/** Whether the file that a step was written in has `explicit: true`. */
+export function isExplicit(runbook: Runbook, { part, addedAt, explicit }: Step & Marks): boolean {
+  return (part === undefined && addedAt === undefined ? runbook.explicit : explicit) === true;
 }
 
 /** What follows the name of a part in its id, and in the names of its file and its test file. */

@@ -5,7 +5,7 @@ import { inputDefault, readInputValue } from "../input-value.ts";
 import type { RunbookProblem } from "../places.ts";
 import type { Input, Runbook, Step } from "../schema.ts";
 import { ownSteps } from "../steps.ts";
-import { marksOf, type Marks } from "./marks.ts";
+import { isExplicit, marksOf, type Marks } from "./marks.ts";
 import { bracketed } from "./origins.ts";
 import type { Use } from "./written.ts";
 
@@ -79,13 +79,23 @@ function rewriteStep(step: Step, using: Using): Step & Marks {
     ...(rewriteValue(step, "", using) as Step),
     id: newId(step.id, using),
     part: using.use.use,
+    ...(isExplicit(using.part, step) && { explicit: true }),
     ...(stops && { stops: { ...stops, steps: stops.steps.map((id) => newId(id, using)) } }),
     ...("forEach" in step && { steps: step.steps.map((inner) => rewriteStep(inner, using)) }),
   };
 }
 
 /** The keys of steps that hold a bare expression. Any other text has its expressions in `${…}`. */
-const EXPRESSIONS: ReadonlySet<string> = new Set(["when", "elseWhen", "expect", "until", "forEach", "outage"]);
+const EXPRESSIONS: ReadonlySet<string> = new Set([
+  "when",
+  "elseWhen",
+  "expect",
+  "until",
+  "forEach",
+  "outage",
+  "textFirst",
+  "secrets",
+]);
 
 function rewriteValue(value: unknown, key: string, using: Using): unknown {
   if (typeof value === "string") return (EXPRESSIONS.has(key) ? rewriteExpression : rewriteTemplate)(value, using);

@@ -11,6 +11,7 @@ export const Stop = z.strictObject({
   with: CheckStep.shape.with,
   when: Expression.describe("The run stops as soon as this is true of `result`."),
   say: Text.describe("Why it stopped, and what to do now."),
+  offer: CheckStep.shape.offer,
   every: Interval.prefault("5s").describe("Time between two polls."),
 });
 
@@ -63,6 +64,7 @@ const Entries = z.array(Entry).min(1).max(100).describe("What is done, in order.
 export const WrittenRunbook = Runbook.extend({ steps: Entries });
 
 export const Part = z.strictObject({
+  explicit: Runbook.shape.explicit,
   inputs: Runbook.shape.inputs.default({}).describe("What `with` gives it. `inputs.cluster` is always there."),
   names: Runbook.shape.names,
   steps: Entries,
@@ -70,6 +72,7 @@ export const Part = z.strictObject({
 
 export const Extension = z.strictObject({
   extends: Id.describe("Id of the runbook that gets more steps; the file is named after it."),
+  explicit: Runbook.shape.explicit,
   add: z.record(Id, Entries).describe("The steps to add, by the name of the point."),
 });
 

@@ -104,6 +104,14 @@ export function renderCommands(template: Template, values: ExpressionValues): re
     : [text];
 }
 
+/** A command as the runbook and the configuration have it, without the values that it inserts. Never throws. */
+export function commandWithoutValues({ text, parts }: Template, values: ExpressionValues): string {
+  return renderText(
+    { text, parts: parts.filter((part) => typeof part === "string" || isCommandCall(treeOf(part))) },
+    values,
+  );
+}
+
 function argumentOf(expression: Expression, values: ExpressionValues): string {
   try {
     const text = writeJson(evaluate(expression, values));

@@ -1,7 +1,7 @@
 import { patternOf } from "../format-filled.ts";
 import { isWebAddress, MARKUP, SLOT } from "../formatting.ts";
 import type { ListPlace, RunbookProblem } from "../places.ts";
-import { sentencesOf } from "../text.ts";
+import { locatedTemplates } from "../text.ts";
 import type { Rule } from "./rule.ts";
 
 /** A text that is one string is left alone, because a finding would keep a runbook that works from loading. */
@@ -16,7 +16,7 @@ export const brokenFormatting: Rule = {
 /** `key` is the step's key under which the list stands. */
 function* problemsOf({ path, list }: ListPlace, key: PropertyKey | undefined): Generator<RunbookProblem> {
   if (key === "commands") return;
-  for (const { template, at } of sentencesOf(list))
+  for (const { template, at } of locatedTemplates(list))
     for (const message of mistakesIn(patternOf(template), key === "causes")) yield { path: [...path, ...at], message };
 }
 

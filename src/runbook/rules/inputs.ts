@@ -4,7 +4,7 @@ import type { StepCompilation } from "../compile-step.ts";
 import { inputDefault, readInputValue, type ValueSpec } from "../input-value.ts";
 import { compilePattern } from "../pattern.ts";
 import type { Runbook } from "../schema.ts";
-import { sentencesOf } from "../text.ts";
+import { locatedTemplates } from "../text.ts";
 import type { Rule } from "./rule.ts";
 
 export const missingInputCluster: Rule = {
@@ -104,7 +104,7 @@ export function valueSpecs({ inputs }: Runbook, compilations: readonly StepCompi
       if (!("ask" in step)) return [];
       const asks = [
         { path: [...at, "id"], on: "value", text: step.id },
-        ...sentencesOf(step.ask).map(
+        ...locatedTemplates(step.ask).map(
           (each) => ({ path: [...at, "ask", ...each.at], on: "value", text: each.template }) as const,
         ),
       ] as const;

@@ -3,6 +3,7 @@ import type { Danger } from "../../lib/danger.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
 import { withKeyHolders } from "../../lib/site.ts";
+import type { Annotated } from "../../runbook/annotations.ts";
 import { NotKnownYet } from "../../runbook/expression/evaluate.ts";
 import { inputDefault, readInputValue } from "../../runbook/input-value.ts";
 import type { CheckStep, DoStep, ForEachStep, IncludeStep, ManualStep, Step, WaitStep } from "../../runbook/schema.ts";
@@ -15,7 +16,7 @@ import { createReplay } from "./evolve.ts";
 import { ENDS_HERE, finishEarly, givenBy } from "./finish.ts";
 import { isClosing, reachedText, requestGoal } from "./goal.ts";
 import { guardCall, newGuard } from "./guard.ts";
-import { showValue, stepProgram, type Program, type ScopeValues, type StepProgram } from "./program.ts";
+import { messageOf, showValue, stepProgram, type Program, type ScopeValues, type StepProgram } from "./program.ts";
 import type { OpenRun, ResolvedCall, Run, StepRecord, Values } from "./run.ts";
 import { staleStop } from "./stops.ts";
 import { allowWipedNodes } from "./wiped-nodes.ts";
@@ -81,7 +82,7 @@ function begin(run: OpenRun, record: StepRecord, at: Timestamp, program: Program
   return [started, ...failOnce(run, { step: id, failure: begun.failure, at, program })];
 }
 
-type Failed = {
+type Failed = Annotated & {
   readonly step: string;
   readonly failure: Failure;
   readonly at: Timestamp;
@@ -93,13 +94,13 @@ export function fail(run: OpenRun, failed: Failed): readonly RunEvent[] {
   return followedBy(run, failOnce(run, failed), (state) => advance(state, failed.at, failed.program));
 }
 
-function failOnce(run: OpenRun, { step, failure, at }: Failed): readonly RunEvent[] {
+function failOnce(run: OpenRun, { step, failure, annotations, at }: Failed): readonly RunEvent[] {
   const { onFailure } = stepOf(run, step);
-  const failed: RunEvent = { type: "StepFailed", at, step, failure };
+  const failed: RunEvent = { type: "StepFailed", at, step, failure, annotations };
   if (run.cancelling !== undefined || run.dryRun) return [failed];
   switch (onFailure) {
     case "ask":
-      return [{ type: "StepStuck", at, step, failure }];
+      return [{ type: "StepStuck", at, step, failure, annotations }];
     case "stop":
       return [failed, { type: "RunFinished", at, result: "failed", text: failure.message, by: undefined }];
     case "continue":
@@ -170,13 +171,7 @@ function endOfRun(run: OpenRun, at: Timestamp, program: Program): RunEvent {
   const by = run.cancelling?.by;
   if (by !== undefined) return { type: "RunFinished", at, result: "aborted", text: abortedText(run), by };
   if (run.dryRun) return endOfDryRun(run, at);
-  return {
-    type: "RunFinished",
-    at,
-    result: "resolved",
-    text: reachedText(run, at, program) ?? "Every step is done.",
-    by: undefined,
-  };
+  return { type: "RunFinished", at, result: "resolved", ...reachedText(run, at, program), by: undefined };
 }
 
 type Beginning = {
@@ -204,22 +199,34 @@ function beginKind(run: OpenRun, beginning: Beginning): readonly RunEvent[] {
   if ("forEach" in step) return [beginLoop(run, step, beginning)];
   if ("include" in step) return [beginInclude(run, step, beginning)];
   if (run.dryRun && ("ask" in step || "manual" in step)) return [assume(step, beginning)];
-  if ("ask" in step) return [{ type: "AskBegun", at, step: path, text: compiled.text(scope), answer: step.answer }];
+  if ("ask" in step) return [{ type: "AskBegun", at, step: path, ...messageOf(compiled, scope), answer: step.answer }];
   if ("manual" in step) return [beginManual(run, step, beginning)];
   return say(run, beginning);
 }
 
 /** After a change that a dry run left out, the text may describe something that has not happened. */
 function say(run: OpenRun, { path, step, compiled, scope, at, program }: Beginning): readonly RunEvent[] {
-  const text = compiled.text(scope);
+  const { text, annotations } = messageOf(compiled, scope);
   const finish = "finish" in step ? step.finish : undefined;
   if (leftOutChange(run))
-    return [plannedStep(path, `Would ${finish === undefined ? "say" : `end here (${finish}), and say`}: ${text}`, at)];
+    return [
+      plannedStep(
+        path,
+        `Would ${finish === undefined ? "say" : `end here (${finish}), and say`}: ${text}`,
+        at,
+        annotations,
+      ),
+    ];
   const result = compiled.causes === undefined ? {} : { causes: [...compiled.causes(scope)] };
-  const said = { type: "StepSucceeded", at, step: path, result, text, by: undefined } as const;
+  const said = { type: "StepSucceeded", at, step: path, result, text, annotations, by: undefined } as const;
   if (finish === undefined || run.cancelling !== undefined) return [said];
-  const ended = { ...said, text: ENDS_HERE, ...(finish === "stopped" && { unexpected: true as const }) };
-  return finishEarly(run, { finish, ended, message: text, told: text }, program);
+  const ended = {
+    ...said,
+    text: ENDS_HERE,
+    annotations: undefined,
+    ...(finish === "stopped" && { unexpected: true as const }),
+  };
+  return finishEarly(run, { finish, ended, message: text, told: text, annotations }, program);
 }
 
 function beginCheck({ check }: Pick<CheckStep, "check">, { path, compiled, scope, at }: Beginning): RunEvent {
@@ -280,20 +287,23 @@ export function instructionOf(
       ? undefined
       : { call: { name: step.watch.check, with: compiled.watch.input(scope) }, everyMs: step.watch.every };
   const commands = compiled.commands(scope);
-  const text = withKeyHolders(compiled.text(scope), commands, showValue(scope.builtIn?.["key_holders"] ?? ""));
-  return { type: "ManualBegun", at, step: path, text, commands, watch };
+  const { text: written, annotations } = messageOf(compiled, scope);
+  const text = annotations?.keyHolders
+    ? withKeyHolders(written, showValue(scope.builtIn?.["key_holders"] ?? ""))
+    : written;
+  return { type: "ManualBegun", at, step: path, text, annotations, commands, watch };
 }
 
 /** A dry run does not ask: it takes the answer's default, or says what a person would be asked to do. */
 function assume(step: Step, { path, compiled, scope, at }: Beginning): RunEvent {
-  const text = compiled.text(scope);
+  const { text, annotations } = messageOf(compiled, scope);
   const answer = "ask" in step ? inputDefault(step.answer) : undefined;
   if (answer === undefined) {
     const commands = compiled.commands(scope).map((command) => `\n$ ${command}`);
-    return plannedStep(path, `A human: ${text}${commands.join("")}`, at);
+    return plannedStep(path, `A human: ${text}${commands.join("")}`, at, annotations);
   }
   const assumed = `${text} Assumed for the dry run: ${showValue(answer)}.`;
-  return { type: "StepSucceeded", at, step: path, result: { answer }, text: assumed, by: undefined };
+  return { type: "StepSucceeded", at, step: path, result: { answer }, text: assumed, annotations, by: undefined };
 }
 
 function refusedList(why: string): FailureError {

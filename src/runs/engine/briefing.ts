@@ -1,15 +1,17 @@
 import type { Failure } from "../../lib/failure.ts";
+import type { Annotated } from "../../runbook/annotations.ts";
 import { ASIDE_KEYS, type AsideKey } from "../../runbook/steps.ts";
 
 /** The texts beside a step's main one, with their values filled in. */
 export type Asides = { readonly [key in AsideKey]?: string };
 
 /** What people were told at a step. It outlasts the step, because it may warn of what comes after. */
-export type Briefing = Asides & {
-  readonly text?: string;
-  readonly commands?: readonly string[];
-  readonly failure?: Failure;
-};
+export type Briefing = Asides &
+  Annotated & {
+    readonly text?: string;
+    readonly commands?: readonly string[];
+    readonly failure?: Failure;
+  };
 
 export type Briefed = { readonly briefings?: { readonly [step: string]: Briefing } };
 
@@ -23,6 +25,8 @@ const PARTS: ReadonlySet<string> = new Set([...ASIDE_KEYS, "text", "commands", "
 export function briefed<Run extends Briefed>(run: Run, event: Briefing & { readonly step: string }): Run {
   const parts = Object.entries(event).filter(([key]) => PARTS.has(key));
   if (parts.length === 0) return run;
+  // A new text replaces the annotations of the old one, also with none.
+  if (event.text !== undefined) parts.push(["annotations", event.annotations]);
   const briefing = { ...briefingOf(run, event.step), ...Object.fromEntries(parts) };
   return { ...run, briefings: { ...run.briefings, [event.step]: briefing } };
 }

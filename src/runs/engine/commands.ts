@@ -109,6 +109,8 @@ type RunnerCommand =
       readonly showsFailure?: boolean;
       /** What became of the call's token, in a sentence. */
       readonly credential: string | undefined;
+      /** The server has confirmed that the token is gone. */
+      readonly isRevoked?: true;
     }
   | { readonly type: "record-progress"; readonly attempt: string; readonly text: string }
   | {

@@ -6,7 +6,7 @@ import { valuesAt } from "./blocks.ts";
 import type { Command } from "./commands.ts";
 import { followedBy, happened, nothing, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
-import type { Program } from "./program.ts";
+import { resultMessage, type Program } from "./program.ts";
 import { predatesRestore } from "./restored.ts";
 import type { OpenRun, Phase, Plan, Probing } from "./run.ts";
 
@@ -39,7 +39,9 @@ export function recordPerformed(command: Command<"record-performed">, run: OpenR
   if (command.epoch !== run.epoch) return nothing;
   const { outcome, at, credential } = command;
   const { step } = phase;
-  const told: RunEvent[] = credential === undefined ? [] : [{ type: "Said", at, text: credential, by: undefined }];
+  const kind = command.isRevoked && { kind: "token-revoked" as const };
+  const told: RunEvent[] =
+    credential === undefined ? [] : [{ type: "Said", ...kind, at, text: credential, by: undefined }];
   if (!outcome.ok && NOTHING_DONE.includes(outcome.failure.reason))
     return happened(...followedBy(run, told, (state) => fail(state, { step, failure: outcome.failure, at, program })));
   const begun = probeAfter(command, phase, program);
@@ -119,14 +121,14 @@ type Proof = { readonly at: number; readonly evidence: string; readonly program:
 
 function provenDone(run: OpenRun, phase: Probing, { at, evidence, program }: Proof): readonly RunEvent[] {
   // An instance that cannot compile the runbook has no steps, and still records what a call did.
-  const shows = program.steps.get(definitionPath(phase.step))?.shows;
-  const shown = shows?.({ ...valuesAt(run, phase.step, at), result: phase.output });
+  const compiled = program.steps.get(definitionPath(phase.step));
+  const shown = compiled?.shows && resultMessage(compiled, { ...valuesAt(run, phase.step, at), result: phase.output });
   // Without an answer there is no result for `shows` to describe.
   const text =
     phase.cause === "verify"
       ? shown === undefined
         ? evidence
-        : `${shown} (${evidence})`
+        : `${shown.text} (${evidence})`
       : `${evidence} (found after ${describe(phase.cause)}; the call was not made again)`;
   const succeeded: RunEvent = {
     type: "StepSucceeded",
@@ -134,6 +136,7 @@ function provenDone(run: OpenRun, phase: Probing, { at, evidence, program }: Pro
     step: phase.step,
     result: phase.output,
     text,
+    annotations: phase.cause === "verify" ? shown?.annotations : undefined,
     by: undefined,
   };
   return followedBy(run, [succeeded], (state) => advance(state, at, program));

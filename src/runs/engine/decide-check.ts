@@ -1,3 +1,4 @@
+import { mergeAnnotations, type Annotations } from "../../runbook/annotations.ts";
 import { advance, attemptEvaluation, fail } from "./advance.ts";
 import { stepOf, valuesAt } from "./blocks.ts";
 import type { Command } from "./commands.ts";
@@ -8,7 +9,7 @@ import { leftOutChange, plannedStep } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { finishEarly } from "./finish.ts";
 import { guardOf, isWithdrawn } from "./guard.ts";
-import { showValues, stepProgram, type Program } from "./program.ts";
+import { messageOf, resultMessage, stepProgram, type Message, type Program } from "./program.ts";
 import type { OpenRun, Values, Waiting } from "./run.ts";
 
 /** Records a reading: of a step's check, of the goal, or of the diagnosis about a remedy. */
@@ -26,8 +27,8 @@ export function recordCheck(command: Command<"record-check">, run: OpenRun, prog
 /** The check's expectation holds, or the run takes its `otherwise`, or the step fails. */
 function recordStep(command: Command<"record-check">, run: OpenRun, program: Program): Decision {
   const { step, at, outcome } = command;
-  const plan = (text: string): Decision =>
-    happened(...followedBy(run, [plannedStep(step, text, at)], (state) => advance(state, at, program)));
+  const plan = (text: string, annotations?: Annotations): Decision =>
+    happened(...followedBy(run, [plannedStep(step, text, at, annotations)], (state) => advance(state, at, program)));
   const later = laterWords(run, step);
   if (!outcome.ok) {
     if (later !== undefined) return plan(`${later}; now: ${outcome.failure.message}`);
@@ -37,15 +38,18 @@ function recordStep(command: Command<"record-check">, run: OpenRun, program: Pro
   const judged = attemptEvaluation(() => {
     const scope = { ...valuesAt(run, step, at), result: outcome.value };
     const holds = compiled.condition(scope);
-    const shown = (holds ? compiled.shows : (compiled.showsNo ?? compiled.shows))?.(scope) ?? showValues(outcome.value);
-    return { holds, shown, otherwise: holds ? "" : compiled.text(scope) };
+    return {
+      holds,
+      ...resultMessage(compiled, scope, holds),
+      otherwise: holds ? { text: "" } : messageOf(compiled, scope),
+    };
   });
   if (!judged.ok && judged.isLater) return plan(`Would be compared; ${judged.failure.message}.`);
   if (!judged.ok) return happened(...fail(run, { step, failure: judged.failure, at, program }));
-  const { holds, shown, otherwise } = judged.value;
-  if (!holds && later !== undefined) return plan(`${later}; now: ${shown}`);
+  const { holds, text: shown, annotations, otherwise } = judged.value;
+  if (!holds && later !== undefined) return plan(`${later}; now: ${shown}`, annotations);
   const text = leftOutChange(run) ? `As things are now: ${shown}` : shown;
-  const ending = { step, result: outcome.value, text, at };
+  const ending = { step, result: outcome.value, text, annotations, at };
   return happened(...(holds ? succeed(run, ending, program) : unexpected(run, { ...ending, otherwise }, program)));
 }
 
@@ -64,62 +68,73 @@ export function recordPoll(command: Command<"record-poll">, run: OpenRun, progra
   const { phase } = run;
   if ((phase.name !== "waiting" && phase.name !== "manual") || phase.step !== command.step) return nothing;
   const judged = judgePoll(command, run, program);
+  const { step, at } = command;
+  const { result, text, annotations } = judged;
   if (judged.done) {
-    const text = phase.name === "manual" ? `seen by ${phase.watch?.call.name ?? "the run"}` : judged.text;
-    return happened(...succeed(run, { step: command.step, result: judged.result, text, at: command.at }, program));
+    const shown =
+      phase.name === "manual" ? { text: `seen by ${phase.watch?.call.name ?? "the run"}` } : { text, annotations };
+    return happened(...succeed(run, { step, result, ...shown, at }, program));
   }
   if (phase.name === "waiting" && command.at >= phase.deadline)
-    return happened(...timeOut(phase, judged.text, run, { at: command.at, program }));
+    return happened(...timeOut({ ...phase, progress: text, annotations }, run, { at, program }));
   // Progress such as "0 of 3 key shares" would ask for what is withdrawn.
   return judged.text === phase.progress || isWithdrawn(phase)
     ? nothing
-    : happened({ type: "Polled", at: command.at, step: command.step, progress: judged.text });
+    : happened({ type: "Polled", at, step, progress: text, annotations });
 }
 
 export function timeOut(
   phase: Waiting,
-  last: string | undefined,
   run: OpenRun,
   { at, program }: { readonly at: number; readonly program: Program },
 ): readonly RunEvent[] {
   const seconds = Math.round(
     (phase.deadline - (run.steps.find((step) => step.id === phase.step)?.startedAt ?? at)) / 1000,
   );
+  const { step, progress: last, annotations } = phase;
   const message = `waited ${seconds}s in vain for "${phase.step}" (${phase.call.name}); last seen: ${last ?? "nothing"}`;
-  return fail(run, { step: phase.step, failure: { reason: "timeout", message, retryable: true }, at, program });
+  return fail(run, { step, annotations, failure: { reason: "timeout", message, retryable: true }, at, program });
 }
 
-type Ending = { readonly step: string; readonly result: Values; readonly text: string; readonly at: number };
+type Ending = Message & { readonly step: string; readonly result: Values; readonly at: number };
 
-function succeed(run: OpenRun, { step, result, text, at }: Ending, program: Program): readonly RunEvent[] {
-  const succeeded: RunEvent = { type: "StepSucceeded", at, step, result, text, by: undefined };
-  return followedBy(run, [succeeded], (state) => advance(state, at, program));
+function succeed(run: OpenRun, ending: Ending, program: Program): readonly RunEvent[] {
+  const succeeded: RunEvent = { type: "StepSucceeded", ...ending, by: undefined };
+  return followedBy(run, [succeeded], (state) => advance(state, ending.at, program));
 }
 
 function unexpected(
   run: OpenRun,
-  ending: Ending & { readonly otherwise: string },
+  ending: Ending & { readonly otherwise: Message },
   program: Program,
 ): readonly RunEvent[] {
-  const { step, text, at } = ending;
+  const { step, text, annotations: shown, at } = ending;
   const declared = stepOf(run, step);
   if (!("check" in declared) || declared.otherwise === undefined) {
     const expected = "expect" in declared ? (declared.expect ?? "") : "";
     const message = `"${step}" is not as expected: ${expected} does not hold (${text})`;
-    return fail(run, { step, failure: { reason: "refused", message, retryable: true }, at, program });
+    return fail(run, {
+      step,
+      annotations: shown,
+      failure: { reason: "refused", message, retryable: true },
+      at,
+      program,
+    });
   }
-  const { otherwise: message, ...rest } = ending;
-  const told = typeof declared.shows === "object" ? `${text} ${message}` : message;
+  const { otherwise, ...rest } = ending;
+  const { text: message, annotations } = otherwise;
+  const showsBoth = typeof declared.shows === "object";
+  const told = showsBoth ? `${text} ${message}` : message;
   const ended = { type: "StepSucceeded", ...rest, by: undefined, unexpected: true } as const;
   const { finish } = declared.otherwise;
   const events =
     finish === undefined || run.cancelling !== undefined
-      ? [{ ...ended, text: told }]
-      : finishEarly(run, { finish, ended, message, told }, program);
+      ? [{ ...ended, text: told, annotations: showsBoth ? mergeAnnotations(shown, annotations) : annotations }]
+      : finishEarly(run, { finish, ended, message, told, annotations }, program);
   return followedBy(run, events, (state) => advance(state, at, program));
 }
 
-type Judged = { readonly done: boolean; readonly result: Values; readonly text: string };
+type Judged = Message & { readonly done: boolean; readonly result: Values };
 
 function judgePoll(command: Command<"record-poll">, run: OpenRun, program: Program): Judged {
   const { outcome } = command;
@@ -128,7 +143,7 @@ function judgePoll(command: Command<"record-poll">, run: OpenRun, program: Progr
   const judged = attemptEvaluation(() => {
     const scope = { ...valuesAt(run, command.step, command.at), result: outcome.value };
     const done = compiled.watch === undefined ? compiled.condition(scope) : compiled.watch.until(scope);
-    return { done, text: compiled.shows?.(scope) ?? showValues(outcome.value) };
+    return { done, ...resultMessage(compiled, scope) };
   });
   if (!judged.ok) return { done: false, result: {}, text: judged.failure.message };
   return { ...judged.value, result: outcome.value };

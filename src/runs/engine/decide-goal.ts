@@ -6,7 +6,7 @@ import { followedBy, happened, nothing, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import { finishInclude } from "./finish.ts";
 import { notVerified, requestGoal, withResult } from "./goal.ts";
-import { showValues, stepProgram, type Program } from "./program.ts";
+import { messageOf, resultMessage, stepProgram, type Message, type Program } from "./program.ts";
 import type { GoalReading, OpenRun } from "./run.ts";
 
 /** A read that may succeed later is repeated this long, which outlasts an election. */
@@ -33,31 +33,41 @@ export function recordGoal(
   }
   const result = outcome.value;
   const judged = attemptEvaluation(() => {
-    const { condition, shows, showsNo, text: unverified } = stepProgram(program, step);
+    const compiled = stepProgram(program, step);
     const scope = { ...valuesAt(withResult(run, goal.deferred), step, at), result };
-    const holds = condition(scope);
-    const doubt = holds && (check?.otherwise === undefined ? result["blind_spot"] : unverified(scope));
-    if (typeof doubt === "string" && doubt !== "") return { holds: false, verdict: "Not verified", text: doubt };
-    return { holds, verdict: "Not fixed", text: (holds ? shows : showsNo)?.(scope) ?? showValues(result) };
+    const holds = compiled.condition(scope);
+    const blindSpot = typeof result["blind_spot"] === "string" ? result["blind_spot"] : "";
+    const doubt: Message = check?.otherwise === undefined ? { text: blindSpot } : messageOf(compiled, scope);
+    if (holds && doubt.text !== "") return { holds: false, verdict: "Not verified", ...doubt };
+    return { holds, verdict: "Not fixed", ...resultMessage(compiled, scope, holds) };
   });
   if (!judged.ok) return stop(notVerified(judged.failure.message, at));
-  const { holds, verdict, text } = judged.value;
+  const { holds, verdict, text, annotations } = judged.value;
   if (!holds && isEarly) return nothing;
   const read = { type: "StepSucceeded", at, step, result, text, by: undefined } as const;
   if (holds)
     return happened(...followedBy(run, [read], (state) => goOn(state, include, { ...goal, since: at }, program)));
   return stop(
     { ...read, unexpected: true },
-    { type: "RunFinished", at, result: "stopped", text: `${verdict}: ${text}`, by: undefined },
+    { type: "RunFinished", at, result: "stopped", text: `${verdict}: ${text}`, annotations, by: undefined },
   );
 }
 
 function goOn(run: OpenRun, include: string | undefined, goal: GoalReading, program: Program): readonly RunEvent[] {
-  const { since: at, ending: text, deferred } = goal;
+  const { since: at, ending: text, annotations, deferred } = goal;
   if (text === undefined) return advance(run, at, program);
   if (include !== undefined && deferred !== undefined) {
-    const events = finishInclude(run, include, { since: at, ending: text, deferred }, program);
+    const events = finishInclude(run, include, { since: at, ending: text, annotations, deferred }, program);
     return followedBy(run, events, (state) => advance(state, at, program));
   }
-  return [requestGoal(run, goal, program) ?? { type: "RunFinished", at, result: "resolved", text, by: undefined }];
+  return [
+    requestGoal(run, goal, program) ?? {
+      type: "RunFinished",
+      at,
+      result: "resolved",
+      text,
+      annotations,
+      by: undefined,
+    },
+  ];
 }

@@ -27,14 +27,18 @@ export function recordGuard(command: Command<"record-check">, run: OpenRun, befo
     instructionOf(declared, { path: step, compiled: stepProgram(program, step), scope: valuesAt(run, step, at), at }),
   );
   if (!begun.ok) return happened(...fail(run, { step, failure: begun.failure, at, program }));
-  return happened({ ...begun.value, guard, ...(guard.state === "withdrawn" && { text: prohibition, commands: [] }) });
+  return happened({
+    ...begun.value,
+    guard,
+    ...(guard.state === "withdrawn" && { text: prohibition, annotations: undefined, commands: [] }),
+  });
 }
 
 /** The diagnosis is asked again, as after the approval of a call. */
 export function confirmRemedy({ step, at, by }: Command<"answer">, before: Guard): Decision {
   const guard: Guard = { ...before, state: "checking", revision: before.revision + 1, isConfirmed: true };
   return happened(
-    { type: "Said", at, text: `${CONFIRMED}: ${guard.title}`, by: personOf(by) },
+    { type: "Said", kind: "confirmed", at, text: `${CONFIRMED}: ${guard.title}`, by: personOf(by) },
     { type: "CheckRequested", at, step, call: guardCall(guard), guard },
   );
 }

@@ -5,7 +5,7 @@ import type { Command, Outcome, RunCommand, StopReading } from "./commands.ts";
 import { recordPreconditions } from "./decide-gate.ts";
 import { happened, nothing, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
-import { showValues, stepProgram, type Program } from "./program.ts";
+import { messageOf, resultMessage, stepProgram, type Program } from "./program.ts";
 import type { OpenRun } from "./run.ts";
 import { watchedStops } from "./stops.ts";
 
@@ -50,11 +50,11 @@ function judge(
     const result = outcome.value;
     const scope = { ...valuesAt(run, step, at), result };
     if (compiled.condition(scope)) return [];
-    const text = compiled.shows?.(scope) ?? showValues(result);
+    const shown = resultMessage(compiled, scope);
     return [
       ...withdraw(run, at),
-      { type: "StepSucceeded", at, step, result, text, by: undefined, unexpected: true },
-      { type: "RunFinished", at, result: "stopped", text: compiled.text(scope), by: undefined },
+      { type: "StepSucceeded", at, step, result, ...shown, by: undefined, unexpected: true },
+      { type: "RunFinished", at, result: "stopped", ...messageOf(compiled, scope), by: undefined },
     ];
   });
 }

@@ -126,7 +126,13 @@ function breakGlass(command: Command<"approve">, gate: Gate, reason: string): De
   if (refused !== undefined) return refused;
   return happened(
     { type: "GateBroken", at, gate: gate.id, by: withAccounts(by), reason },
-    { type: "Said", at, text: `BREAK-GLASS: ${by.name} went past the gate alone: ${reason}`, by: personOf(by) },
+    {
+      type: "Said",
+      kind: "break-glass",
+      at,
+      text: `BREAK-GLASS: ${by.name} went past the gate alone: ${reason}`,
+      by: personOf(by),
+    },
   );
 }
 

@@ -121,7 +121,7 @@ function start(command: Command<"start">, run: Run, program: Program): Decision 
     );
   const { type: _type, team: _team, by, ...facts } = command;
   const lock = !command.dryRun && wantsLock(command, program) && { needsLock: true as const };
-  const started: RunEvent = { ...facts, ...lock, type: "RunStarted", by: withAccounts(by) };
+  const started: RunEvent = { ...facts, ...lock, type: "RunStarted", annotated: true, by: withAccounts(by) };
   return happened(
     ...followedBy(run, [started, ...warnAtStart(command, program.actions)], (begun) =>
       advance(begun, command.at, program),
@@ -138,8 +138,7 @@ function tick(command: Command<"tick">, run: OpenRun, program: Program): Decisio
   }
   if (phase.name === "gate" && at >= phase.gate.expiresAt) return happened(...expireGate(run, phase.gate, at, program));
   if (phase.name === "gate") return happened(...expireVotes(phase.gate, at));
-  if (phase.name === "waiting" && at >= phase.deadline)
-    return happened(...timeOut(phase, phase.progress, run, { at, program }));
+  if (phase.name === "waiting" && at >= phase.deadline) return happened(...timeOut(phase, run, { at, program }));
   return nothing;
 }
 

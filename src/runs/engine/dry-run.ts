@@ -1,4 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
+import type { Annotations } from "../../runbook/annotations.ts";
 import type { Placeholder } from "../../runbook/expression/evaluate.ts";
 import type { StepKind } from "../../runbook/schema.ts";
 import { stepOf } from "./blocks.ts";
@@ -23,8 +24,13 @@ export function leftOutChange(run: OpenRun): boolean {
 }
 
 /** Ends a step that a dry run leaves out, with a text about what a real run would do. */
-export function plannedStep(step: string, text: string, at: Timestamp): Extract<RunEvent, { type: "StepPlanned" }> {
-  return { type: "StepPlanned", at, step, text, plan: undefined };
+export function plannedStep(
+  step: string,
+  text: string,
+  at: Timestamp,
+  annotations?: Annotations,
+): Extract<RunEvent, { type: "StepPlanned" }> {
+  return { type: "StepPlanned", at, step, text, annotations, plan: undefined };
 }
 
 /** Stands in for the result of a left-out step, so that later steps can say when the value will be known. */

@@ -98,6 +98,7 @@ function begin(event: Started): OpenRun {
     blocks: {},
     locked: false,
     ...(event.needsLock && { needsLock: true }),
+    ...(event.annotated && { annotated: true }),
     cancelling: undefined,
     evidence: [],
   };
@@ -133,20 +134,22 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   AskBegun: (run, event) => inPhase(briefed(run, event), { ...phaseFields(event), name: "asking" }),
   LoopBegun: (run, { step, items }, own) => blockBegun(run, step, { items }, own),
   IncludeBegun: (run, { step, inputs }, own) => blockBegun(run, step, { inputs }, own),
-  Polled: (run, { progress, at }) => polled(run, progress, at),
-  StepSucceeded: (run, { step, result, text, by, at, unexpected }, own) => {
+  Polled: polled,
+  StepSucceeded: (run, { step, result, text, by, at, unexpected, annotations }, own) => {
     const results = ownRecord(run.results, own);
     results[step] = result;
     const status = unexpected === true ? "unexpected" : "done";
-    return ended({ ...run, ...productIn(result, run, step), results }, step, { status, text, by, endedAt: at }, own);
+    const ending = { status, text, annotations, by, endedAt: at } as const;
+    return ended({ ...run, ...productIn(result, run, step), results }, step, ending, own);
   },
-  StepFailed: (run, { step, failure, at }, own) =>
-    ended(pastFailure(run, step), step, { status: "failed", text: failure.message, by: undefined, endedAt: at }, own),
+  StepFailed: (run, { step, failure: { message: text }, annotations, at }, own) =>
+    ended(pastFailure(run, step), step, { status: "failed", text, annotations, endedAt: at }, own),
   StepSkipped: (run, { step, text, by, at }, own) =>
     ended(run, step, { status: "skipped", text, by, endedAt: at }, own),
-  StepStuck: (run, { step, failure }) => inPhase(briefed(run, { step, failure }), { name: "stuck", step, failure }),
-  StepPlanned: (run, { step, text, at, mayBeSkipped = false }, own) =>
-    ended(withPlaceholder(run, step, mayBeSkipped), step, { status: "planned", text, by: undefined, endedAt: at }, own),
+  StepStuck: (run, { step, failure, annotations }) =>
+    inPhase(briefed(run, { step, failure }), { name: "stuck", step, failure, annotations }),
+  StepPlanned: (run, { step, text, annotations, at, mayBeSkipped = false }, own) =>
+    ended(withPlaceholder(run, step, mayBeSkipped), step, { status: "planned", text, annotations, endedAt: at }, own),
   LockRequested: (run, { step, call }) => inPhase(run, { name: "locking", step, call, heldBy: undefined }),
   LockAwaited: (run, { heldBy }) => (run.phase.name === "locking" ? inPhase(run, { ...run.phase, heldBy }) : run),
   LockTaken: (run) => ({ ...run, locked: true }),
@@ -166,8 +169,8 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   OutcomeUnknown: (run, { evidence }) =>
     run.phase.name === "probing" ? inPhase(run, unknownAfter(run.phase, evidence)) : run,
   DriverChanged: (run, { driver }) => ({ ...run, driver, epoch: run.epoch + 1 }),
-  Said: (run, { at, text, by, votesExpired, restored, backTo }) => ({
-    ...noted(votesExpired ? afterVotesExpired(run, at) : run, { at, text, by }),
+  Said: (run, { at, text, by, kind, votesExpired, restored, backTo }) => ({
+    ...noted(votesExpired ? afterVotesExpired(run, at) : run, { at, text, by, ...(kind && { kind }) }),
     ...(restored && { gatesAtRestore: run.gates.length }),
     ...(backTo !== undefined && rewound(run, backTo)),
   }),
@@ -221,6 +224,7 @@ function stepStarted(run: OpenRun, { step: id, title, at }: Starting, own: Own):
     title,
     status: "running",
     text: undefined,
+    annotations: undefined,
     startedAt: step.startedAt ?? at,
     endedAt: undefined,
     attempts: (step.attempts || undoneAttempts(run, id)) + 1,
@@ -228,10 +232,19 @@ function stepStarted(run: OpenRun, { step: id, title, at }: Starting, own: Own):
   return withStep(run, id, start, own);
 }
 
-type Ending = Pick<StepRecord, "status" | "text" | "by"> & { readonly endedAt: Timestamp };
+type Ending = Pick<StepRecord, "status" | "text" | "annotations"> & {
+  readonly by?: StepRecord["by"];
+  readonly endedAt: Timestamp;
+};
 
-function ended(run: OpenRun, id: string, how: Ending, own: Own): OpenRun {
-  const end = (step: StepRecord): StepRecord => ({ ...step, ...how, startedAt: step.startedAt ?? how.endedAt });
+function ended(run: OpenRun, id: string, { by, annotations, ...how }: Ending, own: Own): OpenRun {
+  const end = (step: StepRecord): StepRecord => ({
+    ...step,
+    ...how,
+    by,
+    annotations,
+    startedAt: step.startedAt ?? how.endedAt,
+  });
   return inPhase(withStep(run, id, end, own), { name: "between" });
 }
 
@@ -267,10 +280,11 @@ function cancelBegun(run: OpenRun, event: Extract<RunEvent, { type: "CancelBegun
   return { ...run, steps, cancelling, phase: underWay === undefined ? { name: "between" } : run.phase };
 }
 
-function polled(run: OpenRun, progress: string, at: number): OpenRun {
+function polled(run: OpenRun, { progress, at, annotations }: Extract<RunEvent, { type: "Polled" }>): OpenRun {
   const { phase } = run;
   if (phase.name === "probing") return inPhase(run, { ...phase, progress, progressAt: at });
-  const isShown = phase.name === "waiting" || phase.name === "manual" || phase.name === "attempted";
+  if (phase.name === "waiting") return inPhase(run, { ...phase, progress, annotations });
+  const isShown = phase.name === "manual" || phase.name === "attempted";
   return isShown ? inPhase(run, { ...phase, progress }) : run;
 }
 
@@ -322,5 +336,6 @@ function noted(run: OpenRun, note: Note): OpenRun {
 
 function finished(run: OpenRun, event: Extract<RunEvent, { type: "RunFinished" }>): FinishedRun {
   const { phase: _phase, ...begun } = run;
-  return { ...begun, status: "finished", result: event.result, text: event.text, finishedAt: event.at };
+  const { result, text, annotations, at } = event;
+  return { ...begun, status: "finished", result, text, annotations, finishedAt: at };
 }

@@ -1,4 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
+import { mergeAnnotations, type Annotated } from "../../runbook/annotations.ts";
 import { childPath, stepAtPath } from "../../runbook/steps.ts";
 import { includeAround, isInside, valuesAt } from "./blocks.ts";
 import type { RunEvent } from "./events.ts";
@@ -9,7 +10,7 @@ import type { FinishedRun, GoalReading, OpenRun, StepRecord, Values } from "./ru
 type Succeeded = Extract<RunEvent, { type: "StepSucceeded" }>;
 
 /** A step that ends its runbook early: a check's `otherwise`, or a `say`. */
-type Finishing = {
+type Finishing = Annotated & {
   readonly finish: "resolved" | "stopped";
   /** The step's end, if `message` follows as the run's last words. */
   readonly ended: Succeeded;
@@ -21,17 +22,21 @@ type Finishing = {
 /** `resolved` in an included runbook ends only that runbook, and the run goes on behind it. */
 export function finishEarly(
   run: OpenRun,
-  { finish, ended, message, told }: Finishing,
+  { finish, ended, message, told, annotations }: Finishing,
   program: Program,
 ): readonly RunEvent[] {
   const { type: _type, by: _by, at, ...deferred } = ended;
   const include = includeAround(run, ended.step);
   if (include !== undefined && finish === "resolved")
-    return finishInclude(run, include, { since: at, ending: told, deferred }, program);
-  const reading = finish === "resolved" && requestGoal(withResult(run, ended), { since: at, ending: message }, program);
+    return finishInclude(run, include, { since: at, ending: told, annotations, deferred }, program);
+  const reading =
+    finish === "resolved" && requestGoal(withResult(run, ended), { since: at, ending: message, annotations }, program);
   if (reading) return [ended, reading];
   const text = run.dryRun ? `Dry run: it would end here (${finish}). ${message}` : message;
-  return [ended, { type: "RunFinished", at, result: run.dryRun ? "planned" : finish, text, by: undefined }];
+  return [
+    ended,
+    { type: "RunFinished", at, result: run.dryRun ? "planned" : finish, text, annotations, by: undefined },
+  ];
 }
 
 /** Asks for what is left of an included runbook's goal, and then ends that runbook early. */
@@ -53,7 +58,7 @@ export function finishInclude(
     .map(({ id }): RunEvent => ({ type: "StepSkipped", at, step: id, text: "not needed any more", by: undefined }));
   const result = { ...givenBy(after, include, at, program), result: "resolved" };
   return [
-    { ...ended, text: told },
+    { ...ended, text: told, annotations: mergeAnnotations(ended.annotations, goal.annotations) },
     ...skipped,
     { type: "StepSucceeded", at, step: include, result, text: told, by: undefined },
   ];

@@ -317,7 +317,8 @@ function text(label: string, given: string | readonly Choice[] | undefined, cont
 }
 
 function partsOf(given: string | readonly Choice[], context: Context): FlowText["parts"] {
-  return sentencesOf(given).map(({ keyword, condition: asked, template, isCause }) => {
+  return sentencesOf(given).map(({ keyword, condition: asked, template: first, addedWarning, isCause }) => {
+    const template = addedWarning === undefined ? first : `${first} ${addedWarning}`;
     const shown = preview(template, context).trim();
     if (keyword === undefined) return { text: shown, template };
     const when =

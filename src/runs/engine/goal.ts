@@ -1,10 +1,11 @@
 import { toFailure } from "../../lib/failure.ts";
 import type { Timestamp } from "../../lib/clock.ts";
+import { mergeAnnotations } from "../../runbook/annotations.ts";
 import { goalSteps } from "../../runbook/goal.ts";
 import { allSteps, definitionPath, goalsOf, stepAtPath } from "../../runbook/steps.ts";
 import { isInside, runbookAt, valuesAt } from "./blocks.ts";
 import type { RunEvent } from "./events.ts";
-import { stepProgram, type Program } from "./program.ts";
+import { resultMessage, stepProgram, type Message, type Program } from "./program.ts";
 import type { GoalReading, OpenRun, StepEnd, StepRecord } from "./run.ts";
 
 /** Whether a step is the closing `say` of its runbook. That would announce success, so the goal is read before it. */
@@ -52,11 +53,14 @@ export function notVerified(why: string, at: Timestamp): RunEvent {
   return { type: "RunFinished", at, result: "stopped", text: `Not verified: ${why}`, by: undefined };
 }
 
-/** What the goal's checks found; undefined if none was read. */
-export function reachedText(run: OpenRun, at: Timestamp, program: Program): string | undefined {
-  const sentences = goalSteps(run.runbook).flatMap(({ id }) => {
+/** The last message of a run that has done every step: what the goal's checks found. */
+export function reachedText(run: OpenRun, at: Timestamp, program: Program): Message {
+  const messages = goalSteps(run.runbook).flatMap(({ id }) => {
     const result = run.results[id];
-    return result === undefined ? [] : (stepProgram(program, id).shows?.({ ...valuesAt(run, id, at), result }) ?? []);
+    return result === undefined ? [] : [resultMessage(stepProgram(program, id), { ...valuesAt(run, id, at), result })];
   });
-  return sentences.length === 0 ? undefined : sentences.join(" ");
+  return {
+    text: messages.length === 0 ? "Every step is done." : messages.map(({ text }) => text).join(" "),
+    annotations: mergeAnnotations(...messages.map(({ annotations }) => annotations)),
+  };
 }

@@ -1,5 +1,6 @@
 import type { Danger } from "../../lib/danger.ts";
 import type { Json } from "../../lib/json.ts";
+import type { Annotated, Annotations } from "../../runbook/annotations.ts";
 import type { RenderedRemedy } from "../../runbook/remedy.ts";
 import { definitionPath } from "../../runbook/steps.ts";
 import type { Asides } from "./briefing.ts";
@@ -19,6 +20,8 @@ export type ScopeValues = {
 /** Throws `FailureError` if it cannot be evaluated. */
 type Evaluate<T> = (values: ScopeValues) => T;
 
+export type StepText = "text" | "shows" | "showsNo";
+
 /** A step's expressions and texts, compiled and type-checked. */
 export type StepProgram = {
   readonly when: Evaluate<boolean>;
@@ -35,6 +38,8 @@ export type StepProgram = {
   readonly shows: Evaluate<string> | undefined;
   /** Replaces `shows` when a check's expectation does not hold. */
   readonly showsNo: Evaluate<string> | undefined;
+  /** The offers and warnings in one of those texts. Never throws. */
+  readonly annotate?: (text: StepText, values: ScopeValues) => Annotations | undefined;
   readonly watch: { readonly input: Evaluate<Values>; readonly until: Evaluate<boolean> } | undefined;
   readonly remedy?: Evaluate<RenderedRemedy | undefined>;
   /** The list of a `forEach`. */
@@ -64,6 +69,19 @@ export function stepProgram(program: Program, path: string): StepProgram {
   const compiled = program.steps.get(definitionPath(path));
   if (compiled === undefined) throw new Error(`no program for step "${path}"`);
   return compiled;
+}
+
+export type Message = Annotated & { readonly text: string };
+
+/** The step's `text` with its annotations. */
+export function messageOf({ text, annotate }: StepProgram, scope: ScopeValues): Message {
+  return { text: text(scope), annotations: annotate?.("text", scope) };
+}
+
+/** Describes `scope.result`. `holds` says whether it is as expected. */
+export function resultMessage({ shows, showsNo, annotate }: StepProgram, scope: ScopeValues, holds = true): Message {
+  const text = (holds ? shows : (showsNo ?? shows))?.(scope) ?? showValues(scope.result ?? {});
+  return { text, annotations: annotate?.(holds ? "shows" : "showsNo", scope) };
 }
 
 /** Formats a value for people. */

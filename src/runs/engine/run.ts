@@ -4,6 +4,7 @@ import type { Failure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
 import type { Site } from "../../lib/site.ts";
 import type { Person } from "../../people/access/person.ts";
+import type { Annotated } from "../../runbook/annotations.ts";
 import type { RenderedRemedy } from "../../runbook/remedy.ts";
 import type { Answer, Runbook, StepKind } from "../../runbook/schema.ts";
 import type { Briefed } from "./briefing.ts";
@@ -27,6 +28,7 @@ export type PreconditionValue = {
   readonly ok: boolean;
   readonly value: Json;
   readonly text: string;
+  readonly warning?: true;
 };
 
 /** What people approve: this call on this cluster, from this text of the runbook, given these facts. */
@@ -126,7 +128,7 @@ export type Phase =
     }
   | Probing
   | Unknown
-  | { readonly name: "stuck"; readonly step: string; readonly failure: Failure };
+  | (Annotated & { readonly name: "stuck"; readonly step: string; readonly failure: Failure });
 
 export type Checking = {
   readonly name: "checking";
@@ -138,7 +140,7 @@ export type Checking = {
 };
 
 /** A check of a goal is being read. */
-export type GoalReading = {
+export type GoalReading = Annotated & {
   readonly since: Timestamp;
   /** The last words of a step that ends its runbook early. */
   readonly ending?: string;
@@ -146,7 +148,7 @@ export type GoalReading = {
   readonly deferred?: StepEnd;
 };
 
-export type StepEnd = {
+export type StepEnd = Annotated & {
   readonly step: string;
   readonly result: Values;
   readonly text: string;
@@ -165,7 +167,7 @@ export type Guard = {
   readonly wasShown: boolean;
 };
 
-export type Waiting = {
+export type Waiting = Annotated & {
   readonly name: "waiting";
   readonly step: string;
   readonly call: ResolvedCall;
@@ -174,7 +176,7 @@ export type Waiting = {
   readonly progress: string | undefined;
 };
 
-export type Asking = {
+export type Asking = Annotated & {
   readonly name: "asking";
   readonly step: string;
   readonly text: string;
@@ -184,7 +186,7 @@ export type Asking = {
 };
 
 /** A person does the work; the run may watch for its effect. */
-export type Manual = {
+export type Manual = Annotated & {
   readonly name: "manual";
   readonly step: string;
   readonly text: string;
@@ -230,7 +232,7 @@ export type ManualWatch = { readonly call: ResolvedCall; readonly everyMs: numbe
 export type ProbeCause = "verify" | "interrupted" | "no-answer";
 
 /** `unexpected` is a check that took its `otherwise`; `planned` is a step that a dry run left out. */
-export type StepRecord = {
+export type StepRecord = Annotated & {
   /** Its path: `restart`, `rolling[2].restart`, `look.seal` (runbook/step-path.ts). */
   readonly id: string;
   readonly kind: StepKind;
@@ -294,6 +296,8 @@ type Begun = Briefed & {
   /** Whether the run holds the cluster's lock. */
   readonly locked: boolean;
   readonly needsLock?: true;
+  /** Unset if it began before events had annotations (stored-annotations.ts). */
+  readonly annotated?: true;
   /** How often steps had begun before a changed answer undid them. Their next attempts count on from there. */
   readonly undone?: readonly (Pick<StepRecord, "id" | "attempts"> & { readonly question: string })[];
   readonly cancelling: Cancelling | undefined;
@@ -333,19 +337,28 @@ export type Evidence = {
   readonly text: string | undefined;
 };
 
-export type Note = { readonly at: Timestamp; readonly text: string; readonly by: Person | undefined };
+/** The notes of the engine that are shown in a way of their own. */
+export type NoteKind = "break-glass" | "confirmed" | "few-approvers" | "token-revoked";
+
+export type Note = {
+  readonly kind?: NoteKind | undefined;
+  readonly at: Timestamp;
+  readonly text: string;
+  readonly by: Person | undefined;
+};
 
 /** `planned` is the result of a dry run. */
 export type RunResult = "resolved" | "stopped" | "failed" | "aborted" | "planned";
 
 export type OpenRun = Begun & { readonly status: "open"; readonly phase: Phase };
 
-export type FinishedRun = Begun & {
-  readonly status: "finished";
-  readonly result: RunResult;
-  readonly text: string;
-  readonly finishedAt: Timestamp;
-};
+export type FinishedRun = Begun &
+  Annotated & {
+    readonly status: "finished";
+    readonly result: RunResult;
+    readonly text: string;
+    readonly finishedAt: Timestamp;
+  };
 
 /** The state that results from replaying the events. */
 export type Run = { readonly status: "none" } | OpenRun | FinishedRun;

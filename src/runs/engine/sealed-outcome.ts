@@ -1,11 +1,10 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
-import { needsKeyHolders } from "../../lib/site.ts";
 import { isGoalPath } from "../../runbook/goal.ts";
 import { calledBy } from "../../runbook/scope.ts";
 import { remedyAt, stepAtPath } from "../../runbook/steps.ts";
-import { briefingOf } from "./briefing.ts";
 import type { FinishedRun, OpenRun, Values } from "./run.ts";
+import { taskAnnotations } from "./stored-annotations.ts";
 import { viewRun, type RunView } from "./view.ts";
 
 type AnyRun = OpenRun | FinishedRun;
@@ -59,7 +58,7 @@ function effectOf(run: AnyRun, path: string, result: Values): "sealed" | "reopen
   const call = step && calledBy(step)?.name;
   if (SEALING.has(call) || (call === "vault.open-nodes" && isGoalPath(path) && result["open"] === false))
     return "sealed";
-  const unseals = remedyAt(run, path) === "unseal" || needsKeyHolders(briefingOf(run, path).commands ?? []);
+  const unseals = remedyAt(run, path) === "unseal" || taskAnnotations(run, path).keyHolders === true;
   return unseals || showsReopening(call, result) ? "reopened" : undefined;
 }
 

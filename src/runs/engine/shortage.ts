@@ -6,6 +6,7 @@ import { allSteps, type RunbookWithIncludes } from "../../runbook/steps.ts";
 import type { RunEvent } from "./events.ts";
 import { gateTerms } from "./gate-terms.ts";
 import type { Gate, OpenRun } from "./run.ts";
+import { noteKind } from "./stored-annotations.ts";
 
 type Dangers = ReadonlyMap<string, { readonly danger: Danger }>;
 type Known = { readonly team?: Team | undefined; readonly at: Timestamp };
@@ -44,14 +45,13 @@ export function warnAtGate(
   return why === undefined ? [] : [said(`This gate ${why}`, at)];
 }
 
-const TOO_FEW = "Too few approvers.";
-
 /** The latest warning, until a gate closes. */
-export function standingShortage({ notes, gates }: Pick<OpenRun, "notes" | "gates">): readonly string[] {
-  const note = notes.findLast(({ by, text }) => by === undefined && text.startsWith(TOO_FEW));
+export function standingShortage(run: Pick<OpenRun, "notes" | "gates" | "annotated">): readonly string[] {
+  const { notes, gates } = run;
+  const note = notes.findLast((each) => noteKind(run, each) === "few-approvers");
   return note === undefined || gates.some(({ closedAt = 0 }) => closedAt > note.at) ? [] : [note.text];
 }
 
 function said(text: string, at: Timestamp): RunEvent {
-  return { type: "Said", at, text: `${TOO_FEW} ${text}`, by: undefined };
+  return { type: "Said", kind: "few-approvers", at, text: `Too few approvers. ${text}`, by: undefined };
 }

@@ -1,5 +1,7 @@
 import type { Action } from "../../actions/action.ts";
 import { FailureError } from "../../lib/failure.ts";
+import { annotateMessage, annotateText } from "../../runbook/annotate.ts";
+import type { Annotations } from "../../runbook/annotations.ts";
 import { compileRunbook } from "../../runbook/compile.ts";
 import { renderWith, type CompiledCheck, type CompiledStep, type CompiledWatch } from "../../runbook/compiled.ts";
 import type { Expression } from "../../runbook/expression/compile-expression.ts";
@@ -10,7 +12,7 @@ import { renderRemedy } from "../../runbook/remedy.ts";
 import { writeCauses, writeCommands, writeText, type CompiledText } from "../../runbook/render-text.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { Declarations } from "../../runbook/scope.ts";
-import { showValues, type Program, type ScopeValues, type StepProgram } from "../engine/program.ts";
+import { showValues, type Program, type ScopeValues, type StepProgram, type StepText } from "../engine/program.ts";
 import type { Values } from "../engine/run.ts";
 
 /** A runbook uses something that this version or its configuration does not have. */
@@ -47,6 +49,7 @@ function programOf(step: CompiledStep): StepProgram {
       "with" in step ? renderWith(step.with, valuesOf(scope), "call" in step ? step.call : undefined) : {},
     condition: conditionOf(step),
     text: textOf(step),
+    annotate: (which, scope) => annotate(step, which, valuesOf(scope)),
     asides: (scope) =>
       Object.fromEntries((step.asides ?? []).map(([key, text]) => [key, writeText(text, valuesOf(scope))])),
     commands: (scope) => (step.kind === "manual" ? writeCommands(step.commands, valuesOf(scope)) : []),
@@ -58,6 +61,12 @@ function programOf(step: CompiledStep): StepProgram {
     ...(step.kind === "causes" && { causes: (scope) => writeCauses(step, valuesOf(scope)).causes }),
     ...(step.kind === "include" && { gives: (scope) => givenValues(step.gives ?? {}, valuesOf(scope)) }),
   };
+}
+
+function annotate(step: CompiledStep, which: StepText, values: ExpressionValues): Annotations | undefined {
+  if (which === "text") return annotateMessage(step, values);
+  const text = which === "showsNo" && step.kind === "check" ? unexpectedText(step, values) : resultText(step);
+  return annotateText(step, text, values);
 }
 
 /** A step without a text of its own shows its check's sentence. */
@@ -108,15 +117,14 @@ function templateOf(step: CompiledStep): CompiledText | undefined {
   }
 }
 
+function resultText(step: CompiledStep): CompiledText | undefined {
+  if (step.kind === "check" || step.kind === "do") return step.shows;
+  if (step.kind === "wait") return step.progress;
+  return step.kind === "manual" ? step.watch?.progress : undefined;
+}
+
 function showsOf(step: CompiledStep): StepProgram["shows"] {
-  const template =
-    step.kind === "check" || step.kind === "do"
-      ? step.shows
-      : step.kind === "wait"
-        ? step.progress
-        : step.kind === "manual"
-          ? step.watch?.progress
-          : undefined;
+  const template = resultText(step);
   return template === undefined ? undefined : (scope) => writeText(template, valuesOf(scope));
 }
 
@@ -124,11 +132,16 @@ function showsOf(step: CompiledStep): StepProgram["shows"] {
  * A single `shows` text may be true only of the expected result. Unless it branches on the expectation, people see the
  * compared values instead.
  */
-function showsNoOf({ expect, shows, showsNo }: CompiledCheck): StepProgram["showsNo"] {
+function unexpectedText({ expect, shows, showsNo }: CompiledCheck, values: ExpressionValues): CompiledText | undefined {
+  if (expect === undefined || shows === undefined || showsNo !== undefined) return showsNo;
+  return "chains" in shows || branchesOn(shows, expect) || explainsFailure(shows, expect, values) ? shows : undefined;
+}
+
+function showsNoOf(step: CompiledCheck): StepProgram["showsNo"] {
+  const { expect, shows } = step;
   if (expect === undefined || shows === undefined) return undefined;
   return (scope) => {
-    const fits = "chains" in shows || branchesOn(shows, expect) || explainsFailure(shows, expect, valuesOf(scope));
-    const template = showsNo ?? (fits ? shows : undefined);
+    const template = unexpectedText(step, valuesOf(scope));
     return template === undefined
       ? showValues(readBy(expect, scope.result ?? {}))
       : writeText(template, valuesOf(scope));

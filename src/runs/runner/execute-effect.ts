@@ -119,7 +119,10 @@ async function readPreconditions({ call, people }: Extract<Effect, { type: "prec
   };
 }
 
-type Performed = Pick<Command<"record-performed">, "outcome" | "answered" | "printed" | "showsFailure" | "credential">;
+type Performed = Pick<
+  Command<"record-performed">,
+  "outcome" | "answered" | "printed" | "showsFailure" | "credential" | "isRevoked"
+>;
 
 /** The credential is obtained for this one call, after its approval, and ended right after it. */
 async function perform(effect: Extract<Effect, { type: "perform" }>, deps: EffectDeps): Promise<Performed> {
@@ -144,7 +147,11 @@ async function perform(effect: Extract<Effect, { type: "perform" }>, deps: Effec
   const ended = await outcomeOf(async () => await session.value.end());
   if (!ended.ok) return { ...answer, credential: `the token of this call was not revoked: ${ended.failure.message}` };
   const { revoked, text } = ended.value;
-  return { ...answer, credential: revoked === "not-needed" ? undefined : text };
+  return {
+    ...answer,
+    credential: revoked === "not-needed" ? undefined : text,
+    ...(revoked === "verified" && { isRevoked: true }),
+  };
 }
 
 async function answerOf(

@@ -1,6 +1,8 @@
+import { offersOf, SELF, type Annotations } from "../../runbook/annotations.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { StepRecord } from "../engine/run.ts";
 import { REOPEN_RUNBOOK, sealedOutcome } from "../engine/sealed-outcome.ts";
+import { annotationsOf } from "../engine/stored-annotations.ts";
 import type { AnyRun } from "./remarks.ts";
 
 /** A runbook that people are told to start. */
@@ -9,29 +11,30 @@ export type RunbookOffer = { readonly id: string; readonly title: string };
 /** Undefined for a runbook that cannot be started. */
 export type TitleOf = (runbook: string) => string | undefined;
 
-const MENTION =
-  /(?<!(?:not|never|n't)\s)\b(?:start|run|use|with|see)\s(?:this runbook|(?:the\s)?runbook\s[`*"]?(?<id>[a-z][a-z0-9-]*))/giu;
 const MOST = 3;
 
-/** Those that the steps `offer` or mention, and those that `text` mentions. */
-export function offersIn(
-  run: AnyRun,
-  shown: { readonly steps: readonly StepRecord[]; readonly text: string },
-  titleOf?: TitleOf,
-): readonly RunbookOffer[] {
-  const texts = [shown.text, ...shown.steps.map(({ text }) => text)].join("\n");
+/** Those of the steps that are shown, and of the run's current message. */
+export function offersIn(run: AnyRun, shown: readonly StepRecord[], titleOf?: TitleOf): readonly RunbookOffer[] {
+  const annotations = [currentAnnotations(run), ...shown.map((step) => annotationsOf(run, step, step.id))];
   // A second run of the same runbook is of no use while this one is open.
   const same = run.status === "finished" ? run.runbook.id : [];
   const ids = [
     ...(sealedOutcome(run) === undefined ? [] : [REOPEN_RUNBOOK]),
-    ...shown.steps.flatMap(({ id }) => stepAtPath(run, id)?.offer ?? []),
-    ...[...texts.matchAll(MENTION)].flatMap(({ groups }) => groups?.["id"] ?? same),
-  ];
+    ...shown.flatMap(({ id }) => offersOf(stepAtPath(run, id))),
+    ...annotations.flatMap(({ offers = [] }) => offers),
+  ].flatMap((id) => (id === SELF ? same : id));
   const known = [...new Set(ids)].flatMap((id) => {
     const title = titleOf?.(id);
     return title === undefined ? [] : [{ id, title }];
   });
   return known.slice(0, MOST);
+}
+
+function currentAnnotations(run: AnyRun): Annotations {
+  if (run.status === "finished") return annotationsOf(run, run, ...Object.keys(run.results));
+  const { phase } = run;
+  if (phase.name === "stuck") return annotationsOf(run, { ...phase, text: phase.failure.message }, phase.step);
+  return "text" in phase ? annotationsOf(run, phase, phase.step) : {};
 }
 
 export function offerLabel({ id, title }: RunbookOffer): string {

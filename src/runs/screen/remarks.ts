@@ -1,10 +1,11 @@
 import { marksOf } from "../../runbook/assembly/marks.ts";
 import type { Step } from "../../runbook/schema.ts";
-import { stepAtPath } from "../../runbook/steps.ts";
+import { remedyAt, stepAtPath } from "../../runbook/steps.ts";
 import { includeAround } from "../engine/blocks.ts";
 import { briefingOf } from "../engine/briefing.ts";
 import { ENDS_HERE } from "../engine/finish.ts";
-import type { FinishedRun, Note, OpenRun, StepRecord } from "../engine/run.ts";
+import type { FinishedRun, OpenRun, StepRecord } from "../engine/run.ts";
+import { annotationsOf, taskAnnotations } from "../engine/stored-annotations.ts";
 
 export type AnyRun = OpenRun | FinishedRun;
 
@@ -27,11 +28,8 @@ export function toneOf(run: AnyRun, { id, kind, status }: StepRecord): Tone {
   return kind === "do" || (step !== undefined && "check" in step && step.expect !== undefined) ? "good" : "neutral";
 }
 
-const WARNING_WORDS = /(?:^|[.:;!] )\W*(?:do not|don't|never|warning|caution|careful|danger|important)\b|⚠/imu;
-const EMPHASIS = /\b(?:NOT|NEVER|WARNING)\b|\b(?:[A-Z]{2,} ){2}[A-Z]{2,}\b|(?:^|\s)\*[^\s*][^*\n]*\*/u;
-
-export function readsAsWarning(text: string): boolean {
-  return WARNING_WORDS.test(text) || EMPHASIS.test(text);
+export function isWarning(run: AnyRun, record: StepRecord): boolean {
+  return stepAtPath(run, record.id)?.warning === true || annotationsOf(run, record, record.id).warning === true;
 }
 
 /** Whether a step's result is on the first screen. Every result is in the trace. */
@@ -44,10 +42,11 @@ export function isRemark(run: AnyRun, record: StepRecord): boolean {
   return step.fold === undefined || "loud" in step ? isWorthShowing(run, record, step) : !step.fold;
 }
 
-function isWorthShowing(run: AnyRun, { id, kind, status, text = "" }: StepRecord, step: Step): boolean {
+function isWorthShowing(run: AnyRun, record: StepRecord, step: Step): boolean {
+  const { id, kind, status } = record;
   if (status !== "done") return true;
   if (kind === "manual" || kind === "ask") return false;
-  if (readsAsWarning(text)) return true;
+  if (isWarning(run, record)) return true;
   if (!("check" in step)) return kind !== "wait";
   // A runbook cannot speak for the steps that a team has added to it.
   if (foldsChecks(run, id) && marksOf(step).addedAt === undefined) return false;
@@ -77,20 +76,11 @@ export function passedChecks(run: AnyRun): string | undefined {
   return length === 0 ? undefined : `${length} ${length === 1 ? "check" : "checks"} passed`;
 }
 
-/** Said after every call that went as it should. */
-export function isRoutine({ by, text }: Note): boolean {
-  return by === undefined && text.startsWith("the token of this call was revoked;");
-}
-
 /**
  * What is still shown of an instruction after its step: it may warn of what comes next. Nothing guards a remedy by
  * then, so only its prohibitions stay.
  */
 export function keptText(run: AnyRun, { id, status }: StepRecord): string {
-  const { text = "" } = status === "done" ? briefingOf(run, id) : {};
-  if (!("remedy" in (stepAtPath(run, id) ?? {}))) return text;
-  return text
-    .split(/(?<=\.)\s+/u)
-    .filter((sentence) => /^\W*(?:Do not|Never|Leave)\b/u.test(sentence))
-    .join(" ");
+  if (status !== "done") return "";
+  return (remedyAt(run, id) === undefined ? briefingOf(run, id).text : taskAnnotations(run, id).prohibitions) ?? "";
 }

@@ -9,7 +9,8 @@ import { briefingOf } from "../engine/briefing.ts";
 import { DRILL_WARNING } from "../engine/drill-warning.ts";
 import { guardOf, isWithdrawn, requiredPhrase } from "../engine/guard.ts";
 import type { Gate, Manual, OpenRun, Phase } from "../engine/run.ts";
-import { readsAsWarning, type AnyRun } from "./remarks.ts";
+import { isWarningFact, taskAnnotations } from "../engine/stored-annotations.ts";
+import type { AnyRun } from "./remarks.ts";
 
 /** Work for a person. */
 export type Task = {
@@ -22,21 +23,13 @@ export type Task = {
   readonly ending: string | undefined;
 };
 
-const LEADS =
-  /\b(?:commands? below|following|before (?:you|running|this)|only (?:if|when|after)|unless|make sure|(?:do not|don't|never) run)\b|(?:^|[.:] )first\b|\bfirst[.:]|:\s*$/iu;
-
 export function taskOf(run: OpenRun, { step, text, commands, watch }: Manual): Task {
-  const first = run.steps.find(({ id, kind, attempts }) => kind === "manual" && attempts > 0 && needsSecret(run, id));
+  const first = run.steps.find(
+    ({ id, kind, attempts }) => kind === "manual" && attempts > 0 && taskAnnotations(run, id).secrets,
+  );
   const secretWarning = first?.id === step ? "Do not paste key shares or tokens here." : undefined;
   const ending = watch === undefined || isWithdrawn(run.phase) ? undefined : "Continues by itself.";
-  return { text, commands, textLeads: LEADS.test(text), secretWarning, ending };
-}
-
-function needsSecret(run: OpenRun, step: string): boolean {
-  const { text = "", commands = [] } = briefingOf(run, step);
-  return /operator (?:unseal|rekey|generate-root|init)|key share|(?:unseal|recovery) key|token/iu.test(
-    [text, ...commands].join(" "),
-  );
+  return { text, commands, textLeads: taskAnnotations(run, step).textFirst === true, secretWarning, ending };
 }
 
 /** The title of the current step, with the node of a task. It reads as an order only while the instruction stands. */
@@ -105,7 +98,7 @@ export function motionOf(run: AnyRun, { step, plan }: Gate): Motion {
     ({ id, kind, status }) => kind === "ask" && status === "done" && /(?:^|\.)reason$/u.test(id),
   );
   const reason = asked === undefined ? run.inputs["reason"] : run.results[asked.id]?.["answer"];
-  const facts = plan.preconditions.filter(({ ok, text }) => !ok || readsAsWarning(text)).map(({ text }) => text);
+  const facts = plan.preconditions.filter((fact) => !fact.ok || isWarningFact(run, fact)).map(({ text }) => text);
   return {
     who: run.assignee.name,
     why: typeof reason === "string" && reason !== "" ? `"${reason}"` : run.runbook.title,

@@ -46,7 +46,7 @@ export function screenOf(run: AnyRun, { now, facts, titleOf }: Surroundings): Sc
     checks: passedChecks(run),
     next: open && nextOf(open),
     remarks,
-    offers: offersIn(run, { steps: [...latest, ...remarks], text: mainText(run) }, titleOf),
+    offers: offersIn(run, [...latest, ...remarks], titleOf),
     changeable: open && changeableAnswer(open),
   };
 }
@@ -54,12 +54,6 @@ export function screenOf(run: AnyRun, { now, facts, titleOf }: Surroundings): Sc
 export function bannersOf({ dryRun, drill }: AnyRun): readonly string[] {
   if (dryRun) return ["Dry run: it only reads and plans, and changes nothing."];
   return drill ? [DRILL_WARNING] : [];
-}
-
-function mainText(run: AnyRun): string {
-  if (run.status === "finished") return run.text;
-  if (run.phase.name === "stuck") return run.phase.failure.message;
-  return "text" in run.phase ? run.phase.text : "";
 }
 
 const PREFIXES: Readonly<Partial<Record<Phase["name"], string>>> = {

@@ -21,7 +21,7 @@ export function situationOf(run: OpenRun, told: ToldCluster | undefined, now: Ti
   const more = problems.length <= 1 ? "" : ` (+${problems.length - 1} more)`;
   const wrong =
     worst === undefined ? (firing ?? maintenanceLine(told) ?? gaps) : `${worst.says.replace(/\.$/u, "")}${more}.`;
-  const prohibition = wrong?.includes("Do not ") === true ? undefined : doNot[0];
+  const prohibition = worst?.hasProhibition === true ? undefined : doNot[0];
   return { condition, sentences: [wrong, prohibition].filter((sentence) => sentence !== undefined) };
 }
 

@@ -35,7 +35,7 @@ export function runField(field: RunField): Block {
   return {
     type: "input",
     block_id: BLOCKS.runInput(name, field.part),
-    label: { type: "plain_text", text: labelOf(name) },
+    label: { type: "plain_text", text: input.title ?? labelOf(name) },
     ...(hint === "" ? {} : { hint: { type: "plain_text", text: hint.slice(0, LONGEST_HINT) } }),
     ...(input.default === undefined ? {} : { optional: true }),
     ...(input.type === "cluster" ? { dispatch_action: true } : {}),

@@ -1,6 +1,7 @@
 import { briefingOf } from "../../runs/engine/briefing.ts";
 import { CONFIRMED } from "../../runs/engine/guard.ts";
 import type { StepRecord } from "../../runs/engine/run.ts";
+import { noteKind } from "../../runs/engine/stored-annotations.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import { keptText, type AnyRun } from "../../runs/screen/remarks.ts";
 import type { OpenKind } from "../ids.ts";
@@ -21,7 +22,7 @@ export function closedMessage(run: AnyRun, kind: OpenKind, step: string): Conten
     return say(":no_entry: *Withdrawn:* this instruction is not safe now. See the latest message.");
   const record = run.steps.find(({ id }) => id === step);
   const confirmed = run.notes.findLast(
-    (note) => note.text.startsWith(CONFIRMED) && note.at >= (record?.startedAt ?? 0),
+    (note) => noteKind(run, note) === "confirmed" && note.at >= (record?.startedAt ?? 0),
   );
   if (kind === "asking" && record?.kind === "manual" && confirmed?.by !== undefined)
     return say(`${CONFIRMED}: ${bold(confirmed.by.name)}`);

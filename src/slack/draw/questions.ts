@@ -1,10 +1,10 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Failure } from "../../lib/failure.ts";
-import { needsKeyHolders } from "../../lib/site.ts";
 import { briefingOf } from "../../runs/engine/briefing.ts";
 import { guardOf, isWithdrawn } from "../../runs/engine/guard.ts";
 import { printedNow } from "../../runs/engine/printed.ts";
 import type { Asking, LockHolder, Manual, OpenRun, Phase, Unknown } from "../../runs/engine/run.ts";
+import { taskAnnotations } from "../../runs/engine/stored-annotations.ts";
 import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
 import { currentTitle, taskOf } from "../../runs/screen/request.ts";
 import { screenOf } from "../../runs/screen/screen.ts";
@@ -123,8 +123,9 @@ function mentionAssignee({ assignee, startedBy, origin }: OpenRun, { memberOf }:
 }
 
 /** Those who are listed under `access.people` with a Slack id. A withdrawn task has no commands, and wakes none. */
-function mentionKeyHolders({ phase, site }: OpenRun, { memberOf }: RunContext): readonly string[] {
-  if (phase.name !== "manual" || !needsKeyHolders(phase.commands)) return [];
+function mentionKeyHolders(run: OpenRun, { memberOf }: RunContext): readonly string[] {
+  const { phase, site } = run;
+  if (phase.name !== "manual" || !taskAnnotations(run, phase.step).keyHolders) return [];
   return (site?.keyHolders ?? [])
     .flatMap((id) => memberOf?.({ id, name: id }) ?? [])
     .map((member) => mentions([member]));

@@ -1,9 +1,8 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { CONFIRMED } from "../../runs/engine/guard.ts";
 import type { Evidence, GateRecord, Note } from "../../runs/engine/run.ts";
+import { noteKind } from "../../runs/engine/stored-annotations.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
-import { isRoutine } from "../../runs/screen/remarks.ts";
 import { KEYS } from "../ids.ts";
 import { carryRemarks, remarkBlocks, withRemarks, type Carried } from "./carried-remarks.ts";
 import { say, type Drawn, type Wanted } from "./content.ts";
@@ -62,9 +61,9 @@ function happened(run: AnyRun, draw: RunContext, { before, alone }: Carried): re
     message: withRemarks(run, before.get(record.gate.step), gateOf(run, record, draw)),
   }));
   const notes = run.notes.flatMap((note, index) =>
-    isRoutine(note) || note.text.startsWith(CONFIRMED)
+    noteKind(run, note) === "token-revoked" || noteKind(run, note) === "confirmed"
       ? []
-      : [{ at: note.at, message: noteMessage(run.id, note, index) }],
+      : [{ at: note.at, message: noteMessage(run, note, index) }],
   );
   const evidence = run.evidence.map((each, index) => ({ at: each.at, message: evidenceMessage(run.id, each, index) }));
   return [...steps, ...gates, ...notes, ...evidence]
@@ -85,17 +84,14 @@ function gateOf(run: AnyRun, record: GateRecord, { approversOf, breakGlass, now 
   };
 }
 
-function noteMessage(runId: string, note: Note, index: number): Wanted {
+function noteMessage(run: AnyRun, note: Note, index: number): Wanted {
   const named = note.by === undefined || note.text.startsWith(note.by.name);
   const by = named ? "" : `${bold(note.by?.name ?? "")}: `;
   const content = say(`:speech_balloon: ${by}${escape(note.text)}`);
-  if (!note.text.startsWith(LOUD)) return { key: KEYS.note(runId, index), mode: "once", ...content };
+  if (noteKind(run, note) !== "break-glass") return { key: KEYS.note(run.id, index), mode: "once", ...content };
   const loud = say(`:rotating_light: ${escape(note.text)}`);
-  return { key: KEYS.note(runId, index), mode: "once", urgent: true, broadcast: true, ...loud };
+  return { key: KEYS.note(run.id, index), mode: "once", urgent: true, broadcast: true, ...loud };
 }
-
-/** The engine's note about a break-glass begins with this. */
-const LOUD = "BREAK-GLASS:";
 
 /** The evidence itself stays out of Slack: it may be long, and the web page has it. */
 function evidenceMessage(runId: string, { by, name, bytes, sha256 }: Evidence, index: number): Wanted {

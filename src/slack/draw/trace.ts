@@ -14,7 +14,7 @@ import { runText } from "./runbook-text.ts";
 function traceEntries(run: AnyRun): readonly string[] {
   const inputs = Object.entries(run.inputs)
     .filter(([, value]) => value !== "")
-    .map(([name, value]) => `${line(name, 60)} ${code(showValue(value), 120)}`);
+    .map(([name, value]) => `${line(run.runbook.inputs[name]?.title ?? name, 60)} ${code(showValue(value), 120)}`);
   const steps = run.steps.filter(({ id, attempts }) => attempts > 0 && !Object.hasOwn(run.blocks, id));
   const entries: readonly Entry[] = [
     { at: run.startedAt, text: `${bold(run.startedBy.name)} started ${code(run.id)}: ${inputs.join(", ")}` },

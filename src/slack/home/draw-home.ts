@@ -169,7 +169,7 @@ function clusterLines(clusters: HomeState["clusters"]): readonly string[] {
     const [worst, ...others] = told.problems;
     const leader = told.nodes.find(({ state }) => state === "active");
     return [
-      `${bold(name)} ${clusterState(told)}${leader === undefined ? "" : ` · ${code(leader.name, 80)} leads`}`,
+      `${bold(name)} ${clusterState(told)}${leader === undefined ? "" : ` · ${code(leader.name, 80)} is active`}`,
       ...(worst === undefined
         ? []
         : [`${problemLine(worst)}${others.length > 0 ? ` · and ${others.length} more` : ""}`]),

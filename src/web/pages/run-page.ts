@@ -5,16 +5,16 @@ import { html, type Html, type Page } from "../../lib/html.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import type { Formatted } from "../../runbook/formatting.ts";
 import { listedSteps } from "../../runs/engine/finish.ts";
-import { CONFIRMED } from "../../runs/engine/guard.ts";
 import { viewPrinted, type PrintedView } from "../../runs/engine/printed.ts";
 import { showValue } from "../../runs/engine/program.ts";
 import type { Evidence, FinishedRun, GateRecord, OpenRun, Origin, StepRecord } from "../../runs/engine/run.ts";
 import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import { standingShortage } from "../../runs/engine/shortage.ts";
+import { noteKind } from "../../runs/engine/stored-annotations.ts";
 import { stepDepth, stepPlace, viewRun, type RunView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
-import { keptText, readsAsWarning, toneOf, type AnyRun } from "../../runs/screen/remarks.ts";
+import { keptText, isWarning, toneOf, type AnyRun } from "../../runs/screen/remarks.ts";
 import { bannersOf, screenOf, type Surroundings } from "../../runs/screen/screen.ts";
 import { runCharts } from "./measures.ts";
 import type { Offer } from "./run-forms.ts";
@@ -39,8 +39,8 @@ export function runPage(loaded: LoadedRun, around: Around): Page {
   const view = viewRun(run);
   const screen = screenOf(run, around);
   // At a gate only warnings may push Approve down.
-  const { above = [], below = [] } = Object.groupBy(screen.remarks, ({ status, text = "" }) =>
-    view.gate === undefined || status !== "done" || readsAsWarning(text) ? "above" : "below",
+  const { above = [], below = [] } = Object.groupBy(screen.remarks, (step) =>
+    view.gate === undefined || step.status !== "done" || isWarning(run, step) ? "above" : "below",
   );
   const said: Said = (text, step = view.currentStep) => formatRunText(run, text, step);
   const body = html`<h1>${view.title}</h1>
@@ -80,9 +80,10 @@ export function briefRunPage(loaded: LoadedRun, now: Timestamp): Page {
 }
 
 /** Without Slack, notes are how the people on a run talk to each other. The timeline has the earlier ones. */
-function latestNote({ notes, startedAt }: OpenRun): Html | undefined {
+function latestNote(run: OpenRun): Html | undefined {
+  const { notes, startedAt } = run;
   // A confirmation repeats its instruction, which may have been withdrawn since.
-  const note = notes.findLast(({ by, text }) => by !== undefined && !text.startsWith(CONFIRMED));
+  const note = notes.findLast((each) => each.by !== undefined && noteKind(run, each) !== "confirmed");
   if (note?.by === undefined) return undefined;
   return html`<section><p class="soft">Latest note, by <b>${note.by.name}</b> at ${clockTag(note.at, startedAt)}</p>${prose(note.text)}</section>`;
 }
@@ -103,7 +104,9 @@ const SURFACES: Readonly<Record<Origin["surface"], string>> = {
 function facts({ run }: LoadedRun): Html {
   const inputs = Object.entries(run.inputs)
     .filter(([, value]) => value !== "")
-    .map(([name, value]) => html`<dt>${name}</dt><dd>${inline(showValue(value))}</dd>`);
+    .map(
+      ([name, value]) => html`<dt>${run.runbook.inputs[name]?.title ?? name}</dt><dd>${inline(showValue(value))}</dd>`,
+    );
   const ended =
     run.status === "finished" &&
     html`<dt>Ended</dt><dd>${timeTag(run.finishedAt)}, after ${formatDuration(run.finishedAt - run.startedAt)}</dd>`;
@@ -165,14 +168,14 @@ function chain({ run, version, head }: LoadedRun): Html {
 
 /** Banners for a dry run, a drill, and each use of break-glass. */
 function runBanners(run: AnyRun): Html {
-  const broken = run.gates.flatMap(({ gate, brokenBy, text }) =>
-    brokenBy === undefined ? [] : [{ gate, brokenBy, text }],
+  const broken = run.gates.flatMap(({ gate, brokenBy, outcome, text }) =>
+    brokenBy === undefined ? [] : [{ gate, brokenBy, outcome, text }],
   );
   const banners = [...bannersOf(run), ...(run.status === "open" ? standingShortage(run) : [])];
   return html`${banners.map((banner) => html`<p class="banner warn">${inline(banner)}</p>`)}
     ${broken.map(
-      ({ gate, brokenBy, text = "" }) =>
-        html`<p class="banner bad">${inline(text.startsWith("BREAK-GLASS") ? text : `BREAK-GLASS by ${brokenBy.name} alone; ${text}`)} (gate ${gate.id}: ${inline(gate.plan.explain.call)})</p>`,
+      ({ gate, brokenBy, outcome, text = "" }) =>
+        html`<p class="banner bad">${inline(outcome === "broken" ? text : `BREAK-GLASS by ${brokenBy.name} alone; ${text}`)} (gate ${gate.id}: ${inline(gate.plan.explain.call)})</p>`,
     )}`;
 }
 

@@ -56,12 +56,17 @@ function startForm({ entry: { runbook, digest }, prepared, clusters }: Start, ac
       ...known,
       id: `input-${name}`,
       name: INPUT_FIELD + name,
-      label: name,
+      label: input.title ?? name,
       help: input.description,
       value,
     });
     const isTarget = input.type === "cluster" || input.type === "node";
-    return { name, value, drawn, isNamed: value !== undefined && (isTarget || value !== defaultText(input)) };
+    return {
+      name: input.title ?? name,
+      value,
+      drawn,
+      isNamed: value !== undefined && (isTarget || value !== defaultText(input)),
+    };
   });
   const named = fields
     .filter(({ isNamed }) => isNamed)

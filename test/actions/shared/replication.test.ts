@@ -1,7 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { actions } from "../../../src/actions/registry.ts";
 import { readReplicationPreconditions } from "../../../src/actions/shared/replication.ts";
-import { readsAsWarning } from "../../../src/runs/screen/remarks.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
 import { differences, own } from "../../runbook/assembly/folder.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
@@ -27,8 +26,7 @@ describe("the warning that a change reaches other clusters", () => {
     const context = contextOf(replicating(createFakeCluster(["active"]), roles));
     const warned = new Set<string>();
     for (const { name, grants } of actions.values())
-      for (const { text } of await readReplicationPreconditions(context, grants))
-        if (readsAsWarning(text)) warned.add(name);
+      for (const { warning } of await readReplicationPreconditions(context, grants)) if (warning) warned.add(name);
     expect(warned).toEqual(new Set(expected.map((name) => `vault.${name}`)));
   });
 

@@ -31,7 +31,7 @@ export const inputs: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-input-attribute",
-    findings: ['9:19: unknown key "pattern"; known: default, description, label, max, min, type (unknown-key)'],
+    findings: ['9:19: unknown key "pattern"; known: default, description, label, max, min, title, type (unknown-key)'],
   },
   {
     name: "invalid-input-bad-duration",
@@ -54,7 +54,7 @@ export const inputs: readonly InvalidRunbook[] = [
   { name: "invalid-input-no-options", findings: ['9:29: "options" must have at least 1 item (invalid-value)'] },
   {
     name: "invalid-input-options",
-    findings: ['9:22: unknown key "options"; known: default, description, label, pattern, type (unknown-key)'],
+    findings: ['9:22: unknown key "options"; known: default, description, label, pattern, title, type (unknown-key)'],
   },
   {
     name: "invalid-input-pattern-looks-ahead",

@@ -16,7 +16,7 @@ export const secrets: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-secret-flag",
-    findings: ['9:22: unknown key "secret"; known: default, description, label, pattern, type (unknown-key)'],
+    findings: ['9:22: unknown key "secret"; known: default, description, label, pattern, title, type (unknown-key)'],
   },
   {
     name: "invalid-secret-in-comment",

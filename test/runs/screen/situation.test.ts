@@ -23,7 +23,8 @@ it("a card shows no reading from before its run began", () => {
 });
 
 it("a card has one prohibition at most", () => {
-  expect(sentences(toldProblem("Sealed on purpose. Do not unseal."))).toHaveLength(1);
+  expect(sentences(toldProblem("Sealed on purpose. Do not unseal.", { hasProhibition: true }))).toHaveLength(1);
+  expect(sentences(toldProblem("The server answered: Do not retry."))).toHaveLength(2);
 });
 
 it("a card only counts the maintenance that its run is not about", () => {

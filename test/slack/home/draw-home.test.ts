@@ -149,9 +149,9 @@ describe("what there is to know", () => {
           world.facts = told;
         }),
       );
-    expect(await page(WELL)).toContain("*prod* :white_check_mark: Healthy · `vault-0` leads");
+    expect(await page(WELL)).toContain("*prod* :white_check_mark: Healthy · `vault-0` is active");
     expect(await page(SEALED)).toContain(
-      `*prod* :warning: *Degraded* · \`vault-0\` leads\\n:rotating_light: ${IS_SEALED}`,
+      `*prod* :warning: *Degraded* · \`vault-0\` is active\\n:rotating_light: ${IS_SEALED}`,
     );
     const problems = [...SEALED.problems, toldProblem("It rains."), toldProblem("It snows.")];
     expect(await page({ ...SEALED, problems })).toContain(`${IS_SEALED} · and 2 more`);

@@ -1,0 +1,63 @@
+import { SELF, type Annotations } from "./annotations.ts";
+import type { MaskedText } from "./expression/mask-values.ts";
+
+/* The only patterns over a runbook's prose. They apply to files without `explicit: true`, and never see a value. */
+
+const MENTION =
+  /\b(?:start|run|use|with|see)\s+(?:this\s+runbook|(?:the\s+)?runbook\s+[`*"]?(?<id>[a-z][a-z0-9-]*)(?![\w-]))/giu;
+const WARNING_WORDS = /(?:^|[.:;!] )\W*(?:do not|don't|never|warning|caution|careful|danger|important)\b|⚠/imu;
+const EMPHASIS = /\b(?:NOT|NEVER|WARNING)\b|\b(?:[A-Z]{2,} ){2}[A-Z]{2,}\b|(?:^|\s)\*[^\s*][^*\n]*\*/u;
+const PROHIBITION = /^\W*(?:Do not|Never|Leave)\b/u;
+const LEADS_TO_COMMANDS =
+  /\b(?:commands? below|following|before (?:you|running|this)|only (?:if|when|after)|unless|make sure|(?:do not|don't|never) run)\b|(?:^|[.:] )first\b|\bfirst[.:]|:\s*$/iu;
+const SECRETS = /operator (?:unseal|rekey|generate-root|init)|key share|(?:unseal|recovery) key|token/iu;
+
+export function inferOffers(masked: string): readonly string[] {
+  const text = withSentenceEnds(masked);
+  return [...masked.matchAll(MENTION)]
+    .filter(({ index }) => !isNegated(text.slice(Math.max(0, index - LOOK_BEHIND), index)))
+    .map(({ groups }) => groups?.["id"] ?? SELF);
+}
+
+/** Longer than any sentence. It keeps a text with many mentions from taking quadratic time. */
+const LOOK_BEHIND = 300;
+const SENTENCE_END = /[.:;!?]\W*\s|\n\s*\n|\s[-–—]\s/u;
+const CLAUSE_END = /,(?!\s+n?or\s)|\(|\b(?:then|but|so|(?<!try\s)and)\b/iu;
+const NEGATION = /\b(?:not|cannot|never|nor|avoid|no (?:need|reason|circumstances|account|one)|nobody)\b|n['’]t\b/iu;
+const IMPERATIVE = /(?:^|,)\W*(?:do\s+not|don['’]t|never)\b/iu;
+const NEGATED_VERB = /(?:not|n['’]t|never)\s+(?:(?:ever|yet|(?:try|attempt|need|have) to)\s+)?$/iu;
+
+/** Whether the clause that `before` ends in forbids what follows. The "not" of "If it does not start" forbids nothing. */
+function isNegated(before: string): boolean {
+  const sentence = (before.split(SENTENCE_END).at(-1) ?? "")
+    .replace(/\b(do not|don['’]t|must not|never),[^,]*,/iu, "$1")
+    .replace(/(?:not|n['’]t|never) (?:forget|hesitate)/iu, "");
+  if (/\bn?or\s+$/u.test(sentence)) return IMPERATIVE.test(sentence);
+  const clause = sentence.split(CLAUSE_END).at(-1) ?? "";
+  return (/\b(?:if|when|unless)\b/iu.test(clause) ? NEGATED_VERB : NEGATION).test(clause);
+}
+
+export function inferWarning(masked: string): boolean {
+  const text = withSentenceEnds(masked);
+  return WARNING_WORDS.test(text) || EMPHASIS.test(text);
+}
+
+/** The sentences of a task that forbid something, with their values. */
+export function inferProhibitions({ text, masked }: MaskedText): string {
+  return [...withSentenceEnds(masked).matchAll(/\S[^]*?(?:\.(?=\s)|$)/gu)]
+    .filter(([sentence]) => PROHIBITION.test(sentence))
+    .map(({ 0: { length }, index }) => text.slice(index, index + length).trim())
+    .join(" ");
+}
+
+export function inferTask(masked: string, commands: readonly string[]): Pick<Annotations, "textFirst" | "secrets"> {
+  return {
+    ...(commands.length > 0 && LEADS_TO_COMMANDS.test(withSentenceEnds(masked)) && { textFirst: true }),
+    ...(SECRETS.test([masked, ...commands].join(" ")) && { secrets: true }),
+  };
+}
+
+/** A value may be a sentence of its own, whose full stop is masked. So may a line without one. */
+function withSentenceEnds(masked: string): string {
+  return masked.replaceAll(/_(?=\s\W?[A-Z][a-z])|[a-z](?=\n[A-Z][a-z])/gu, ".");
+}
