@@ -33,6 +33,8 @@ const clusters = defineTool({
       return {
         ...told,
         at: toIso(told.at),
+        // Clients read why a node is unreachable from its `state`.
+        nodes: told.nodes.map(({ contact, ...node }) => ({ ...node, state: contact ?? node.state })),
         vitals: vitals ?? NO_EXPORTER,
         backups: measures?.backups ?? NO_EXPORTER,
       };

@@ -2,7 +2,8 @@ import { toFailure, type Failure } from "../lib/failure.ts";
 import type { CallOptions } from "../vault/call.ts";
 import { sysHostInfo, type HostInfo } from "../vault/endpoints/server.ts";
 import type { VaultNode } from "../vault/node.ts";
-import { isUnsealed, type NodeProbe } from "./probe-nodes.ts";
+import { isUnsealed } from "./node-state.ts";
+import type { NodeProbe } from "./probe-nodes.ts";
 
 type Target = Pick<NodeProbe, "node" | "state"> & Partial<Pick<NodeProbe, "health" | "leader">>;
 

@@ -3,10 +3,10 @@ import { ALL_PROBLEMS, type Instruction } from "../lib/manual-remedy.ts";
 import { NON_MEMBER } from "../lib/raft.ts";
 import type { FoundProblem, Judgement } from "./judgement.ts";
 import { isLed, viewOf } from "./lead.ts";
+import { isUnsealed } from "./node-state.ts";
 import { objectionsTo, type Objection } from "./objections.ts";
 import { mayBeJoining, objectToOldData } from "./old-data.ts";
 import { ON_PURPOSE } from "./on-purpose.ts";
-import type { NodeView } from "./picture.ts";
 import type { Remedy } from "./problem.ts";
 import { objectToPeersJson, tally, type Seat } from "./topology.ts";
 
@@ -34,7 +34,7 @@ function objectToNonMembers(judgement: Judgement, { kind, nodes, outage, despite
     return undefined;
   const named = nodes.length === 0 && kind === "unseal" ? judgement.topology.nonMembers : nodes;
   return named
-    .filter((name) => viewOf(judgement.nodes, name)?.word?.state !== "empty")
+    .filter((name) => viewOf(judgement.nodes, name)?.word?.state !== "uninitialized")
     .filter((name) => !(kind === "unseal" && named.length === 1 && mayBeJoining(judgement, name)))
     .map((name) => objectToOldData(judgement, name))
     .find((why) => why !== undefined);
@@ -95,27 +95,25 @@ function againstRestart(judgement: Judgement, nodes: readonly string[]): readonl
 function isDown({ nodes, lead, topology }: Judgement, name: string): boolean {
   const view = viewOf(nodes, name);
   if (view === undefined || topology.entry?.hidesNodes === true) return false;
-  if (view.contact === "answers") return !isUnsealed(view);
+  if (view.contact === "answers") return !isUnsealed(view.word.state);
   if (view.contact !== "unreached") return view.contact === "closed";
   return lead.by === "nobody" || topology.seats.some((seat) => seat.name === name && seat.health === "lost");
 }
 
-function isUnsealed({ word }: NodeView): boolean {
-  return word !== undefined && ["active", "standby", "unsealed"].includes(word.state);
-}
-
 /** After an election autopilot doubts every node for some seconds, so an unsealed one counts until it is lost. */
-function counts({ part, health }: Seat): boolean {
-  return health === "healthy" || (part === "unsealed" && health === "doubtful");
+function counts({ state, health }: Seat): boolean {
+  return health === "healthy" || (state === "unsealed" && health === "doubtful");
 }
 
-const PART_WORDS: Readonly<Record<Seat["part"], string>> = {
+const STATE_PHRASES: Readonly<Record<Seat["state"], string>> = {
   unsealed: "is unhealthy",
-  unseen: "does not answer",
+  unreachable: "does not answer",
   sealed: "is sealed",
   waiting: "has not started",
   stopped: "is down",
-  empty: "has no data",
+  uninitialized: "has no data",
+  removed: "has no data",
+  foreign: "has no data",
 };
 
 /** Why the others could not keep a leader without these nodes. */
@@ -130,7 +128,7 @@ export function objectToLoss(judgement: Judgement, names: readonly string[]): st
   const harm = ha === "raft" ? `${cluster} would have no quorum` : `no other node of ${cluster} could take over`;
   const away = seats.filter((seat) => seat.voter && !counts(seat) && !names.includes(seat.name));
   if (away.length === 0) return `${harm}. That needs a planned outage.`;
-  const states = away.map(({ name, part }) => `${name} ${PART_WORDS[part]}`).join(", ");
+  const states = away.map(({ name, state }) => `${name} ${STATE_PHRASES[state]}`).join(", ");
   return `${harm}, because ${states}. Bring ${away.map(({ name }) => name).join(", ")} back first.`;
 }
 
@@ -147,13 +145,13 @@ function objectToWipe(judgement: Judgement, asked: Asked): string | undefined {
   const { cluster, lead, nodes: views } = judgement;
   const named = asked.nodes.length === 0 ? views.map(({ name }) => name) : asked.nodes;
   if (asked.outage) {
-    const open = views.find((view) => named.includes(view.name) && isUnsealed(view));
+    const open = views.find((view) => named.includes(view.name) && isUnsealed(view.word?.state));
     if (open !== undefined) return `${open.name} is still running and unsealed.`;
     // The rebuild that follows must be able to start and unseal them.
     const seals = forbidding(judgement, "unseal", named).filter(({ name }) => name === ON_PURPOSE);
     return inWords([...seals, ...againstRestart(judgement, named)]);
   }
-  const nodes = named.filter((name) => viewOf(views, name)?.word?.state !== "empty");
+  const nodes = named.filter((name) => viewOf(views, name)?.word?.state !== "uninitialized");
   if (named.length > 0 && nodes.length === 0) return undefined;
   if (!isLed(lead))
     return `${cluster} has no known leader, so this data may be needed. Bring the other nodes back first.`;
@@ -187,7 +185,7 @@ function without(judgement: Judgement, isIgnored: (problem: FoundProblem) => boo
 function objectToRecovery(judgement: Judgement, { nodes: survivors, begun }: Asked): string | undefined {
   const { topology, lead } = judgement;
   const others = topology.seats.filter(({ name, voter }) => voter && !survivors.includes(name));
-  const back = others.find(({ part }) => part === "sealed" || part === "unsealed");
+  const back = others.find(({ state }) => state === "sealed" || state === "unsealed");
   if (back !== undefined) return `${back.name} is running and has its data. Start and unseal the other nodes instead.`;
   const relevant = begun
     ? without(apartFrom(judgement, survivors), ({ traits }) => traits?.isQuorumSealed === true)

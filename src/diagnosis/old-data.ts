@@ -14,7 +14,7 @@ export function objectToOldData(
       ? `${node} is not a raft member, and can only rejoin empty.`
       : `the last leader did not list ${node} as a raft member, so it can only rejoin empty.`;
   }
-  const running = votersThatAre(topology, "unsealed", "unseen");
+  const running = votersThatAre(topology, "unsealed", "unreachable");
   const isUnexplained = lead.by === "itself" && members?.at !== at && !canElect(topology, running);
   if (!isUnexplained || !votersThatAre(topology, "stopped", "sealed").includes(node)) return undefined;
   return `${lead.node} is active without a majority of the nodes, as after a recovery. Unless \`vault operator raft list-peers\` lists ${node}, it can only rejoin empty.`;

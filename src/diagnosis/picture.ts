@@ -6,6 +6,7 @@ import type { VaultCluster } from "../vault/cluster.ts";
 import type { SysHealth, SysLeader } from "../vault/endpoints/health.ts";
 import type { SysSealStatus } from "../vault/endpoints/seal.ts";
 import type { Entry } from "../vault/one-address/one-address.ts";
+import type { ReportedState } from "./node-state.ts";
 import type { NodeProbe, Refusal } from "./probe-nodes.ts";
 
 /**
@@ -16,8 +17,7 @@ type Kin = "ours" | "stranger" | "disputed" | "unsaid";
 
 /** What a node says about itself. `health`, `seal` and `leader` are undefined if that request failed. */
 export type Word = {
-  /** `unsealed` did not say whether it leads; `empty` was never initialised; `removed` was removed from raft. */
-  readonly state: "active" | "standby" | "sealed" | "empty" | "removed" | "unsealed";
+  readonly state: ReportedState;
   /** Empty when the listener hides it. */
   readonly version: string;
   readonly health: SysHealth | undefined;
@@ -132,21 +132,15 @@ export function viewNode(probe: NodeProbe, kin: Kin): NodeView {
 }
 
 function wordOf(probe: NodeProbe): Word | undefined {
-  const { health, seal, leader, refusals } = probe;
-  const says = seal ?? health;
+  const { state, health, seal, leader, refusals } = probe;
   // While OpenBao takes over, it answers `sys/health` as a standby and lets every other request hang.
   const hangs = ["sys/seal-status", "sys/leader"].every((path) =>
     refusals.some((refusal) => refusal.path === path && refusal.reason === "timeout"),
   );
-  if (says === undefined || hangs) return undefined;
+  if (state === "unreachable" || hangs) return undefined;
   const isRemoved = health?.removedFromCluster === true || seal?.removedFromCluster === true;
   const version = [seal?.version, health?.version].find((text) => text !== undefined && text !== "") ?? "";
-  return { state: isRemoved ? "removed" : stateOf(probe), version, health, seal, leader };
-}
-
-function stateOf({ state }: NodeProbe): Word["state"] {
-  if (state === "uninitialized") return "empty";
-  return state === "unreachable" ? "unsealed" : state;
+  return { state: isRemoved ? "removed" : state, version, health, seal, leader };
 }
 
 function silenceOf({ listener, refusals }: NodeProbe): Silence {

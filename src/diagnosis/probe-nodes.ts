@@ -6,11 +6,17 @@ import type { SysHealth, SysLeader } from "../vault/endpoints/health.ts";
 import type { SysSealStatus } from "../vault/endpoints/seal.ts";
 import type { VaultNode } from "../vault/node.ts";
 import { callBudget, type Deadline } from "./call-budget.ts";
+import type { NodeState } from "./node-state.ts";
 
-/** The states that matter to the person on call. `unsealed` is a node that did not say whether it is active. */
-export const NODE_STATES = ["active", "standby", "sealed", "uninitialized", "unsealed", "unreachable"] as const;
-
-type NodeState = (typeof NODE_STATES)[number];
+/** The values of the `state` label in metrics. Dashboards and alerts rely on exactly these. */
+export const NODE_STATES = [
+  "active",
+  "standby",
+  "sealed",
+  "uninitialized",
+  "unsealed",
+  "unreachable",
+] as const satisfies readonly NodeState[];
 
 /** A request that a node did not answer, and why. */
 export type Refusal = Failure & {
@@ -23,7 +29,7 @@ export type Refusal = Failure & {
 /** What one node reports without a token. An answer is undefined if its request failed. */
 export type NodeProbe = {
   readonly node: VaultNode;
-  readonly state: NodeState;
+  readonly state: (typeof NODE_STATES)[number];
   readonly health: SysHealth | undefined;
   readonly seal: SysSealStatus | undefined;
   readonly leader: SysLeader | undefined;
@@ -150,7 +156,7 @@ function valueOf<T>(result: PromiseSettledResult<T>): T | undefined {
 }
 
 /** Derives the state from whichever answers arrived. */
-function nodeState({ health, seal, leader }: Pick<NodeProbe, "health" | "seal" | "leader">): NodeState {
+function nodeState({ health, seal, leader }: Pick<NodeProbe, "health" | "seal" | "leader">): NodeProbe["state"] {
   const says = seal ?? health;
   if (says === undefined) return "unreachable";
   if (!says.initialized) return "uninitialized";
@@ -159,11 +165,6 @@ function nodeState({ health, seal, leader }: Pick<NodeProbe, "health" | "seal" |
   if (health !== undefined && !health.sealed) return health.standby ? "standby" : "active";
   if (leader !== undefined) return leader.isSelf ? "active" : "standby";
   return "unsealed";
-}
-
-/** True if the node serves requests, or could. */
-export function isUnsealed(state: NodeState): boolean {
-  return state === "unsealed" || state === "standby" || state === "active";
 }
 
 function clockSkew(serverSeconds: number, sentAt: Timestamp, receivedAt: Timestamp): number {

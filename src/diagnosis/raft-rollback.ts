@@ -95,7 +95,7 @@ export function followRollback(seen: Observation, rollback: Rollback): Rollback 
   const leader = soleLeader({ lead, nodes });
   const holders = rollback.holders.filter(({ name, index }) => {
     const { word } = viewOf(nodes, name) ?? {};
-    const isEmptied = word?.state === "empty" || (word?.leader?.raftAppliedIndex ?? Infinity) < index;
+    const isEmptied = word?.state === "uninitialized" || (word?.leader?.raftAppliedIndex ?? Infinity) < index;
     return !isEmptied && !(leader !== undefined && isUnlisted(seen, name));
   });
   if (holders.length === 0) return undefined;

@@ -146,7 +146,7 @@ function isOwn(judgement: Judgement, { problem }: Given, other: FoundProblem): b
 
 function mayVote({ topology }: Judgement, node: string): boolean {
   return topology.seats.some(
-    ({ name, voter, part }) => name === node && voter && ["unsealed", "unseen"].includes(part),
+    ({ name, voter, state }) => name === node && voter && ["unsealed", "unreachable"].includes(state),
   );
 }
 
@@ -156,7 +156,7 @@ function mayVote({ topology }: Judgement, node: string): boolean {
  */
 function objectToAbsence(judgement: Judgement, node: string): string | undefined {
   const { topology } = judgement;
-  const seats = topology.seats.map((seat): Seat => (seat.part === "unsealed" ? { ...seat, health: "healthy" } : seat));
+  const seats = topology.seats.map((seat): Seat => (seat.state === "unsealed" ? { ...seat, health: "healthy" } : seat));
   const isWhole = seats.every(({ name, voter, health }) => name === node || !voter || health === "healthy");
   if (isWhole || topology.entry?.hidesNodes === true) return undefined;
   return objectToLoss({ ...judgement, topology: { ...topology, seats } }, [node]);

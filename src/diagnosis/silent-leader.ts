@@ -24,7 +24,7 @@ export function findSilentLeader(seen: Seen & Pick<Facts, "leaderless">): Silent
   if (lead.hearing.length > 0) return { node, does: (lastLeader ?? node) === node ? "hangs" : "takes-over" };
   if (lastLeader !== node || wasReplaced) return { node, does: "takes-over" };
   const topology = topologyOf(seen);
-  const others = votersThatAre(topology, "unsealed", "unseen").filter((name) => name !== node);
+  const others = votersThatAre(topology, "unsealed", "unreachable").filter((name) => name !== node);
   if (!canElect(topology, others)) return { node, does: "may-be-dead" };
   // The others still hear it through raft, or they would have elected a new leader. HashiCorp's separate heartbeat may
   // be gone already, because a step-down stops that one first.

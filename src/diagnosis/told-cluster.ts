@@ -6,9 +6,10 @@ import { alertsBeyond, isBehind, type Firing } from "./firing.ts";
 import { formatGap, groupByCause, singleAddressGaps, type Gap } from "./gaps.ts";
 import type { FoundProblem, Judgement, UnknownProblem } from "./judge.ts";
 import { isLed } from "./lead.ts";
+import type { NodeState } from "./node-state.ts";
 import { objectToOldData } from "./old-data.ts";
 import { ON_PURPOSE, upgradeSentence } from "./on-purpose.ts";
-import type { NodeView, Word } from "./picture.ts";
+import type { NodeView, Silence, Word } from "./picture.ts";
 import { REMEDY_WORDS } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import { bansOf, listProhibitions, prohibitions, type Prohibition } from "./prohibitions.ts";
@@ -68,8 +69,9 @@ export type ToldProblem = Pick<FoundProblem, "severity" | "node" | "says" | "det
 export type ToldNode = {
   readonly name: string;
   readonly address: string;
-  /** `silent`, `closed`, `unreached` and `refuses-us` say why a node does not answer (see `Silence`). */
-  readonly state: Exclude<Word["state"], "empty"> | "uninitialized" | Exclude<NodeView["contact"], "answers">;
+  readonly state: NodeState;
+  /** Why it is `unreachable`. */
+  readonly contact?: Silence;
   /** The state as people read it. */
   readonly word: string;
   /** Empty if the node hides it or does not answer. */
@@ -206,24 +208,33 @@ function tellProblem(problem: FoundProblem, at: Timestamp): ToldProblem {
   return { ...told, ...marked, age: problemAge(problem, at), advice: problemAdvice(problem) };
 }
 
-const WORDS: Readonly<Partial<Record<ToldNode["state"], string>>> = {
+const CONTACT_LABELS: Readonly<Record<Silence, string>> = {
+  silent: "timed out",
   closed: "not running",
-  unreached: "not reached",
-  "refuses-us": "refuses us",
+  unreached: "unreachable",
+  "refuses-us": "request rejected",
 };
 
 function tellNode({ name, address, kin, ...view }: NodeView): ToldNode {
   const { contact } = view;
   if (contact !== "answers")
-    return { name, address, state: contact, word: WORDS[contact] ?? contact, version: "", detail: view.why.message };
+    return {
+      name,
+      address,
+      state: "unreachable",
+      contact,
+      word: CONTACT_LABELS[contact],
+      version: "",
+      detail: view.why.message,
+    };
   const { word } = view;
-  const state = word.state === "empty" ? "uninitialized" : word.state;
+  const { state } = word;
   const detail = kin === "stranger" ? "belongs to another cluster" : detailOf(word);
   return { name, address, state, word: state, version: word.version, detail };
 }
 
 function detailOf({ state, seal }: Word): string {
-  if (state === "empty") return "has no data: empty or wrong volume?";
+  if (state === "uninitialized") return "has no data: empty or wrong volume?";
   if (state === "removed") return "was removed from the cluster: key shares do not help";
   if (state === "unsealed") return "does not report whether it is active";
   if (seal === undefined) return "";

@@ -2,6 +2,7 @@ import { quorum } from "../lib/raft.ts";
 import { judgeMember } from "./facts/members.ts";
 import type { Member, MemberHealth } from "./facts/members.ts";
 import type { Progress } from "./facts/progress.ts";
+import { withoutRole, type NodeState } from "./node-state.ts";
 import { storageOf } from "./picture.ts";
 import type { Look, NodeView } from "./picture.ts";
 import type { Seen } from "./problem.ts";
@@ -39,11 +40,7 @@ export type Seat = {
   /** The node's name, or the raft id of a member that is not configured. */
   readonly name: string;
   readonly voter: boolean;
-  /**
-   * `unseen` does not answer sealwatch, and may still vote. `waiting` is a pod that Kubernetes holds back. `empty` runs
-   * without this cluster's data.
-   */
-  readonly part: "unsealed" | "unseen" | "sealed" | "waiting" | "stopped" | "empty";
+  readonly state: Exclude<NodeState, "active" | "standby" | "unknown">;
   readonly health: MemberHealth;
 };
 
@@ -115,31 +112,30 @@ function seatsOf(sources: TopologySources): readonly Seat[] {
     )?.waiting ?? [];
   return listed.map(({ name, member }) => {
     const node = nodes.find((each) => each.name === name);
-    const part = waiting.includes(name) ? "waiting" : partOf(node);
-    const own = { isUnsealed: node && part === "unsealed", progress: progress[name] };
-    const health = isCurrent && member !== undefined ? judgeMember(member, own, at) : (HEALTH[part] ?? "lost");
-    return { name, voter: member?.voter ?? true, part, health };
+    const state = waiting.includes(name) ? "waiting" : seatState(node);
+    const own = { isUnsealed: node && state === "unsealed", progress: progress[name] };
+    const health = isCurrent && member !== undefined ? judgeMember(member, own, at) : (HEALTH[state] ?? "lost");
+    return { name, voter: member?.voter ?? true, state, health };
   });
 }
 
-const HEALTH: Partial<Record<Seat["part"], MemberHealth>> = { unsealed: "healthy", unseen: "doubtful" };
+const HEALTH: Partial<Record<Seat["state"], MemberHealth>> = { unsealed: "healthy", unreachable: "doubtful" };
 
-function partOf(node: NodeView | undefined): Seat["part"] {
-  if (node === undefined) return "unseen";
-  if (node.kin === "stranger") return "empty";
+function seatState(node: NodeView | undefined): Seat["state"] {
+  if (node === undefined) return "unreachable";
+  if (node.kin === "stranger") return "foreign";
   if (node.contact === "closed") return "stopped";
-  if (node.contact !== "answers") return node.followsRaft === true ? "unsealed" : "unseen";
-  const { state } = node.word;
-  if (state === "sealed") return "sealed";
-  return state === "empty" || state === "removed" ? "empty" : "unsealed";
+  if (node.contact !== "answers") return node.followsRaft === true ? "unsealed" : "unreachable";
+  return withoutRole(node.word.state);
 }
 
 function recoveryOf(seats: readonly Seat[], needed: number): Recovery {
-  const suffices = (...parts: readonly Seat["part"][]): boolean =>
-    seats.filter(({ voter, part, health }) => voter && (health === "healthy" || parts.includes(part))).length >= needed;
+  const suffices = (...states: readonly Seat["state"][]): boolean =>
+    seats.filter(({ voter, state, health }) => voter && (health === "healthy" || states.includes(state))).length >=
+    needed;
   if (suffices("unsealed")) return "none";
   if (suffices("unsealed", "sealed", "waiting")) return "unseal";
-  return suffices("unsealed", "sealed", "waiting", "stopped", "unseen") ? "start" : "rebuild";
+  return suffices("unsealed", "sealed", "waiting", "stopped", "unreachable") ? "start" : "rebuild";
 }
 
 type Counted = Pick<Topology, "ha"> & { readonly seats: readonly Pick<Seat, "name" | "voter" | "health">[] };
@@ -161,9 +157,9 @@ export function afterRemoval({ ha, seats }: Counted, name: string | undefined): 
   return tally({ ha, seats: seats.filter((seat) => seat.name !== name) });
 }
 
-/** The names of the voters that play one of these parts. */
-export function votersThatAre({ seats }: Topology, ...parts: readonly Seat["part"][]): readonly string[] {
-  return seats.filter(({ voter, part }) => voter && parts.includes(part)).map(({ name }) => name);
+/** The names of the voters in one of these states. */
+export function votersThatAre({ seats }: Topology, ...states: readonly Seat["state"][]): readonly string[] {
+  return seats.filter(({ voter, state }) => voter && states.includes(state)).map(({ name }) => name);
 }
 
 /** Whether these nodes can have a leader without the others. */
@@ -184,7 +180,7 @@ export function objectToPeersJson(topology: Topology): string | undefined {
   if (ha !== "raft")
     return `its data is in ${storage ?? "other"} storage and not in raft, so any one unsealed node can become active`;
   if (recovery === "unseal")
-    return canElect(topology, votersThatAre(topology, "unsealed", "sealed", "unseen"))
+    return canElect(topology, votersThatAre(topology, "unsealed", "sealed", "unreachable"))
       ? `unsealing ${sealed.join(", ")} restores the quorum`
       : `the missing pods may only be waiting until ${sealed.join(", ")} is unsealed`;
   return entry?.hidesNodes === true ? "sealwatch has one address, and cannot ask the nodes behind it" : undefined;

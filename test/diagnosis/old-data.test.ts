@@ -88,7 +88,7 @@ describe("a node that a recovery left out", () => {
     const down = ["closed", "unreached", "silent", "refuses-us", SEALED];
     for (const survivor of [leading("vault-0", 130), following("", 120), ...down])
       for (const first of down)
-        for (const second of [...down, following("vault-0", 100), { state: "empty" }]) {
+        for (const second of [...down, following("vault-0", 100), { state: "uninitialized" }]) {
           const next = state([survivor, first, second], survivor.state === "active" ? ["vault-0"] : undefined);
           const judgement = after(HEALTHY, RECOVERED, next);
           const allowed = ["unseal", "restart", "peers.json"].filter((kind) => allows(judgement, kind, ["vault-1"]));

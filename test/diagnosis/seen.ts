@@ -153,12 +153,12 @@ function isUnsealed(state: Word["state"]): boolean {
   return state === "active" || state === "standby" || state === "unsealed";
 }
 
-const CODES = { active: 200, standby: 429, unsealed: 429, sealed: 503, empty: 501, removed: 530 } as const;
+const CODES = { active: 200, standby: 429, unsealed: 429, sealed: 503, uninitialized: 501, removed: 530 } as const;
 
 function healthOf(state: Word["state"], version: string): SysHealth {
   return {
     statusCode: CODES[state],
-    initialized: state !== "empty",
+    initialized: state !== "uninitialized",
     sealed: !isUnsealed(state),
     standby: state !== "active",
     serverTimeSeconds: NOW / 1000,
@@ -177,7 +177,7 @@ function healthOf(state: Word["state"], version: string): SysHealth {
 function sealOf(state: Word["state"], version: string): SysSealStatus {
   return {
     type: "shamir",
-    initialized: state !== "empty",
+    initialized: state !== "uninitialized",
     sealed: !isUnsealed(state),
     threshold: 2,
     shares: 3,

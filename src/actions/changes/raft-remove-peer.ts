@@ -8,7 +8,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { approvedValue, requireApproved } from "../shared/approved.ts";
 import { nodeRead, orUnknown } from "../shared/calls.ts";
-import { describeRefusing, readNodeState, type NodeState } from "../shared/nodes.ts";
+import { describeRefusing, readNodeState, type NodeReading } from "../shared/nodes.ts";
 import {
   identityPrecondition,
   readActive,
@@ -158,7 +158,7 @@ type RemovalFacts = {
   /** Undefined if the node is certainly not a member. */
   readonly member: RaftMember | undefined;
   /** Undefined for a member that is not configured. */
-  readonly state: NodeState | undefined;
+  readonly state: NodeReading["state"] | undefined;
   /** Why an unreachable node seems to be alive all the same; undefined if it may be lost. */
   readonly refusing: string | undefined;
 };
@@ -247,7 +247,7 @@ function silentFact({ node, state, refusing }: RemovalFacts): Precondition {
       text: `${node} is no configured node, so it was not asked whether it lives`,
     };
   if (refusing !== undefined) return { name: "silent", ok: false, value: "unknown", text: refusing };
-  const words: Record<NodeState, string> = {
+  const words: Record<NodeReading["state"], string> = {
     unreachable: `${node} does not answer`,
     uninitialized: `${node} answers without data: it is empty`,
     removed: `${node} reports that it was removed`,

@@ -149,9 +149,9 @@ function stopsFact(topology: Topology, onlyLeaders: boolean): Precondition {
 }
 
 function beyondReach({ seats, entry }: Topology): string[] {
-  const isBeyond = ({ name, part }: Seat): boolean =>
-    part === "unseen" ||
-    (part === "unsealed" && entry !== undefined && entry.kind !== "balancer" && entry.name !== name);
+  const isBeyond = ({ name, state }: Seat): boolean =>
+    state === "unreachable" ||
+    (state === "unsealed" && entry !== undefined && entry.kind !== "balancer" && entry.name !== name);
   return seats
     .filter(isBeyond)
     .map(({ name }) => name)

@@ -6,7 +6,7 @@ import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
-import { readNodeState, type NodeState } from "../shared/nodes.ts";
+import { readNodeState, type NodeReading } from "../shared/nodes.ts";
 import { readActive, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
 import { RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
 import { unsealFact } from "../shared/seal.ts";
@@ -79,7 +79,7 @@ async function readFacts(
   ];
 }
 
-function openFact(name: string, state: NodeState): Precondition {
+function openFact(name: string, state: NodeReading["state"]): Precondition {
   const ok = state === "unsealed";
   const text = ok ? `${name} is unsealed` : `${name} is ${state}: there is nothing to seal, or it cannot be asked`;
   return { name: "open", ok, value: state, text };

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { WITHOUT_DATA } from "../../diagnosis/node-state.ts";
 import type { Topology } from "../../diagnosis/topology.ts";
 import { RECOVERIES, votersThatAre } from "../../diagnosis/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
@@ -7,7 +8,7 @@ import { defineCheck, type ActionContext } from "../action.ts";
 import { counted, naming } from "../sentence.ts";
 import { ApiAddresses, listApiAddresses } from "../shared/api-addresses.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
-import { describeRefusing, readNodeStates, type NodeReading, type NodeState } from "../shared/nodes.ts";
+import { describeRefusing, readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { RAFT_VIEW_POLICY } from "../shared/raft.ts";
 import { readTopology } from "../shared/topology.ts";
 
@@ -76,7 +77,7 @@ export const clusterNodes = defineCheck({
   read: async (context) => {
     const [product, readings] = await Promise.all([readProduct(context), readNodeStates(context)]);
     throwIfNoneIsStopped(context.cluster.name, readings);
-    const names = (state: NodeState) => namesOf(readings, state);
+    const names = (state: NodeReading["state"]) => namesOf(readings, state);
     return {
       product,
       expected: readings.length,
@@ -101,7 +102,7 @@ export const clusterNodes = defineCheck({
 
 function describeQuorum(topology: Topology) {
   const { storage = "", ha, voters, needed, tolerance, recovery, entry, seats } = topology;
-  const open = seats.filter(({ voter, part, health }) => voter && (part === "unsealed" || health === "healthy"));
+  const open = seats.filter(({ voter, state, health }) => voter && (state === "unsealed" || health === "healthy"));
   return {
     quorum: needed,
     // A new leader calls every member unhealthy until it hears from it.
@@ -113,7 +114,7 @@ function describeQuorum(topology: Topology) {
     voters_assumed: topology.isAssumed,
     unsealed_voters: open.length,
     sealed_voter_names: [...votersThatAre(topology, "sealed")],
-    lost_voter_names: votersThatAre(topology, "unseen", "stopped", "empty").filter((name) =>
+    lost_voter_names: votersThatAre(topology, "unreachable", "stopped", ...WITHOUT_DATA).filter((name) =>
       open.every((seat) => seat.name !== name),
     ),
     non_member_names: [...topology.nonMembers],
@@ -134,7 +135,7 @@ function throwIfNoneIsStopped(cluster: string, readings: readonly NodeReading[])
   });
 }
 
-function namesOf(readings: readonly NodeReading[], state: NodeState): string[] {
+function namesOf(readings: readonly NodeReading[], state: NodeReading["state"]): string[] {
   return readings.filter((reading) => reading.state === state).map(({ node }) => node.name);
 }
 

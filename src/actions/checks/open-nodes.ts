@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { NodeState } from "../../diagnosis/node-state.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
@@ -12,7 +13,7 @@ import { workloadOf } from "../shared/kubernetes/workload.ts";
  */
 const ANSWER_MS = 1500;
 
-type Answer = { readonly name: string; readonly is: "open" | "shut" | "silent" };
+type Answer = { readonly name: string; readonly is: Extract<NodeState, "unsealed" | "sealed" | "unreachable"> };
 
 /**
  * Guards a cluster that was sealed on purpose, and is meant to be polled. Any unsealed node counts, leader or not,
@@ -56,11 +57,11 @@ export const openNodes = defineCheck({
     ]);
     const names = (is: Answer["is"]): string[] => answers.filter((answer) => answer.is === is).map(({ name }) => name);
     return {
-      open: names("open").length > 0,
-      open_nodes: names("open"),
-      shut: names("shut").length,
-      silent: names("silent").length,
-      silent_nodes: names("silent"),
+      open: names("unsealed").length > 0,
+      open_nodes: names("unsealed"),
+      shut: names("sealed").length,
+      silent: names("unreachable").length,
+      silent_nodes: names("unreachable"),
       expected: answers.length,
       scaled_up: replicas !== undefined && replicas > 0,
       scale_unknown: replicas === undefined,
@@ -70,8 +71,8 @@ export const openNodes = defineCheck({
 
 async function ask({ signal }: ActionContext, node: VaultNode): Promise<Answer> {
   const said = await unlessFailed({ signal }, async () => await node.sealStatus({ signal, timeoutMs: ANSWER_MS }));
-  if (said === undefined) return { name: node.name, is: "silent" };
-  return { name: node.name, is: said.sealed || !said.initialized ? "shut" : "open" };
+  if (said === undefined) return { name: node.name, is: "unreachable" };
+  return { name: node.name, is: said.sealed || !said.initialized ? "sealed" : "unsealed" };
 }
 
 /** An API server that is away must not hide what the nodes say. */

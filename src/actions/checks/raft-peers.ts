@@ -135,7 +135,7 @@ function describePeer(view: RaftView, node: VaultNode | undefined) {
 const NO_RAFT = "no raft here";
 
 /** Without raft there is no list to be removed from: every node belongs to the cluster, and has no id. */
-function describeSeat({ name, part, health }: Seat, { active }: RaftView): typeof NO_PEER {
+function describeSeat({ name, state, health }: Seat, { active }: RaftView): typeof NO_PEER {
   return {
     peer_known: true,
     peer_id: NO_RAFT,
@@ -144,7 +144,7 @@ function describeSeat({ name, part, health }: Seat, { active }: RaftView): typeo
     peer_voter: true,
     peer_healthy: health === "healthy",
     peer_heard: health === "healthy",
-    peer_answers: part === "unsealed" || part === "sealed",
+    peer_answers: state === "unsealed" || state === "sealed",
   };
 }
 

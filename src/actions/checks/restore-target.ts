@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { NodeState } from "../../diagnosis/node-state.ts";
 import { claimOf, type Word } from "../../diagnosis/picture.ts";
 import { compareVersions, parseVersion } from "../../lib/version.ts";
 import { defineCheck } from "../action.ts";
@@ -11,6 +12,9 @@ const Wanted = z.strictObject({
   version: z.string().optional().describe("The version that wrote the snapshot; empty if it is not known."),
   seal: z.string().optional().describe("The kind of seal that opens the snapshot; empty if it is not known."),
 });
+
+/** The states that this check's output spells differently. */
+const OUTPUT_STATES: Partial<Record<NodeState, string>> = { standby: "unsealed", uninitialized: "empty" };
 
 const SILENT = { state: "silent", cluster_id: "", index: 0, threshold: 0, progress: 0, unfit: "" };
 
@@ -45,7 +49,7 @@ export const restoreTarget = defineCheck({
     if (word === undefined) return { ...whole, ...SILENT };
     return {
       ...whole,
-      state: word.state === "standby" ? "unsealed" : word.state,
+      state: OUTPUT_STATES[word.state] ?? word.state,
       cluster_id: claimOf(seen) ?? "",
       index: word.leader?.raftAppliedIndex ?? 0,
       threshold: word.seal?.threshold ?? 0,

@@ -1,4 +1,5 @@
-import { judgeKin, viewNode, maskForeignNodes, type NodeView, type Word } from "../../diagnosis/picture.ts";
+import { withoutRole, type NodeState } from "../../diagnosis/node-state.ts";
+import { judgeKin, viewNode, maskForeignNodes, type NodeView } from "../../diagnosis/picture.ts";
 import { askNode, type NodeProbe, type Question } from "../../diagnosis/probe-nodes.ts";
 import { FailureError, type Obstacle } from "../../lib/failure.ts";
 import { leaderNamed, waysToLeader } from "../../lib/leadership.ts";
@@ -39,20 +40,12 @@ async function ask(context: ActionContext, node: VaultNode, only: readonly Quest
   return probe;
 }
 
-/**
- * A node's state according to its own `sys/health`. `unreachable` covers both a refused connection and a timeout: they
- * mean the same to the person on call, and one name keeps approved values stable. `unknown` answers with something else
- * (a rate limit, a proxy's page), and is NEVER treated as alive or as dead.
- */
-const NODE_STATES = ["unsealed", "sealed", "uninitialized", "removed", "unreachable", "unknown"] as const;
-
-export type NodeState = (typeof NODE_STATES)[number];
-
 /** A node's state, with the answer or failure that it is based on. */
 export type NodeReading = {
   readonly node: VaultNode;
   readonly view: NodeView;
-  readonly state: NodeState;
+  /** By `sys/health` alone. A stopped node is `unreachable` too: one name keeps approved values stable. */
+  readonly state: Exclude<NodeState, "active" | "standby" | "stopped" | "waiting" | "foreign">;
   readonly health: SysHealth | undefined;
   readonly failure: FailureError | undefined;
 };
@@ -87,18 +80,9 @@ export async function completeView(context: ActionContext, { node, view, failure
   return viewNode({ ...probe, refusals: [...view.refusals, ...probe.refusals] }, view.kin);
 }
 
-/** Maps the diagnosis' states to those in the checks' outputs. */
-const STATES: Readonly<Record<Word["state"], NodeState>> = {
-  active: "unsealed",
-  standby: "unsealed",
-  unsealed: "unsealed",
-  sealed: "sealed",
-  empty: "uninitialized",
-  removed: "removed",
-};
-
 function readingOf({ node, health, view }: SeenNode): NodeReading {
-  if (view.contact === "answers") return { node, view, health, state: STATES[view.word.state], failure: undefined };
+  if (view.contact === "answers")
+    return { node, view, health, state: withoutRole(view.word.state), failure: undefined };
   const state = view.why.reason === "unreachable" || view.why.reason === "timeout" ? "unreachable" : "unknown";
   return { node, view, health, state, failure: new FailureError(view.why) };
 }

@@ -8,7 +8,7 @@ import type { RaftServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
 import { refusedCall, nodeRead } from "./calls.ts";
-import { readNodeStates, type NodeReading, type NodeState } from "./nodes.ts";
+import { readNodeStates, type NodeReading } from "./nodes.ts";
 import { readStorage, topologyFrom } from "./topology.ts";
 
 export const RAFT_VIEW_POLICY = [
@@ -34,7 +34,7 @@ export type RaftMember = {
    */
   readonly heardLately: boolean;
   /** From the node's own health; undefined if it is not configured. */
-  readonly state: NodeState | undefined;
+  readonly state: NodeReading["state"] | undefined;
   /** From the topology: a doubtful member does not count as healthy. */
   readonly healthy: boolean;
 };

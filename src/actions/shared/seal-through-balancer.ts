@@ -59,7 +59,9 @@ async function sealWhileItServes(context: ActionContext, balancer: VaultNode): P
 
 async function cannotElect(context: ActionContext): Promise<boolean> {
   const topology = await readTopology(context, await readNodeStates(context));
-  return topology.entry?.hidesNodes === false && !canElect(topology, votersThatAre(topology, "unsealed", "unseen"));
+  return (
+    topology.entry?.hidesNodes === false && !canElect(topology, votersThatAre(topology, "unsealed", "unreachable"))
+  );
 }
 
 /** A node that is taking over may not tell its cluster yet. It is neither sealed nor taken for another cluster's. */

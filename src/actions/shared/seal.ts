@@ -1,3 +1,4 @@
+import type { NodeState } from "../../diagnosis/node-state.ts";
 import type { Seat, Topology } from "../../diagnosis/topology.ts";
 import { canElect, votersThatAre } from "../../diagnosis/topology.ts";
 import { FailureError, toFailure, type Failure, type FailureReason } from "../../lib/failure.ts";
@@ -56,11 +57,11 @@ export async function sealLeaderAfterLeader(context: ActionContext): Promise<rea
   const readings = await readNodeStates(context);
   const done = new Map<string, NodeSeal>();
   const topology = await readTopology(context, readings);
-  const left = (...parts: readonly Seat["part"][]): readonly string[] =>
-    votersThatAre(topology, ...parts).filter((name) => done.get(name)?.result !== "sealed");
+  const left = (...states: readonly Seat["state"][]): readonly string[] =>
+    votersThatAre(topology, ...states).filter((name) => done.get(name)?.result !== "sealed");
   const mayLead = (names: readonly string[]): boolean =>
     topology.isAssumed ? names.length > 0 : canElect(topology, names);
-  while (done.size === 0 || mayLead(left("unsealed", "unseen"))) {
+  while (done.size === 0 || mayLead(left("unsealed", "unreachable"))) {
     const leader = await waitForLeader(
       context,
       canElect(topology, left("unsealed")) ? ELECTION_MS.due : ELECTION_MS.unlikely,
@@ -126,7 +127,7 @@ async function waitForLeader(context: ActionContext, withinMs: number): Promise<
   return undefined;
 }
 
-type Seen = { readonly name: string; readonly word: "sealed" | "unsealed" | "silent" };
+type Seen = { readonly name: string; readonly word: Extract<NodeState, "sealed" | "unsealed" | "unreachable"> };
 
 /**
  * The cluster counts as sealed only if EVERY node says that it is sealed (no token needed). A node that does not answer
@@ -163,11 +164,11 @@ export async function lookAtEverySeal(context: ActionContext): Promise<Probe> {
   return { verdict: "not-done", evidence };
 }
 
-const WORDS = { sealed: "is sealed", unsealed: "is unsealed", silent: "does not answer" } as const;
+const WORDS = { sealed: "is sealed", unsealed: "is unsealed", unreachable: "does not answer" } as const;
 
 async function look(context: ActionContext, node: VaultNode): Promise<Seen> {
   const said = await unlessFailed(context, async () => await node.sealStatus(nodeRead(context)));
-  if (said === undefined) return { name: node.name, word: "silent" };
+  if (said === undefined) return { name: node.name, word: "unreachable" };
   return { name: node.name, word: said.sealed ? "sealed" : "unsealed" };
 }
 
@@ -176,8 +177,8 @@ async function look(context: ActionContext, node: VaultNode): Promise<Seen> {
  * together.
  */
 async function hasStopped(context: ActionContext, seen: readonly Seen[], topology: Topology): Promise<boolean> {
-  const [sealed, open, silent] = [namesOf(seen, "sealed"), namesOf(seen, "unsealed"), namesOf(seen, "silent")];
-  if (sealed.length === 0 || canElect(topology, votersThatAre(topology, "unseen"))) return false;
+  const [sealed, open, silent] = [namesOf(seen, "sealed"), namesOf(seen, "unsealed"), namesOf(seen, "unreachable")];
+  if (sealed.length === 0 || canElect(topology, votersThatAre(topology, "unreachable"))) return false;
   const reports = await askWhoLeads(context);
   return reports
     .filter(({ node }) => open.includes(node.name))

@@ -4,6 +4,7 @@ import { createTerminalDiagnosis } from "../../app/diagnose.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import type { FoundProblem, Judgement } from "../../diagnosis/judge.ts";
+import type { Silence } from "../../diagnosis/picture.ts";
 import {
   problemSentence,
   tellCluster,
@@ -160,11 +161,9 @@ type ProblemReport = {
   readonly runbook: string | null;
 };
 
-type Silence = "silent" | "closed" | "unreached" | "refuses-us";
-
 export type NodeStatus = {
   readonly node: string;
-  readonly state: Exclude<ToldNode["state"], Silence> | "unreachable";
+  readonly state: ToldNode["state"];
   /** Why the node is `unreachable`. */
   readonly contact: Silence | "answers";
   readonly version: string;
@@ -210,14 +209,8 @@ function alertReports({ alerts }: Judgement, { firing = [] }: ToldCluster): Stat
   }));
 }
 
-function toNodeStatus({ name: node, state, version, detail }: ToldNode): NodeStatus {
-  return isSilence(state)
-    ? { node, state: "unreachable", contact: state, version, detail }
-    : { node, state, contact: "answers", version, detail };
-}
-
-function isSilence(state: ToldNode["state"]): state is Silence {
-  return state === "silent" || state === "closed" || state === "unreached" || state === "refuses-us";
+function toNodeStatus({ name: node, state, contact, version, detail }: ToldNode): NodeStatus {
+  return { node, state, contact: contact ?? "answers", version, detail };
 }
 
 const MARKS = { critical: "PROBLEM", warning: "WARNING" } as const;

@@ -4,7 +4,8 @@ import type { Endpoint } from "../../vault/endpoint.ts";
 import { securitySettings, type SecuritySettings } from "../../vault/endpoints/hardening.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import { sysHostInfo, type HostInfo } from "../../vault/endpoints/server.ts";
-import { isUnsealed, type NodeProbe } from "../probe-nodes.ts";
+import { isUnsealed } from "../node-state.ts";
+import type { NodeProbe } from "../probe-nodes.ts";
 import type { Read } from "./attempt.ts";
 
 export type NodeReading = {

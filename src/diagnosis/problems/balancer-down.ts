@@ -18,7 +18,7 @@ export const balancerDown = defineProblem({
       const ours = nodes.flatMap(({ kin, word }) => (kin === "ours" && word !== undefined ? [claimOf(word)] : []));
       if (ours.length > 0 && ![undefined, ...ours].includes(claimOf(view.word)))
         return [{ node: view.name, detail: "the node behind it belongs to another cluster" }];
-      return ["sealed", "empty", "removed"].includes(state)
+      return ["sealed", "uninitialized", "removed"].includes(state)
         ? [{ node: view.name, detail: `the node behind it is ${state}` }]
         : [];
     }),

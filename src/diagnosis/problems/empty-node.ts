@@ -14,7 +14,7 @@ export const emptyNode = defineProblem({
   alert: "VaultNodeEmpty",
   settlesMs: 120_000,
   find: ({ nodes }) =>
-    nodes.some(({ contact, word }) => contact !== "answers" || word.state !== "empty")
-      ? nodes.flatMap(({ name, word }) => (word?.state === "empty" ? [{ node: name }] : []))
+    nodes.some(({ contact, word }) => contact !== "answers" || word.state !== "uninitialized")
+      ? nodes.flatMap(({ name, word }) => (word?.state === "uninitialized" ? [{ node: name }] : []))
       : [],
 });

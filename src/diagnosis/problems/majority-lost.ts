@@ -1,4 +1,5 @@
 import { isLed } from "../lead.ts";
+import { WITHOUT_DATA } from "../node-state.ts";
 import { defineProblem } from "../problem.ts";
 import { topologyOf, votersThatAre, canElect } from "../topology.ts";
 
@@ -22,8 +23,8 @@ export const majorityLost = defineProblem({
   settlesMs: 60_000,
   find: (seen) => {
     const topology = topologyOf(seen);
-    const out = votersThatAre(topology, "stopped", "empty");
-    const left = votersThatAre(topology, "unsealed", "unseen", "sealed", "waiting");
+    const out = votersThatAre(topology, "stopped", ...WITHOUT_DATA);
+    const left = votersThatAre(topology, "unsealed", "unreachable", "sealed", "waiting");
     if (isLed(seen.lead) || seen.entry?.hidesNodes === true || out.length === 0 || canElect(topology, left)) return [];
     return [{ detail: `needed: ${topology.needed}; not running, or without data: ${out.join(", ")}` }];
   },

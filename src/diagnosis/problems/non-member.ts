@@ -39,5 +39,5 @@ export const nonMember = defineProblem({
 function hasOwnProblem({ kin, word }: NodeView): boolean {
   if (kin === "stranger" || kin === "disputed") return true;
   if (word?.state === "standby") return word.health?.hasVaultOnlyKeys === false;
-  return word?.state === "empty" || word?.state === "removed";
+  return word?.state === "uninitialized" || word?.state === "removed";
 }

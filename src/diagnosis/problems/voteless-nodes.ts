@@ -1,4 +1,5 @@
 import { isLed } from "../lead.ts";
+import { WITHOUT_DATA } from "../node-state.ts";
 import { defineProblem } from "../problem.ts";
 import { topologyOf, votersThatAre, canElect } from "../topology.ts";
 
@@ -21,12 +22,12 @@ export const votelessNodes = defineProblem({
   settlesMs: 30_000,
   find: (seen) => {
     const topology = topologyOf(seen);
-    const unsealed = topology.seats.filter(({ part }) => part === "unsealed");
+    const unsealed = topology.seats.filter(({ state }) => state === "unsealed");
     if (isLed(seen.lead) || unsealed.length === 0 || unsealed.some(({ voter }) => voter)) return [];
-    if (canElect(topology, votersThatAre(topology, "unseen"))) return [];
+    if (canElect(topology, votersThatAre(topology, "unreachable"))) return [];
     return [
       {
-        detail: `with a vote: ${votersThatAre(topology, "unseen", "sealed", "waiting", "stopped", "empty").join(", ")}`,
+        detail: `with a vote: ${votersThatAre(topology, "unreachable", "sealed", "waiting", "stopped", ...WITHOUT_DATA).join(", ")}`,
       },
     ];
   },

@@ -1,4 +1,5 @@
-import { isUnsealed, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
+import { isUnsealed } from "../../diagnosis/node-state.ts";
+import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { leaderNamed } from "../../lib/leadership.ts";
 import {

@@ -1,5 +1,6 @@
 import type { Deadline } from "../../diagnosis/call-budget.ts";
-import { isUnsealed, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
+import { isUnsealed } from "../../diagnosis/node-state.ts";
+import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
 import type { Clock } from "../../lib/clock.ts";
 import { untilAborted } from "../../lib/deadline.ts";

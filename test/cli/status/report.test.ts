@@ -85,12 +85,12 @@ describe("what `sealwatch status` says of a cluster", () => {
   });
 
   it.each([
-    { sketch: "silent", word: "silent" },
+    { sketch: "silent", word: "timed out" },
     { sketch: "closed", word: "not running" },
-    { sketch: "unreached", word: "not reached" },
-    { sketch: "refuses-us", word: "refuses us" },
+    { sketch: "unreached", word: "unreachable" },
+    { sketch: "refuses-us", word: "request rejected" },
     { sketch: { state: "removed" }, word: "removed" },
-    { sketch: { state: "empty" }, word: "uninitialized" },
+    { sketch: { state: "uninitialized" }, word: "uninitialized" },
   ] as const)("calls a node $word, and never lost", ({ sketch, word }) => {
     const lines = renderStatus(tellCluster(judged({ nodes: { "vault-2": sketch } }, { problem: none })));
     expect(lines.at(-1)).toMatch(new RegExp(`^  vault-2  ${word} `, "u"));

@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { emptyCluster } from "../../../src/diagnosis/problems/empty-cluster.ts";
 import { found } from "../seen.ts";
 
-const EMPTY = { state: "empty" } as const;
+const EMPTY = { state: "uninitialized" } as const;
 
 it("is there when every node is empty, and not while one may have the data", () => {
   const nodes = { "vault-0": EMPTY, "vault-1": EMPTY };

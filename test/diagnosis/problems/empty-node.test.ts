@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { emptyNode } from "../../../src/diagnosis/problems/empty-node.ts";
 import { found } from "../seen.ts";
 
-const EMPTY = { state: "empty" } as const;
+const EMPTY = { state: "uninitialized" } as const;
 
 it("is there for a node that did not join the others", () => {
   expect(found(emptyNode, { nodes: { "vault-2": EMPTY } })).toEqual([["vault-2"]]);

@@ -2,7 +2,7 @@ import type { Topology } from "../../../diagnosis/topology.ts";
 import { describeVoters, whileAway } from "../../../diagnosis/topology.ts";
 import type { ActionContext, Precondition } from "../../action.ts";
 import { refusedCall } from "../calls.ts";
-import { readNodeState, type NodeState } from "../nodes.ts";
+import { readNodeState, type NodeReading } from "../nodes.ts";
 import { readActiveIfLed, remedyPrecondition } from "../preconditions.ts";
 import { findMemberNamed, readRaftView, type RaftMember, type RaftView } from "../raft.ts";
 import { ordinalOf, workloadOf, type PodTarget } from "./workload.ts";
@@ -33,7 +33,7 @@ type Loss = PodTarget & {
 };
 
 /** What a node says of itself when it takes no part in the cluster. */
-const IDLE: Partial<Record<NodeState, string>> = {
+const IDLE: Partial<Record<NodeReading["state"], string>> = {
   sealed: "is sealed",
   uninitialized: "is empty",
   removed: "was removed",
@@ -65,7 +65,7 @@ function lossFact(ok: boolean, value: Precondition["value"], text: string): Prec
   return { name: "quorum", ok, value, text };
 }
 
-function leaderlessFact({ node, isPodReady }: Loss, state: NodeState): Precondition {
+function leaderlessFact({ node, isPodReady }: Loss, state: NodeReading["state"]): Precondition {
   const isDown = state === "unreachable" && !isPodReady;
   const text = isDown
     ? `there is no leader, ${node} does not answer, and its pod is not ready`

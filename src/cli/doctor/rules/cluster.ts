@@ -76,7 +76,7 @@ export const sealed: Rule = {
   name: "sealed",
   judge: (exam) => {
     const found = tellProblems(exam, "sealed");
-    const isAny = exam.judgement.nodes.some(({ word }) => word?.state === "sealed" || word?.state === "empty");
+    const isAny = exam.judgement.nodes.some(({ word }) => word?.state === "sealed" || word?.state === "uninitialized");
     const isUnknown = exam.judgement.nodes.every(({ word }) => word === undefined);
     return found.length > 0 || isAny || isUnknown ? found : [ok("no node that answers is sealed")];
   },
