@@ -1,5 +1,8 @@
+import { REMEDIES, type Remedy } from "../lib/remedy.ts";
 import { SELF, type Annotations } from "./annotations.ts";
 import type { MaskedText } from "./expression/mask-values.ts";
+import { splitTemplate } from "./expression/split-template.ts";
+import { parseTree, visitTree } from "./expression/syntax-tree.ts";
 
 /* The only patterns over a runbook's prose. They apply to files without `explicit: true`, and never see a value. */
 
@@ -60,4 +63,34 @@ export function inferTask(masked: string, commands: readonly string[]): Pick<Ann
 /** A value may be a sentence of its own, whose full stop is masked. So may a line without one. */
 function withSentenceEnds(masked: string): string {
   return masked.replaceAll(/_(?=\s\W?[A-Z][a-z])|[a-z](?=\n[A-Z][a-z])/gu, ".");
+}
+
+const REMEDY_PATTERNS: Readonly<Record<Remedy, RegExp>> = {
+  "step-down": /step.down/iu,
+  restart: /\brestart\b/iu,
+  remove: /\bremove\b/iu,
+  "peers.json": /peers[.]json/u,
+  sighup: /HUP\b/u,
+  unseal: /(?<!auto-)\bunseal\b/iu,
+  start: /\bstart (?!the runbook)|\bbring .*\bback\b/iu,
+};
+
+/** A plain `byHand` line is read in an explicit file too, so that a forgotten declaration removes no guard. */
+export function inferRemedies(text: string): readonly Remedy[] {
+  const instructions = text.replaceAll(/\bDo not .*?(?:[.] |$)/gu, "");
+  return REMEDIES.filter((remedy) => REMEDY_PATTERNS[remedy].test(instructions));
+}
+
+/** Of an expression only the author's words count: its strings and the functions that write commands. */
+export function inferTemplateRemedies(template: string): readonly Remedy[] {
+  const parts = splitTemplate(template).map((part) => {
+    if (part.kind === "text") return part.text;
+    const tree = part.kind === "expression" ? parseTree(part.text) : undefined;
+    const words = (tree === undefined ? [] : visitTree(tree)).flatMap(({ node }) => {
+      if (node.op === "call") return node.args[0].split(/(?=[A-Z])/u);
+      return node.op === "value" && typeof node.args === "string" ? [node.args] : [];
+    });
+    return [...words, "…"].join(" ");
+  });
+  return inferRemedies(parts.join(""));
 }

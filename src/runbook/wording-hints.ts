@@ -7,7 +7,7 @@ import { maskTemplate } from "./expression/mask-values.ts";
 import { parseFile } from "./parse.ts";
 import type { CheckStep, ManualStep } from "./schema.ts";
 import { sentencesOf, templatesOf, type Choice } from "./text.ts";
-import { inferOffers, inferProhibitions, inferTask, inferWarning } from "./wording-fallback.ts";
+import { inferOffers, inferProhibitions, inferRemedies, inferTask, inferWarning } from "./wording-fallback.ts";
 
 type Hint = { readonly path: DocumentPath; readonly effect: string; readonly declaration: string };
 
@@ -16,18 +16,30 @@ export function wordingHints(file: string, text: string): readonly Finding[] {
   const parsing = parseFile(file, text);
   if (!parsing.ok) return [];
   const { parsed } = parsing;
-  if (("written" in parsed ? parsed.written : parsed.extension).explicit === true) return [];
+  const { explicit } = "written" in parsed ? parsed.written : parsed.extension;
+  const ofLines = "written" in parsed ? byHandHints(parsed.written) : [];
   const hints =
     "written" in parsed
       ? runbookHints(parsed.written)
       : Object.entries(parsed.extension.add).flatMap(([point, entries]) => listHints(entries, ["add", point]));
-  return hints.map(({ path, effect, declaration }) => ({
+  return [...ofLines, ...(explicit === true ? [] : hints)].map(({ path, effect, declaration }) => ({
     file,
     ...parsed.positions.at(path),
     rule: "inferred-from-wording",
     level: "note",
     message: `only the wording ${effect}; declare ${declaration}`,
   }));
+}
+
+/** Every plain line gets a hint, because the patterns miss a remedy in other words. */
+function byHandHints({ byHand = [] }: WrittenRunbook): readonly Hint[] {
+  return byHand.flatMap((line, index) => {
+    if (typeof line !== "string") return [];
+    const remedies = inferRemedies(line);
+    const remedy = remedies.length === 0 ? 'a "remedy" if it acts on nodes' : `"remedy: [${remedies.join(", ")}]"`;
+    const effect = "decides when this line is withheld";
+    return [{ path: ["byHand", index], effect, declaration: `it as "say: TEXT", with ${remedy}` }];
+  });
 }
 
 function runbookHints({ goal = [], steps, onCancel }: WrittenRunbook): readonly Hint[] {

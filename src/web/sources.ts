@@ -32,7 +32,6 @@ export type Sources = {
 export type OfferedRunbook = RunbookWithIncludes & {
   readonly digest?: string;
   readonly replaces?: string;
-  readonly isShipped?: true;
 };
 
 export type Measures = { readonly vitals: readonly Vital[]; readonly backups: readonly BackupFacts[] };

@@ -5,8 +5,8 @@ import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
 import { REMEDIES, type Remedy } from "../../src/lib/remedy.ts";
 import { loadCatalog } from "../../src/runbook/catalog/load.ts";
-import { remedyHints } from "../../src/runbook/inferred-remedies.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
+import { wordingHints } from "../../src/runbook/wording-hints.ts";
 import { flowOf } from "../../src/runs/engine/flow.ts";
 import { clusterBrief } from "../../src/web/pages/cluster-brief.ts";
 import { shortProcedure } from "../../src/web/pages/short-procedure.ts";
@@ -59,7 +59,7 @@ it("guards the shipped procedures by their declarations, whatever their wording"
     });
   const asWritten = guards();
 
-  expect(shipped.flatMap(remedyHints)).toEqual([]);
+  expect(shipped.flatMap(({ runbook }) => runbook.byHand ?? []).filter((line) => typeof line === "string")).toEqual([]);
   expect(Object.fromEntries(asWritten)).toMatchObject({
     "certificate-expiry": ["sighup"],
     "emergency-seal": [],
@@ -86,6 +86,7 @@ it("does not take a node's name for a forbidden remedy", () => {
 
 it("gives a lint note at each plain line", () => {
   const { runbook } = own({ byHand: [{ say: "Wait" }, "Reboot it"] });
-  const text = "byHand:\n  - say: Wait\n  - Reboot it\n";
-  expect(remedyHints({ file: "own.yaml", text, runbook })).toMatchObject([{ line: 3, level: "note" }]);
+  expect(wordingHints("own.yaml", JSON.stringify(runbook))).toMatchObject([
+    { rule: "inferred-from-wording", level: "note" },
+  ]);
 });

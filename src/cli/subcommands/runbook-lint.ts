@@ -8,7 +8,6 @@ import type { Finding } from "../../lib/finding.ts";
 import { builtinRunbooks, packageVersion } from "../../lib/package/files.ts";
 import { ownText } from "../../runbook/catalog/lint-files.ts";
 import { loadCatalog, type LoadedCatalog } from "../../runbook/catalog/load.ts";
-import { remedyHints, undeclaredRemedy } from "../../runbook/inferred-remedies.ts";
 import { rules } from "../../runbook/lint.ts";
 import { conditionsInText, hintsFor } from "../../runbook/upgrade/texts.ts";
 import { wordingHints } from "../../runbook/wording-hints.ts";
@@ -35,15 +34,14 @@ export async function runbookLint(
   const entries = loaded.flatMap(({ runbooks }) => [...runbooks.values()]);
   const hints = entries
     .flatMap((entry) => (entry.extends === undefined ? [{ ...entry, text: ownText(entry.text) }] : []))
-    .flatMap((entry) => [...remedyHints(entry), ...hintsFor(entry)]);
+    .flatMap(hintsFor);
   // A script may expect no JSON or SARIF result for a runbook that had none in an earlier release.
   const wording =
     format === "text"
       ? await Promise.all(entries.map(async ({ file }) => wordingHints(file, await readFile(file, "utf8"))))
       : [];
   const all = [...hints, ...wording.flat(), ...findings];
-  if (format === "sarif")
-    io.out(sarifLog(all, { version: packageVersion(), rules: [...rules, conditionsInText, undeclaredRemedy] }));
+  if (format === "sarif") io.out(sarifLog(all, { version: packageVersion(), rules: [...rules, conditionsInText] }));
   else reportFindings(io, all, format === "json");
   if (format === "text") for (const line of await replacements(loaded)) io.out(line);
   if (format === "text") io.out(`${good} runbook(s) good, ${findings.length} finding(s)`);

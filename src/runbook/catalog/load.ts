@@ -18,8 +18,6 @@ export type CatalogEntry = Linted & {
   readonly replaces?: string;
   /** The file to which `file` adds steps. `layer` is then that file's, so an extension changes no alert's runbook. */
   readonly extends?: string;
-  /** It comes with sealwatch, and no team has extended it. */
-  readonly isShipped?: true;
   /** The ids of the included runbooks that come with sealwatch, unless this one does too. */
   readonly shippedIncludes?: readonly string[];
 };
@@ -96,13 +94,8 @@ function placeOf([top, ...below]: Places, read: ReadFile | undefined): Place {
   return base === undefined ? top : { ...base, file: top.file, extends: base.file };
 }
 
-function shippedIn(
-  linted: ReturnType<FileLinter>,
-  file: string,
-  files: Files,
-): Pick<Place, "isShipped" | "shippedIncludes"> {
-  if (!linted.ok) return {};
-  if (isShipped(file)) return { isShipped: true };
+function shippedIn(linted: ReturnType<FileLinter>, file: string, files: Files): Pick<Place, "shippedIncludes"> {
+  if (!linted.ok || isShipped(file)) return {};
   const shippedIncludes = Object.keys(linted.entry.included).filter((id) => {
     const read = files.get(`${id}.yaml`);
     return read?.ok === true && isShipped(read.parsed.file);

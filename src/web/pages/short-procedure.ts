@@ -1,10 +1,11 @@
 import { html, type Html } from "../../lib/html.ts";
 import type { ManualRemedy } from "../../lib/manual-remedy.ts";
 import type { Remedy } from "../../lib/remedy.ts";
+import { isExplicit } from "../../runbook/assembly/marks.ts";
 import { cleanText, formatWritten } from "../../runbook/formatting.ts";
-import { inferRemedies, inferTemplateRemedies } from "../../runbook/inferred-remedies.ts";
 import type { Step } from "../../runbook/schema.ts";
-import { stepAtPath } from "../../runbook/steps.ts";
+import { ownSteps, stepAtPath } from "../../runbook/steps.ts";
+import { inferRemedies, inferTemplateRemedies } from "../../runbook/wording-fallback.ts";
 import { flatten, type Flow, type FlowStep } from "../../runs/engine/flow.ts";
 import type { Start } from "./start-form.ts";
 import { inline, prose } from "./text.ts";
@@ -75,9 +76,14 @@ function outlined({ path, title, texts, remedy }: FlowStep, isConditional: boole
     drawn: html`${inline(name)}${commands.map(({ text }) => html`<pre class="preview">${cleanText(text)}</pre>`)}`,
     remedies: [
       ...(remedy === undefined ? manualRemedies(step) : [remedy]),
-      ...(entry.isShipped ? [] : templates.flatMap(inferTemplateRemedies)),
+      ...(step !== undefined && isDeclared(step, entry) ? [] : templates.flatMap(inferTemplateRemedies)),
     ],
   };
+}
+
+function isDeclared(step: Step, { runbook, included }: Start["entry"]): boolean {
+  const owner = Object.values(included).find((each) => ownSteps(each).some((own) => own.step === step));
+  return isExplicit(owner ?? runbook, step);
 }
 
 /** A rebuild or an emergency stop is meant for a cluster in which much is forbidden. Its run guards each step. */

@@ -60,7 +60,7 @@ export async function judgeOnCall({ access: { groups, people } }: Config, env: E
           : [`no listed person is on call, only ${[...emails].join(", ")}`, "add that email under access.people"];
       return { cause: `${onCall.schedule} ${seen}`, verdict: warning(`${group}: ${seen}`, fix) };
     } catch (error) {
-      const cause = toFailure(error).message.replace(`schedule ${onCall.schedule} `, "");
+      const cause = toFailure(error).message.replace(` ${onCall.schedule} `, " ");
       return { cause, verdict: failed(error, `check onCall of the group ${group}`) };
     }
   };
