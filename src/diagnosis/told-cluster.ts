@@ -212,7 +212,7 @@ const CONTACT_LABELS: Readonly<Record<Silence, string>> = {
   silent: "timed out",
   closed: "not running",
   unreached: "unreachable",
-  "refuses-us": "request rejected",
+  "refuses-us": "request failed",
 };
 
 function tellNode({ name, address, kin, ...view }: NodeView): ToldNode {

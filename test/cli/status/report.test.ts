@@ -88,7 +88,7 @@ describe("what `sealwatch status` says of a cluster", () => {
     { sketch: "silent", word: "timed out" },
     { sketch: "closed", word: "not running" },
     { sketch: "unreached", word: "unreachable" },
-    { sketch: "refuses-us", word: "request rejected" },
+    { sketch: "refuses-us", word: "request failed" },
     { sketch: { state: "removed" }, word: "removed" },
     { sketch: { state: "uninitialized" }, word: "uninitialized" },
   ] as const)("calls a node $word, and never lost", ({ sketch, word }) => {

@@ -280,7 +280,7 @@ describe("/vault status", () => {
     const bot = fakeBot({ clusters });
     const down = clusters.map((cluster) =>
       factsOf(cluster, {
-        nodes: cluster.nodes.map(({ name }) => toldNode(name, "silent")),
+        nodes: cluster.nodes.map(({ name }) => toldNode(name, "unreachable")),
       }),
     );
     const insight = { ...bot.insight, cluster: async (name: string) => down.find(({ cluster }) => cluster === name) };

@@ -27,11 +27,11 @@ describe("how a cluster stands", () => {
 
   it("counts what is too much", () => {
     const nodes = Array.from({ length: 20 }, (_, index) =>
-      toldNode(`vault-${index}`, index === 19 ? "silent" : "standby"),
+      toldNode(`vault-${index}`, index === 19 ? "unreachable" : "standby"),
     );
     const problems = Array.from({ length: 5 }, (_, index) => toldProblem(`Problem ${index}.`));
     const words = clusterWords({ ...SEALED, nodes, problems });
-    expect(words).toContain("Problem 2.\nand 2 more\nvault-19 *silent*, vault-0 standby");
+    expect(words).toContain("Problem 2.\nand 2 more\nvault-19 *unreachable*, vault-0 standby");
     expect(words).toContain("and 13 more");
   });
 });
