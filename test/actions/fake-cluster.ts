@@ -55,6 +55,7 @@ export type FakeNode = {
   heartbeatAgeMs: number | undefined;
   /** What it names while unsealed. */
   clusterId: string;
+  clusterName: string;
   /** A request limit refuses `sys/leader`, and not `sys/health`. */
   leaderLimited: boolean;
   sealType: string;
@@ -171,6 +172,7 @@ function stateOf(state: FakeState, index: number): FakeNode {
     activeTime: "2026-01-01T00:00:00Z",
     heartbeatAgeMs: undefined,
     clusterId: "c1a1",
+    clusterName: "prod",
     leaderLimited: false,
     sealType: "shamir",
     recoverySeal: false,
@@ -330,7 +332,7 @@ function healthOf(node: FakeNode): FakeAnswer {
     standby: !isActive(node),
     server_time_utc: 1_767_225_600,
     version: "2.6.2",
-    ...(!isSealed(node) && { cluster_name: "prod", cluster_id: clusterId }),
+    ...(!isSealed(node) && { cluster_name: node.clusterName, cluster_id: clusterId }),
     ...(state === "removed" && { removed_from_cluster: true }),
     ...(heartbeatAgeMs !== undefined && {
       ha_connection_healthy: true,

@@ -78,6 +78,7 @@ export function fakeCluster(options: FakeClusterOptions): FakeCluster {
     host: name,
     apiHost: name,
     clusterId: OUR_ID,
+    clusterName: "vault-cluster-1",
     activeTime: "2026-11-22T00:00:00Z",
     index: 100,
     progress: 0,
