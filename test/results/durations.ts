@@ -6,7 +6,7 @@ import type { FileRecord } from "./records.ts";
 export type Durations = Readonly<Record<string, number>>;
 
 /** Assumed for a file without a recorded duration. */
-const DEFAULT_SECONDS = { unit: 1, core: 15, slow: 90, soak: 1200 } as const;
+const DEFAULT_SECONDS = { unit: 1, core: 15, slow: 120, soak: 1200 } as const;
 
 export function expectedSeconds(durations: Durations, file: string): number {
   return durations[file] ?? DEFAULT_SECONDS[tierOf(file)];
