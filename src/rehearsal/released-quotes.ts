@@ -23,9 +23,6 @@ const REWORDED: readonly (readonly [released: string | RegExp, today: string])[]
   [/\bENDED (?=\d)/gu, "expired "],
   ["good until", "valid until"],
 
-  // first-look
-  [/(?<=^|` )leads\b/gu, "is the leader"],
-
   // Latency
   [/nobody asked anything(?: within [\d.]+ s)?/gu, "no client traffic"],
   ["a request took", "requests average"],
@@ -68,7 +65,7 @@ const SINCE_1_1: readonly (readonly [today: string | RegExp, released: string])[
   ["Each active node of", "Whichever node leads"],
   ["why its process exits", "why its process ends"],
   [", none has completed for", ", none has ended for"],
-  ["are up for a quorum: there is no leader", "are running with their data: there is no leader"],
+  ["are available: there is no leader", "are running with their data: there is no leader"],
   ["tokens were revoked with it", "tokens ended with it"],
   ["it is unknown which of them", "nothing tells which of them"],
   [/even a small audited request to (\S+)[.]/gu, "the smallest request to $1 that it must audit."],
@@ -86,6 +83,7 @@ const SINCE_1_1: readonly (readonly [today: string | RegExp, released: string])[
   ["is the only node, so its restart", "serves alone, so its restart"],
   ["let them finish or cancel it first", "let them end or cancel it first"],
   ["do not restart any node", "restart no node"],
+  ["` is the leader.", "` leads."],
   ["last exited with", "last ended with"],
 ];
 

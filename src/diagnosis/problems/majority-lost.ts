@@ -8,7 +8,7 @@ export const majorityLost = defineProblem({
   name: "majority-lost",
   severity: "critical",
   traits: { impact: "outage", doctorRule: "members", narrowerAlerts: ["VaultClusterUnreachable"] },
-  says: "Too few nodes of {cluster} are up for a quorum: there is no leader, and all requests fail.",
+  says: "Too few nodes of {cluster} are available: there is no leader, and all requests fail.",
   helps: [
     {
       orders: "unseal",
